@@ -1,4 +1,4 @@
-//! Where times stand on timeline and diagram: by the screen time that auto pace gives them, or by the clock.
+//! Maps simulated time to positions on the timeline and the space-time diagram.
 
 use std::rc::Rc;
 
@@ -6,159 +6,166 @@ use describe::{Span, Time};
 use worker_api::TimelineView;
 use worker_api::pace::idle_ms;
 
-use crate::words::digits;
+use crate::strings::format;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Scale {
-    /// Screen time: beats wide, silences narrow.
+pub enum TimeScale {
+    /// Proportional to playback time at auto pace: bursts are wide and idle periods narrow.
     #[default]
-    Story,
-    /// Virtual time, evenly.
-    Clock,
+    Paced,
+    /// Proportional to simulated time.
+    Linear,
 }
 
-impl Scale {
-    pub fn other(self) -> Scale {
+impl TimeScale {
+    pub fn toggled(self) -> TimeScale {
         match self {
-            Scale::Story => Scale::Clock,
-            Scale::Clock => Scale::Story,
+            TimeScale::Paced => TimeScale::Linear,
+            TimeScale::Linear => TimeScale::Paced,
         }
     }
 }
 
-/// A scale laid over a run: each knot is a time, and how far along it stands.
+/// A piecewise linear mapping between the times of a run and fractions of an axis.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Axis {
+pub struct TimeAxis {
     knots: Rc<[Knot]>,
-    silences: Rc<[(Time, Time)]>,
+    idle_periods: Rc<[(Time, Time)]>,
     horizon: f64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Knot {
     time: f64,
-    along: f64,
+    offset: f64,
 }
 
-/// A label of the ruler: where it stands and what it says.
+/// A label of the ruler.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tick {
-    /// In pixels: its left edge, and its mark.
+    /// The label's left edge, in pixels.
     pub left: f64,
+    /// The position of the tick mark, in pixels.
     pub at: f64,
-    pub words: String,
-    /// It tells the length of a silence and marks no instant.
-    pub silence: bool,
+    pub label: String,
+    /// Whether the label gives the length of an idle period instead of marking an instant.
+    pub is_idle_period: bool,
 }
 
-impl Axis {
-    pub fn new(scale: Scale, timeline: &TimelineView, now: Time) -> Axis {
+impl TimeAxis {
+    pub fn new(scale: TimeScale, timeline: &TimelineView, now: Time) -> TimeAxis {
         let end = timeline.end.max(now);
-        let mut knots = vec![Knot { time: 0.0, along: 0.0 }];
-        let mut silences = Vec::new();
+        let mut knots = vec![Knot { time: 0.0, offset: 0.0 }];
+        let mut idle_periods = Vec::new();
         match scale {
-            Scale::Clock => {
-                let horizon = digits::horizon(end.0) as f64;
-                knots.push(Knot { time: horizon, along: horizon });
-                Axis { knots: knots.into(), silences: Rc::new([]), horizon }
+            TimeScale::Linear => {
+                let horizon = format::horizon(end.0) as f64;
+                knots.push(Knot { time: horizon, offset: horizon });
+                TimeAxis { knots: knots.into(), idle_periods: Rc::new([]), horizon }
             }
-            Scale::Story => {
-                let (mut from, mut along) = (Time::ZERO, 0);
+            TimeScale::Paced => {
+                let (mut from, mut offset) = (Time::ZERO, 0);
                 for stretch in &timeline.pacing {
-                    along += u64::from(stretch.screen_ms);
+                    offset += u64::from(stretch.screen_ms);
                     if stretch.is_idle {
-                        silences.push((from, stretch.until));
+                        idle_periods.push((from, stretch.until));
                     }
                     from = stretch.until;
-                    knots.push(Knot { time: from.0 as f64, along: along as f64 });
+                    knots.push(Knot { time: from.0 as f64, offset: offset as f64 });
                 }
-                // What nobody knows yet is drawn as one silence.
+                // The part of the run that is not computed yet is drawn as one idle period.
                 if end > from {
-                    along += idle_ms(end.since(from));
-                    knots.push(Knot { time: end.0 as f64, along: along as f64 });
+                    offset += idle_ms(end.since(from));
+                    knots.push(Knot { time: end.0 as f64, offset: offset as f64 });
                 }
-                // While a run grows at its end, the scale stands still for a while at a time.
+                // While the run grows, the horizon extends in steps, so that the axis does not rescale every frame.
                 let growing = now >= timeline.end;
-                let horizon = if growing { digits::horizon(along * 1_000) / 1_000 } else { along }.max(1_000);
-                let beyond = end.0 as f64 + (horizon - along.min(horizon)) as f64 * 1_000.0;
-                knots.push(Knot { time: beyond, along: horizon as f64 });
-                Axis { knots: knots.into(), silences: silences.into(), horizon: horizon as f64 }
+                let horizon = if growing { format::horizon(offset * 1_000) / 1_000 } else { offset }.max(1_000);
+                let beyond = end.0 as f64 + (horizon - offset.min(horizon)) as f64 * 1_000.0;
+                knots.push(Knot { time: beyond, offset: horizon as f64 });
+                TimeAxis { knots: knots.into(), idle_periods: idle_periods.into(), horizon: horizon as f64 }
             }
         }
     }
 
-    /// A time's place, 0 to 1.
-    pub fn at(&self, time: Time) -> f64 {
-        let time = time.0 as f64;
-        let next = self.knots.partition_point(|knot| knot.time < time).clamp(1, self.knots.len() - 1);
+    /// Returns the position of `time`, from 0 to 1.
+    pub fn fraction_at(&self, time_at: Time) -> f64 {
+        let time_at = time_at.0 as f64;
+        let next = self.knots.partition_point(|knot| knot.time < time_at).clamp(1, self.knots.len() - 1);
         let (a, b) = (self.knots[next - 1], self.knots[next]);
-        let share = if b.time > a.time { (time - a.time) / (b.time - a.time) } else { 1.0 };
-        ((a.along + share * (b.along - a.along)) / self.horizon).clamp(0.0, 1.0)
+        let fraction = if b.time > a.time { (time_at - a.time) / (b.time - a.time) } else { 1.0 };
+        ((a.offset + fraction * (b.offset - a.offset)) / self.horizon).clamp(0.0, 1.0)
     }
 
-    /// The time at a place.
-    pub fn time(&self, share: f64) -> Time {
-        let along = share.clamp(0.0, 1.0) * self.horizon;
-        let next = self.knots.partition_point(|knot| knot.along < along).clamp(1, self.knots.len() - 1);
+    /// The inverse of [`Self::fraction_at`].
+    pub fn time_at(&self, fraction: f64) -> Time {
+        let offset = fraction.clamp(0.0, 1.0) * self.horizon;
+        let next = self.knots.partition_point(|knot| knot.offset < offset).clamp(1, self.knots.len() - 1);
         let (a, b) = (self.knots[next - 1], self.knots[next]);
-        let share = if b.along > a.along { (along - a.along) / (b.along - a.along) } else { 1.0 };
-        Time((a.time + share.clamp(0.0, 1.0) * (b.time - a.time)).round().max(0.0) as u64)
+        let fraction = if b.offset > a.offset { (offset - a.offset) / (b.offset - a.offset) } else { 1.0 };
+        Time((a.time + fraction.clamp(0.0, 1.0) * (b.time - a.time)).round().max(0.0) as u64)
     }
 
-    /// The whole in milliseconds of screen, or in microseconds by the clock.
+    /// Returns the length in milliseconds of playback (paced scale) or simulated microseconds (linear scale).
     pub fn length(&self) -> f64 {
         self.horizon
     }
 
-    pub fn silences(&self) -> &[(Time, Time)] {
-        &self.silences
+    pub fn idle_periods(&self) -> &[(Time, Time)] {
+        &self.idle_periods
     }
 
-    pub fn left(&self, time: Time) -> String {
-        format!("left:{:.3}%", self.at(time) * 100.0)
+    /// Returns the CSS that positions an element at `time`.
+    pub fn left_style(&self, time_at: Time) -> String {
+        format!("left:{:.3}%", self.fraction_at(time_at) * 100.0)
     }
 
-    pub fn bar(&self, from: Time, to: Time) -> String {
-        let (from, to) = (self.at(from), self.at(to));
+    /// Returns the CSS that stretches an element from `from` to `to`.
+    pub fn bar_style(&self, from: Time, to: Time) -> String {
+        let (from, to) = (self.fraction_at(from), self.fraction_at(to));
         format!("left:{:.3}%;width:{:.3}%", from * 100.0, (to - from).max(0.0) * 100.0)
     }
 
-    /// The ruler's labels, none over another: by the clock evenly, otherwise at the instants that matter most, which
-    /// come first, and the lengths of long silences where there is room.
-    pub fn ticks(&self, scale: Scale, width: f64, instants: &[Time]) -> Vec<Tick> {
+    /// Returns non-overlapping labels for a ruler that is `width` pixels wide, from left to right.
+    ///
+    /// A linear scale is labelled evenly. A paced scale labels `instants` (the most important first), and then the
+    /// lengths of long idle periods where they fit.
+    pub fn ticks(&self, scale: TimeScale, width: f64, instants: &[Time]) -> Vec<Tick> {
         let mut ticks: Vec<Tick> = Vec::new();
-        let mut put = |at: f64, words: String, silence: bool| {
-            let length = text_width(&words);
-            let left = (at - length / 2.0).clamp(0.0, (width - length).max(0.0));
-            let apart =
-                |other: &Tick| left > other.left + text_width(&other.words) + GAP || left + length + GAP < other.left;
-            if width > 0.0 && ticks.iter().all(apart) {
-                let place = ticks.partition_point(|other| other.left < left);
-                ticks.insert(place, Tick { left, at, words, silence });
+        let mut try_add = |fraction_at: f64, label: String, is_idle: bool| {
+            let length = text_width(&label);
+            let left_style = (fraction_at - length / 2.0).clamp(0.0, (width - length).max(0.0));
+            let is_clear_of = |other: &Tick| {
+                left_style > other.left + text_width(&other.label) + LABEL_GAP_PX
+                    || left_style + length + LABEL_GAP_PX < other.left
+            };
+            if width > 0.0 && ticks.iter().all(is_clear_of) {
+                let index = ticks.partition_point(|other| other.left < left_style);
+                ticks.insert(index, Tick { left: left_style, at: fraction_at, label, is_idle_period: is_idle });
             }
         };
         match scale {
-            Scale::Clock => {
+            TimeScale::Linear => {
                 let horizon = self.horizon as u64;
-                let step = digits::ruler_step(horizon, ((width / 84.0) as u64).max(2));
+                let step = format::ruler_step(horizon, ((width / 84.0) as u64).max(2));
                 for tick in 0..=horizon / step {
-                    put(self.at(Time(tick * step)) * width, digits::tick(tick * step, step), false);
+                    try_add(self.fraction_at(Time(tick * step)) * width, format::tick_label(tick * step, step), false);
                 }
             }
-            Scale::Story => {
-                put(0.0, "0".into(), false);
-                let mut told = vec![digits::thousandths(Time::ZERO)];
+            TimeScale::Paced => {
+                try_add(0.0, "0".into(), false);
+                let mut used_labels = vec![format::seconds_millis(Time::ZERO)];
                 for &instant in instants {
-                    // Two of one millisecond would read the same.
-                    let words = digits::thousandths(instant);
-                    if !told.contains(&words) {
-                        told.push(words.clone());
-                        put(self.at(instant) * width, words, false);
+                    // Instants within one millisecond have the same label.
+                    let label = format::seconds_millis(instant);
+                    if !used_labels.contains(&label) {
+                        used_labels.push(label.clone());
+                        try_add(self.fraction_at(instant) * width, label, false);
                     }
                 }
-                for &(from, to) in self.silences.iter().filter(|(from, to)| to.since(*from) >= WORTH_SAYING) {
-                    let middle = (self.at(from) + self.at(to)) / 2.0 * width;
-                    put(middle, format!("▸▸ {}", digits::span_text(to.since(from))), true);
+                for &(from, to) in self.idle_periods.iter().filter(|(from, to)| to.since(*from) >= MIN_LABELLED_IDLE) {
+                    let middle = (self.fraction_at(from) + self.fraction_at(to)) / 2.0 * width;
+                    try_add(middle, format!("▸▸ {}", format::duration(to.since(from))), true);
                 }
             }
         }
@@ -166,13 +173,12 @@ impl Axis {
     }
 }
 
-/// Between labels, in pixels.
-const GAP: f64 = 10.0;
-const WORTH_SAYING: Span = Span::seconds(1);
+const LABEL_GAP_PX: f64 = 10.0;
+const MIN_LABELLED_IDLE: Span = Span::seconds(1);
 
-/// About how long a label of the ruler is, in pixels: it is set in a font whose digits are all as wide.
-fn text_width(words: &str) -> f64 {
-    words.chars().count() as f64 * 6.7
+/// Estimates a label's width in pixels. The ruler's font has tabular digits.
+fn text_width(label: &str) -> f64 {
+    label.chars().count() as f64 * 6.7
 }
 
 #[cfg(test)]
@@ -182,12 +188,8 @@ mod tests {
     use super::*;
 
     fn timeline() -> TimelineView {
-        let stretch = |until, screen_ms, silence| PaceSegment {
-            until: Time(until),
-            screen_ms,
-            is_idle: silence,
-            is_burst: !silence,
-        };
+        let stretch =
+            |until, screen_ms, is_idle| PaceSegment { until: Time(until), screen_ms, is_idle, is_burst: !is_idle };
         TimelineView {
             end: Time(20_000_000),
             pacing: vec![
@@ -201,19 +203,19 @@ mod tests {
     }
 
     #[test]
-    fn a_beat_of_a_millisecond_is_wider_than_a_silence_of_seconds() {
-        let axis = Axis::new(Scale::Story, &timeline(), Time::ZERO);
-        let width = |from, to| axis.at(Time(to)) - axis.at(Time(from));
+    fn a_short_burst_is_wider_than_a_long_idle_period() {
+        let axis = TimeAxis::new(TimeScale::Paced, &timeline(), Time::ZERO);
+        let width = |from, to| axis.fraction_at(Time(to)) - axis.fraction_at(Time(from));
         assert!(width(1_000_000, 1_001_000) > width(1_001_000, 19_000_000));
-        assert_eq!(axis.at(Time(20_000_000)), 1.0);
+        assert_eq!(axis.fraction_at(Time(20_000_000)), 1.0);
     }
 
     #[test]
-    fn places_and_times_agree() {
-        for scale in [Scale::Story, Scale::Clock] {
-            let axis = Axis::new(scale, &timeline(), Time(500_000));
+    fn times_round_trip_through_fractions() {
+        for scale in [TimeScale::Paced, TimeScale::Linear] {
+            let axis = TimeAxis::new(scale, &timeline(), Time(500_000));
             for time in [0, 400_000, 1_000_300, 7_000_000, 20_000_000] {
-                let again = axis.time(axis.at(Time(time)));
+                let again = axis.time_at(axis.fraction_at(Time(time)));
                 assert!(again.0.abs_diff(time) <= 1, "{time} and {again}");
             }
         }
@@ -222,21 +224,22 @@ mod tests {
     #[test]
     fn labels_never_collide() {
         let instants: Vec<Time> = (0..60).map(|n| Time(n * 333_333)).collect();
-        for scale in [Scale::Story, Scale::Clock] {
+        for scale in [TimeScale::Paced, TimeScale::Linear] {
             for width in [60.0, 200.0, 390.0, 1_240.0] {
-                let axis = Axis::new(scale, &timeline(), Time::ZERO);
+                let axis = TimeAxis::new(scale, &timeline(), Time::ZERO);
                 let ticks = axis.ticks(scale, width, &instants);
                 assert!(!ticks.is_empty());
                 for two in ticks.windows(2) {
-                    assert!(two[0].left + text_width(&two[0].words) < two[1].left, "{two:?}");
+                    assert!(two[0].left + text_width(&two[0].label) < two[1].left, "{two:?}");
                 }
             }
         }
     }
 
     #[test]
-    fn the_scale_of_a_growing_run_stands_still_for_a_while() {
-        let growing = |end| Axis::new(Scale::Story, &TimelineView { end: Time(end), ..timeline() }, Time(end)).length();
+    fn the_horizon_of_a_growing_run_extends_in_steps() {
+        let growing =
+            |end| TimeAxis::new(TimeScale::Paced, &TimelineView { end: Time(end), ..timeline() }, Time(end)).length();
         assert_eq!(growing(20_100_000), growing(20_200_000));
     }
 }

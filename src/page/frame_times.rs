@@ -1,51 +1,50 @@
-//! How long the main thread works for each animation frame: the page's own performance figure.
+//! Statistics of the main thread's time per animation frame, over a sliding window.
 
 use itertools::Itertools;
 
-const KEPT: usize = 240;
+const WINDOW_FRAMES: usize = 240;
 
 #[derive(Debug, Default)]
 pub struct FrameTimes {
     recent: Vec<f64>,
     next: usize,
-    /// When they were told last.
-    told: f64,
+    last_published_ms: f64,
 }
 
+/// Frame times in milliseconds.
 #[derive(Debug, PartialEq)]
-pub struct Figures {
+pub struct FrameStats {
     pub median: f64,
-    /// Nineteen of twenty frames took no longer.
     pub p95: f64,
     pub worst: f64,
 }
 
 impl FrameTimes {
     pub fn add(&mut self, milliseconds: f64) {
-        if self.recent.len() < KEPT {
+        if self.recent.len() < WINDOW_FRAMES {
             self.recent.push(milliseconds);
         } else {
             self.recent[self.next] = milliseconds;
         }
-        self.next = (self.next + 1) % KEPT;
+        self.next = (self.next + 1) % WINDOW_FRAMES;
     }
 
-    pub fn figures(&self) -> Option<Figures> {
+    pub fn stats(&self) -> Option<FrameStats> {
         let times = self.recent.iter().copied().sorted_by(f64::total_cmp).collect_vec();
-        let at = |share: usize| times.get(times.len() * share / 100).copied();
-        Some(Figures { median: at(50)?, p95: at(95)?, worst: *times.last()? })
+        let percentile = |percent: usize| times.get(times.len() * percent / 100).copied();
+        Some(FrameStats { median: percentile(50)?, p95: percentile(95)?, worst: *times.last()? })
     }
 
-    /// The figures as attributes of the body, once a second, for tests and the curious.
-    pub fn tell(&mut self, now: f64) {
-        if now - self.told < 1000.0 {
+    /// Writes the statistics to `data-frame-*` attributes of the body, at most once a second. Tests read them.
+    pub fn publish(&mut self, now: f64) {
+        if now - self.last_published_ms < 1000.0 {
             return;
         }
-        self.told = now;
-        if let (Some(body), Some(figures)) = (gloo::utils::document().body(), self.figures()) {
-            let _ = body.set_attribute("data-frame-median-ms", &format!("{:.2}", figures.median));
-            let _ = body.set_attribute("data-frame-p95-ms", &format!("{:.2}", figures.p95));
-            let _ = body.set_attribute("data-frame-worst-ms", &format!("{:.2}", figures.worst));
+        self.last_published_ms = now;
+        if let (Some(body), Some(stats)) = (gloo::utils::document().body(), self.stats()) {
+            let _ = body.set_attribute("data-frame-median-ms", &format!("{:.2}", stats.median));
+            let _ = body.set_attribute("data-frame-p95-ms", &format!("{:.2}", stats.p95));
+            let _ = body.set_attribute("data-frame-worst-ms", &format!("{:.2}", stats.worst));
         }
     }
 }
@@ -55,13 +54,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn old_frames_are_forgotten() {
+    fn old_frames_leave_the_window() {
         let mut times = FrameTimes::default();
-        assert_eq!(times.figures(), None);
+        assert_eq!(times.stats(), None);
         times.add(90.0);
-        for _ in 0..KEPT {
+        for _ in 0..WINDOW_FRAMES {
             times.add(2.0);
         }
-        assert_eq!(times.figures(), Some(Figures { median: 2.0, p95: 2.0, worst: 2.0 }));
+        assert_eq!(times.stats(), Some(FrameStats { median: 2.0, p95: 2.0, worst: 2.0 }));
     }
 }

@@ -1,48 +1,62 @@
-//! The page: what is seen of a run and how one acts in it. It knows the lab's frames and no protocol.
+//! The web UI, written with Yew. It displays the views that a worker computes and turns user input into requests.
 //!
-//! In reading order: `state` (what the chrome knows), `intent` (what a person wants), `driver` (a run on the
-//! screen, with its clock and picture), `desk` (what belongs to no run), `animation` (its frames), `workers` (who is asked), `trail` (the trace, and what can be read from it), `stage` (the picture), `panels`
-//! (the chrome around it), `present` (the same for a projector), `recording` (a recorded history on the whole page); `incident` and
-//! `lecture` are what is made of runs, `pair` shows two of them. `words` has all texts, `browser` what the page has of it.
+//! Data flows in one direction:
+//!
+//! 1. A click or key press becomes an `Intent` (module `intent`).
+//! 2. Its handler updates the `AppState` (module `state`) or calls the `Driver` (module `driver`).
+//! 3. The driver sends requests to its worker (module `workers`) and paints each reply on the [`stage`].
+//! 4. The driver emits a `DriverEvent`, which updates the state, and Yew renders the `panels` from it.
+//!
+//! `trace_cache` holds the fetched part of the trace, `app_services` the background workers, [`strings`] every UI text,
+//! and `browser` the wrappers of browser APIs.
+//!
+//! # Invariants
+//!
+//! - The page runs no simulation and names no protocol. It draws any system from its frames.
+//! - Anything that changes on every animation frame (the canvas, the clock, the playhead) bypasses the virtual DOM.
+//! - The worker owns the run. The page keeps its script, so a new worker can resume if one dies.
 
 mod animation;
 mod app;
 mod axis;
 mod browser;
-mod desk;
+mod app_services;
 mod driver;
 mod frame_times;
 mod hooks;
-mod incident;
+mod incident_report;
 mod intent;
-mod knife;
-mod lecture;
+mod cut_key;
+mod presentation;
 mod manual;
-mod pair;
+mod side_by_side;
 mod panels;
-mod present;
+mod projector;
 mod recording;
-mod reports;
-mod seat;
+mod driver_events;
+mod driver_sync;
 pub mod stage;
 mod state;
 mod tint;
-mod trail;
-pub mod words;
+mod trace_cache;
+pub mod strings;
 mod workers;
 
-/// Replaces what index.html shows; its picture stays until there is a better one.
+/// Mounts the manual, the side-by-side page or the main page, depending on the URL. The static picture from index.html
+/// stays until the first frame arrives.
 pub fn start() {
-    browser::theme::project(false);
+    browser::theme::set_projector(false);
     let document = gloo::utils::document();
-    let Some(place) = document.get_element_by_id("page") else { return };
-    let first = document.get_element_by_id("first").map_or_else(String::new, |first| first.outer_html());
-    place.set_inner_html("");
-    if let Some(name) = manual::requested() {
-        wasm_bindgen_futures::spawn_local(manual::show(place, name));
-    } else if browser::fragment::both().is_some() {
-        yew::Renderer::<pair::Pair>::with_root(place).render();
+    let Some(root) = document.get_element_by_id("page") else { return };
+    let first_picture =
+        document.get_element_by_id("first").map_or_else(String::new, |first_picture| first_picture.outer_html());
+    root.set_inner_html("");
+    if let Some(name) = manual::requested_page() {
+        wasm_bindgen_futures::spawn_local(manual::show(root, name));
+    } else if browser::fragment::side_by_side().is_some() {
+        yew::Renderer::<side_by_side::SideBySideApp>::with_root(root).render();
     } else {
-        yew::Renderer::<app::App>::with_root_and_props(place, app::AppProps { first: first.into() }).render();
+        yew::Renderer::<app::App>::with_root_and_props(root, app::AppProps { first_picture: first_picture.into() })
+            .render();
     }
 }

@@ -1,4 +1,4 @@
-//! The page's program: in a browser, never in a worker.
+//! The entry point of the page's wasm binary, which runs on the browser's main thread.
 
 fn main() {
     page::start();

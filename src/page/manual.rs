@@ -5,36 +5,35 @@ use web_sys::Element;
 
 use crate::browser::{files, fragment};
 
-/// The manual's first page.
-pub const START: &str = "using";
+pub const START_PAGE: &str = "using";
 
-pub fn address(name: &str) -> String {
+pub fn url(name: &str) -> String {
     format!("?manual={name}")
 }
 
-/// The address of the page that says what is modelled of a system.
-pub fn system_address(system: &str) -> String {
-    address(&format!("systems/{system}"))
+/// Returns the URL of the manual page that describes a system's model.
+pub fn system_url(system: &str) -> String {
+    url(&format!("systems/{system}"))
 }
 
-/// The page that the address asks for, if any.
-pub fn requested() -> Option<String> {
-    // The name becomes part of a path, and the file is shown as HTML: nothing may lead out of the manual's folder.
+/// Returns the name of the manual page in the current URL, if any.
+pub fn requested_page() -> Option<String> {
+    // The name becomes part of a path and the file is inserted as HTML, so it must not escape the manual's folder.
     let is_plain = |name: &str| name.chars().all(|char| char.is_ascii_alphanumeric() || "-_/".contains(char));
-    fragment::parameter("manual").map(|name| if is_plain(&name) { name } else { START.to_owned() })
+    fragment::query_parameter("manual").map(|name| if is_plain(&name) { name } else { START_PAGE.to_owned() })
 }
 
-/// Shows the page in `place`; for an unknown name, the first page.
-pub async fn show(place: Element, name: String) {
-    let html = match files::text(&format!("manual/{name}.html")).await {
+/// Loads a page into `root`. An unknown name shows the start page.
+pub async fn show(root: Element, name: String) {
+    let html = match files::load_text(&format!("manual/{name}.html")).await {
         Some(html) => Some(html),
-        None => files::text(&format!("manual/{START}.html")).await,
+        None => files::load_text(&format!("manual/{START_PAGE}.html")).await,
     };
-    place.set_class_name("manual");
-    place.set_inner_html(
+    root.set_class_name("manual");
+    root.set_inner_html(
         html.as_deref().unwrap_or("<p role=\"alert\">The manual could not be loaded. Reload the page.</p>"),
     );
-    if let Some(title) = place.query_selector("h1").ok().flatten().and_then(|heading| heading.text_content()) {
+    if let Some(title) = root.query_selector("h1").ok().flatten().and_then(|heading| heading.text_content()) {
         document().set_title(&format!("{title} · Netsplit"));
     }
     // The browser looked for the anchor before the content was there.

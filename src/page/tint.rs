@@ -1,17 +1,17 @@
-//! Hue is epoch, and nothing else: four tints in a cycle, and a neutral one for "none yet".
+//! Epoch colours. Hue encodes only the epoch: four tints in rotation, and a neutral one for no epoch.
 
 use describe::Epoch;
 
-/// Which of the five tints belongs to an epoch: 1 to 4 in turn, 0 where there is none.
-pub fn tint(epoch: Option<Epoch>) -> usize {
+/// Returns 1 to 4 in rotation, or 0 for no epoch and for epoch 0.
+pub fn tint_index(epoch: Option<Epoch>) -> usize {
     match epoch {
         Some(Epoch { number, .. }) if number > 0 => ((number - 1) % 4) as usize + 1,
         _ => 0,
     }
 }
 
-/// What stands on the chip: `e4`.
-pub fn chip(epoch: Epoch) -> String {
+/// Returns an epoch's short label, such as `e4`.
+pub fn epoch_label(epoch: Epoch) -> String {
     format!("{}{}", epoch.kind.letter(), epoch.number)
 }
 
@@ -22,9 +22,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn neighbours_never_share_a_tint() {
-        let tints: Vec<usize> = (0..=9).map(|number| tint(Some(Epoch { kind: EpochKind::Epoch, number }))).collect();
+    fn consecutive_epochs_have_different_tints() {
+        let tints: Vec<usize> =
+            (0..=9).map(|number| tint_index(Some(Epoch { kind: EpochKind::Epoch, number }))).collect();
         assert_eq!(tints, [0, 1, 2, 3, 4, 1, 2, 3, 4, 1]);
-        assert_eq!(tint(None), 0);
+        assert_eq!(tint_index(None), 0);
     }
 }

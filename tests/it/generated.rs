@@ -5,12 +5,12 @@ use catalogue::{OPENING, SIDE_BY_SIDE, SYSTEMS};
 use engine::script::Script;
 use engine::system::{self, RecordOptions};
 use expect_test::expect_file;
-use page::stage::place::layout::Screen;
-use page::stage::svg::picture;
+use page::stage::placement::layout::Screen;
+use page::stage::svg::render_svg;
 
 /// Stage sizes that fit most screens, by their CSS class.
 const STAGES: [(&str, Screen, (f64, f64)); 2] =
-    [("wide", Screen::Desk, (1_000.0, 620.0)), ("narrow", Screen::Phone, (390.0, 400.0))];
+    [("wide", Screen::Desktop, (1_000.0, 620.0)), ("narrow", Screen::Phone, (390.0, 400.0))];
 
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
@@ -34,8 +34,8 @@ fn the_first_picture_is_the_first_frame_of_the_opening_scenario() {
     let text = system::scenario(catalogue::find(system).expect("a system"), scenario).expect("a scenario");
     let (system, settings) = catalogue::settings(&Script::parse(text).expect("a script")).expect("valid settings");
     let frame = system.start(&settings, RecordOptions::default()).frame();
-    let pictures =
-        STAGES.map(|(name, screen, size)| format!("<div class=\"{name}\">{}</div>\n", picture(&frame, screen, size)));
+    let pictures = STAGES
+        .map(|(name, screen, size)| format!("<div class=\"{name}\">{}</div>\n", render_svg(&frame, screen, size)));
     let (title, caption) = (escaped(&system::title(text, scenario)), escaped(&system::caption(text)));
     let html = format!("{}<p><b>{title}</b> {caption}</p>\n", pictures.concat());
     expect_file!["../../static/generated/opening.html"].assert_eq(&html);

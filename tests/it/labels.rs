@@ -4,16 +4,16 @@ use describe::NodeKind;
 use engine::schedule::Schedule;
 use engine::system::{self, RecordOptions};
 use lab::timeline::Timeline;
-use page::stage::place::layout::Screen;
-use page::stage::svg::words;
+use page::stage::placement::layout::Screen;
+use page::stage::svg::label_boxes;
 use sim::{Settings, Time};
 use worker_api::frame::Position;
 
 /// The stage of a page and of a projector, in windows of 1280, 1440 and 1920 pixels.
 const STAGES: [(Screen, (f64, f64)); 6] = [
-    (Screen::Desk, (924.0, 499.0)),
-    (Screen::Desk, (1_040.0, 599.0)),
-    (Screen::LargeDesk, (1_392.0, 718.0)),
+    (Screen::Desktop, (924.0, 499.0)),
+    (Screen::Desktop, (1_040.0, 599.0)),
+    (Screen::LargeDesktop, (1_392.0, 718.0)),
     (Screen::Projector, (880.0, 511.0)),
     (Screen::Projector, (990.0, 574.0)),
     (Screen::Projector, (1_320.0, 766.0)),
@@ -30,11 +30,11 @@ fn everybody_who_votes_has_words_and_none_lie_over_others() {
             run.seek(Position { time: Time(step * 2_000), seq: u32::MAX }, u64::MAX);
             let frame = run.engine().frame();
             for (screen, size) in STAGES {
-                let words = words(&frame, screen, size);
+                let words = label_boxes(&frame, screen, size);
                 let place = format!("{voters} voters at {} ms, {screen:?} {size:?}", step * 2);
                 for (i, (node, area)) in words.iter().enumerate() {
                     for (other, theirs) in &words[i + 1..] {
-                        assert_eq!(area.shared(theirs), 0.0, "{place}: {node:?} and {other:?}");
+                        assert_eq!(area.overlap(theirs), 0.0, "{place}: {node:?} and {other:?}");
                     }
                 }
                 let servers = frame.nodes.iter().filter(|node| node.kind != NodeKind::Client);

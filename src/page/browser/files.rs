@@ -12,22 +12,22 @@ use web_sys::{Response, window};
 use worker_api::{Reply, Request};
 
 use super::site;
-use crate::workers::beside;
+use crate::workers::on_demand;
 
 /// `None` if there is no such file or it cannot be loaded.
-pub async fn bytes(path: &str) -> Option<Vec<u8>> {
-    match site::published() {
+pub async fn load_bytes(path: &str) -> Option<Vec<u8>> {
+    match site::published_folder() {
         Some(folder) => download(&format!("{folder}/{path}")).await,
         None => generate(path).await,
     }
 }
 
-pub async fn text(path: &str) -> Option<String> {
-    String::from_utf8(bytes(path).await?).ok()
+pub async fn load_text(path: &str) -> Option<String> {
+    String::from_utf8(load_bytes(path).await?).ok()
 }
 
-async fn download(address: &str) -> Option<Vec<u8>> {
-    let response: Response = JsFuture::from(window()?.fetch_with_str(address)).await.ok()?.dyn_into().ok()?;
+async fn download(url: &str) -> Option<Vec<u8>> {
+    let response: Response = JsFuture::from(window()?.fetch_with_str(url)).await.ok()?.dyn_into().ok()?;
     let bytes = JsFuture::from(response.ok().then(|| response.array_buffer().ok())??).await.ok()?;
     Some(Uint8Array::new(&bytes).to_vec())
 }
@@ -35,7 +35,7 @@ async fn download(address: &str) -> Option<Vec<u8>> {
 async fn generate(path: &str) -> Option<Vec<u8>> {
     let (sender, receiver) = oneshot::channel();
     let sender = Cell::new(Some(sender));
-    let _worker = beside::request(Request::File { path: path.to_owned() }, move |reply| {
+    let _worker = on_demand::start(Request::File { path: path.to_owned() }, move |reply| {
         if let Some(sender) = sender.take() {
             let _ = sender.send(reply);
         }

@@ -1,4 +1,4 @@
-//! The address: a run travels in its fragment.
+//! The page's URL, whose fragment identifies the run.
 
 use gloo::timers::callback::Timeout;
 use js_sys::{Array, Reflect};
@@ -6,91 +6,88 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, BlobPropertyBag, Clipboard, HtmlElement, Url, UrlSearchParams, window};
 
-/// What stands behind `#`, if anything.
+/// Returns the fragment without `#`, or `None` if it is empty.
 pub fn current() -> Option<String> {
     let hash = window()?.location().hash().ok()?;
     let fragment = hash.trim_start_matches('#');
     (!fragment.is_empty()).then(|| fragment.to_string())
 }
 
-/// A parameter of the address's query.
-pub fn parameter(name: &str) -> Option<String> {
+pub fn query_parameter(name: &str) -> Option<String> {
     UrlSearchParams::new_with_str(&window()?.location().search().ok()?).ok()?.get(name)
 }
 
-/// `system/scenario`: one by its name. No shared run has a slash.
-pub fn named(fragment: &str) -> Option<(String, String)> {
+/// Parses `system/scenario`. The fragment of a shared run never contains a slash.
+pub fn parse_scenario(fragment: &str) -> Option<(String, String)> {
     fragment.split_once('/').map(|(system, name)| (system.into(), name.into()))
 }
 
-/// Two runs have a page of their own, and their addresses this sign.
-const BOTH: &str = "both";
+const SIDE_BY_SIDE_PREFIX: &str = "both";
 
-/// What stands behind that sign; none where the address is of one run.
-pub fn both() -> Option<String> {
+/// Returns the fragment after the side-by-side prefix, or `None` if the URL is not for that page.
+pub fn side_by_side() -> Option<String> {
     let fragment = current()?;
-    let rest = fragment.strip_prefix(BOTH)?;
+    let rest = fragment.strip_prefix(SIDE_BY_SIDE_PREFIX)?;
     rest.strip_prefix('=').or(rest.is_empty().then_some(rest)).map(str::to_owned)
 }
 
-pub fn put_both(runs: &str) {
-    put(&format!("{BOTH}={runs}"));
+pub fn replace_side_by_side(runs: &str) {
+    replace(&format!("{SIDE_BY_SIDE_PREFIX}={runs}"));
 }
 
-/// Goes to another address of this page, as a link does.
-pub fn go(fragment: &str) {
+/// Sets the fragment and adds a history entry, as following a link does.
+pub fn navigate(fragment: &str) {
     if let Some(window) = window() {
         let _ = window.location().set_hash(fragment);
     }
 }
 
-/// Goes to the page for two runs.
-pub fn go_to_both() {
-    go(BOTH);
+/// Navigates to the side-by-side page, which loads its runs from session storage.
+pub fn navigate_to_side_by_side() {
+    navigate(SIDE_BY_SIDE_PREFIX);
 }
 
-pub fn go_to_pair(runs: &str) {
-    go(&format!("{BOTH}={runs}"));
+pub fn navigate_to_pair(runs: &str) {
+    navigate(&format!("{SIDE_BY_SIDE_PREFIX}={runs}"));
 }
 
-/// Puts a run, or the name of a scenario, into the address without a step in the browser's history.
-pub fn put(fragment: &str) {
-    replace(&format!("#{fragment}"));
+/// Sets the fragment without adding a history entry.
+pub fn replace(fragment: &str) {
+    replace_url(&format!("#{fragment}"));
 }
 
 pub fn clear() {
     if current().is_some() {
-        replace(&bare());
+        replace_url(&path());
     }
 }
 
-/// The whole of it, for whoever is elsewhere.
-pub fn bare_address() -> String {
-    let address = address();
-    address.split_once('#').map_or(address.clone(), |(bare, _)| bare.to_owned())
+/// Returns the absolute URL without the fragment.
+pub fn base_url() -> String {
+    let full = url();
+    full.split_once('#').map_or(full.clone(), |(base, _)| base.to_owned())
 }
 
-/// The page's address without a run.
-pub fn bare() -> String {
+/// Returns the URL's path, without query or fragment.
+pub fn path() -> String {
     window().and_then(|window| window.location().pathname().ok()).unwrap_or_else(|| ".".into())
 }
 
-fn replace(address: &str) {
+fn replace_url(url: &str) {
     if let Some(history) = window().and_then(|window| window.history().ok()) {
         let state = history.state().unwrap_or_default();
-        let _ = history.replace_state_with_url(&state, "", Some(address));
+        let _ = history.replace_state_with_url(&state, "", Some(url));
     }
 }
 
-pub fn address() -> String {
+pub fn url() -> String {
     window().and_then(|window| window.location().href().ok()).unwrap_or_default()
 }
 
-/// The person asked for the same page again.
 pub fn is_reload() -> bool {
     let performance: JsValue = window().and_then(|window| window.performance()).into();
     let navigation = Reflect::get(&performance, &"navigation".into());
-    // Of `PerformanceNavigation`: 1 is a reload.
+    // 1 is `PerformanceNavigation.TYPE_RELOAD`.
     navigation.and_then(|navigation| Reflect::get(&navigation, &"type".into())).is_ok_and(|kind| kind == 1.0)
 }
 
@@ -100,40 +97,38 @@ pub fn reload() {
     }
 }
 
-/// Hands a text to the person as a file.
-pub fn download(name: &str, text: &str) {
-    hand_over(name, &text_address(text));
+/// Downloads text as a file called `name`.
+pub fn download_text(name: &str, text: &str) {
+    click_download_link(name, &text_data_url(text));
 }
 
-/// Hands a page to the person as a file, however large it is.
-pub fn download_page(name: &str, page: &str) {
+/// Downloads HTML as a file called `name`. It uses a blob, since data URLs are limited in size.
+pub fn download_html(name: &str, page: &str) {
     let kind = BlobPropertyBag::new();
     kind.set_type("text/html;charset=utf-8");
     let blob = Blob::new_with_str_sequence_and_options(&Array::of1(&page.into()), &kind);
-    if let Some(address) = blob.ok().and_then(|blob| Url::create_object_url_with_blob(&blob).ok()) {
-        hand_over(name, &address);
-        // The browser has it as soon as the click is through.
-        Timeout::new(60_000, move || drop(Url::revoke_object_url(&address))).forget();
+    if let Some(url) = blob.ok().and_then(|blob| Url::create_object_url_with_blob(&blob).ok()) {
+        click_download_link(name, &url);
+        // The browser has read the blob long before then.
+        Timeout::new(60_000, move || drop(Url::revoke_object_url(&url))).forget();
     }
 }
 
-fn hand_over(name: &str, address: &str) {
+fn click_download_link(name: &str, url: &str) {
     let link = gloo::utils::document().create_element("a").ok().and_then(|link| link.dyn_into::<HtmlElement>().ok());
     if let Some(link) = link {
-        let _ = link.set_attribute("href", address);
+        let _ = link.set_attribute("href", url);
         let _ = link.set_attribute("download", name);
         link.click();
     }
 }
 
-/// A text as an address that needs no server.
-pub fn text_address(text: &str) -> String {
+pub fn text_data_url(text: &str) -> String {
     format!("data:text/plain;charset=utf-8,{}", js_sys::encode_uri_component(text))
 }
 
-/// Puts a text into the clipboard; false where that is not allowed, or where there is none: a page that was not served
-/// securely.
-pub async fn copied(text: &str) -> bool {
+/// Returns false if permission is denied or there is no clipboard, as on a page that is not served securely.
+pub async fn copy_to_clipboard(text: &str) -> bool {
     match clipboard() {
         Some(clipboard) => JsFuture::from(clipboard.write_text(text)).await.is_ok(),
         None => false,

@@ -6,5 +6,5 @@ use super::files;
 
 /// `None` if it cannot be loaded.
 pub async fn fetch(language: &str) -> Option<Vec<SystemInfo>> {
-    decode(&files::bytes(&format!("menu/{language}.bin")).await?)
+    decode(&files::load_bytes(&format!("menu/{language}.bin")).await?)
 }

@@ -1,13 +1,12 @@
-//! What the page has of its browser: the address, what is kept between visits, light or dark and the language, and files
-//! that lie beside it.
+//! Wrappers of browser APIs: the URL and history, storage, theme and language, and the site's files.
 
-pub mod entries;
+pub mod history;
 pub mod files;
 pub mod fragment;
-pub mod given;
-pub mod memory;
+pub mod given_file;
+pub mod storage;
 pub mod menu;
-pub mod notes;
+pub mod speaker_notes;
 pub mod site;
 pub mod theme;
 pub mod translation;

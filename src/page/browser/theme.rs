@@ -1,47 +1,47 @@
-//! Light or dark, and the language: as the system says, until a person says otherwise.
+//! Colour theme and language. Both follow the system's preference until the user chooses.
 
 use js_sys::{Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Element, MediaQueryList, window};
 
-use super::memory;
-use crate::words::Words;
+use super::storage;
+use crate::strings::Strings;
 
 fn root() -> Option<Element> {
     window()?.document()?.document_element()
 }
 
-pub fn query(media: &str) -> Option<MediaQueryList> {
+pub fn media_query(media: &str) -> Option<MediaQueryList> {
     window()?.match_media(media).ok()?
 }
 
-/// As a person chose, or else as the system says.
-fn suit() {
-    let dark = || query("(prefers-color-scheme: dark)").is_some_and(|list| list.matches());
-    set(&memory::theme().unwrap_or_else(|| if dark() { "dark" } else { "light" }.to_owned()));
+/// Applies the user's theme, or else the system's.
+fn apply_preferred() {
+    let dark = || media_query("(prefers-color-scheme: dark)").is_some_and(|list| list.matches());
+    set(&storage::theme().unwrap_or_else(|| if dark() { "dark" } else { "light" }.to_owned()));
 }
 
 pub fn toggle() {
     let dark = root().and_then(|root| root.get_attribute("data-theme")).as_deref() == Some("dark");
     let other = if dark { "light" } else { "dark" };
-    memory::remember_theme(other);
+    storage::save_theme(other);
     set(other);
 }
 
-/// A projector is light, whatever the room's screens are; afterwards everything is as before.
-pub fn project(on: bool) {
-    if on { set("light") } else { suit() }
+/// Forces the light theme for a projector, or restores the preferred one.
+pub fn set_projector(enabled: bool) {
+    if enabled { set("light") } else { apply_preferred() }
 }
 
-/// Calls back once the page's own letters have arrived: what was measured with others is measured again.
-pub fn on_fonts(then: impl FnOnce() + 'static) {
+/// Calls back once the web fonts have loaded, which invalidates earlier text measurements.
+pub fn on_fonts_loaded(callback: impl FnOnce() + 'static) {
     let document: JsValue = gloo::utils::document().into();
     let ready = Reflect::get(&document, &"fonts".into()).and_then(|fonts| Reflect::get(&fonts, &"ready".into()));
     if let Some(ready) = ready.ok().and_then(|ready| ready.dyn_into::<Promise>().ok()) {
         spawn_local(async move {
             let _ = JsFuture::from(ready).await;
-            then();
+            callback();
         });
     }
 }
@@ -52,13 +52,13 @@ fn set(theme: &str) {
     }
 }
 
-pub fn set_language(words: &Words) {
+pub fn set_language(strings: &Strings) {
     if let Some(root) = root() {
-        let _ = root.set_attribute("lang", words.language_tag);
+        let _ = root.set_attribute("lang", strings.language_tag);
     }
 }
 
-pub fn suited_words() -> &'static Words {
-    let language = memory::language().or_else(|| window()?.navigator().language());
-    Words::suited(&language.unwrap_or_default())
+pub fn preferred_strings() -> &'static Strings {
+    let language = storage::language().or_else(|| window()?.navigator().language());
+    Strings::for_language(&language.unwrap_or_default())
 }

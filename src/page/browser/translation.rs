@@ -11,10 +11,10 @@ use text::Catalog;
 use worker_api::{Reply, translated};
 
 use super::files;
-use crate::words::Words;
+use crate::strings::Strings;
 
-pub struct Language {
-    words: Cell<&'static Words>,
+pub struct Translator {
+    strings: Cell<&'static Strings>,
     /// The table that all systems share, once it is loaded.
     common: RefCell<Option<String>>,
     /// The loaded tables, by system name.
@@ -22,27 +22,27 @@ pub struct Language {
     catalog: RefCell<Rc<Catalog>>,
 }
 
-impl Language {
-    pub fn new(words: &'static Words) -> Language {
-        Language {
-            words: Cell::new(words),
+impl Translator {
+    pub fn new(strings: &'static Strings) -> Translator {
+        Translator {
+            strings: Cell::new(strings),
             common: RefCell::default(),
             systems: RefCell::default(),
             catalog: RefCell::default(),
         }
     }
 
-    pub fn speak(&self, words: &'static Words) {
-        self.words.set(words);
+    pub fn set_language(&self, strings: &'static Strings) {
+        self.strings.set(strings);
     }
 
     /// Whether a system's texts can be shown in the current language without loading a table.
-    pub fn knows(&self, system: &str) -> bool {
-        !self.words.get().is_translated() || self.systems.borrow().contains_key(system)
+    pub fn is_loaded(&self, system: &str) -> bool {
+        !self.strings.get().is_translated() || self.systems.borrow().contains_key(system)
     }
 
     /// Loads a system's table, and the common one if necessary. Returns false if either cannot be fetched.
-    pub async fn learn(&self, system: &str) -> bool {
+    pub async fn load(&self, system: &str) -> bool {
         let loaded = self.common.borrow().clone();
         let common = async { if loaded.is_some() { loaded } else { fetch("common").await } };
         let (Some(common), Some(table)) = join(common, fetch(system)).await else { return false };
@@ -58,7 +58,7 @@ impl Language {
 
     /// Replaces every text in `value` with its translation.
     pub fn translate<T: Clone + Serialize + DeserializeOwned>(&self, value: &mut T) {
-        if self.words.get().is_translated() {
+        if self.strings.get().is_translated() {
             *value = translated(value, &self.catalog.borrow());
         }
     }
@@ -66,7 +66,7 @@ impl Language {
     /// Like [`Language::translate`]. It also translates the nodes' roles, which the page looks up in the translated glossary.
     pub fn translate_reply(&self, reply: &mut Reply) {
         self.translate(reply);
-        if let (Reply::View(view), true) = (reply, self.words.get().is_translated()) {
+        if let (Reply::View(view), true) = (reply, self.strings.get().is_translated()) {
             let catalog = self.catalog.borrow();
             for node in &mut view.frame.nodes {
                 if let Some(term) = catalog.get(&node.view.role) {
@@ -78,5 +78,5 @@ impl Language {
 }
 
 async fn fetch(table: &str) -> Option<String> {
-    files::text(&format!("chinese/{table}.txt")).await
+    files::load_text(&format!("chinese/{table}.txt")).await
 }

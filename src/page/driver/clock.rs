@@ -1,4 +1,4 @@
-//! The virtual clock: how fast it goes, and what playing comes to.
+//! Playback: advances simulated time on each animation frame, and decides when to pause or loop.
 
 use std::cell::{Cell, RefCell};
 
@@ -6,279 +6,287 @@ use describe::{Span, Time};
 use worker_api::frame::Position;
 use worker_api::{Pace, Request, View};
 
-use super::playback::{Metronome, Mode, Tempo};
-use super::{Driver, Report};
+use super::playback::{PlaybackMode, PlaybackSpeed, TimeAccumulator};
+use super::{Driver, DriverEvent};
 use crate::animation::performance_now;
-use crate::state::looping::LoopSpan;
-use crate::workers::engine::Engine;
+use crate::state::loop_range::LoopRange;
+use crate::workers::client::WorkerClient;
 
 #[derive(Default)]
-pub struct Clock {
-    playing: Cell<bool>,
-    tempo: Cell<Tempo>,
-    pub metronome: RefCell<Metronome>,
-    /// Reduced motion: it goes from beat to beat.
-    calm: Cell<bool>,
-    watched: Cell<Option<Watched>>,
-    /// The past of which all was told, and at which time that was so.
-    all_told: Cell<Option<(Past, Time)>>,
-    looping: Cell<Option<LoopSpan>>,
-    /// Where it is to stand still.
-    halt: Cell<Option<Position>>,
-    /// Something else is looked at: it stands still, and then goes on as it did.
-    held: Cell<bool>,
-    /// Somebody else moves it, at this pace.
-    conducted: Cell<Option<Pace>>,
-    /// It runs on until a condition holds.
-    pub looking: Cell<bool>,
+pub struct PlaybackClock {
+    is_playing: Cell<bool>,
+    speed: Cell<PlaybackSpeed>,
+    pub accumulator: RefCell<TimeAccumulator>,
+    /// With reduced motion, playback jumps from one segment to the next.
+    reduced_motion: Cell<bool>,
+    burst_playback: Cell<Option<BurstPlayback>>,
+    /// The branch version and time after which there is no more narration.
+    narration_end: Cell<Option<(BranchVersion, Time)>>,
+    loop_range: Cell<Option<LoopRange>>,
+    /// The position at which playback pauses.
+    stop_at: Cell<Option<Position>>,
+    /// Stops the clock while another view covers the run, without changing `is_playing`.
+    is_suspended: Cell<bool>,
+    /// Set while the side-by-side page advances this run, at a pace common to both runs.
+    external_pace: Cell<Option<Pace>>,
+    /// Whether a `Request::Until` is in progress.
+    pub is_searching: Cell<bool>,
 }
 
-/// What is played to the end of a beat that had something to tell.
+/// The state of playing until the end of the next burst that has narration.
 #[derive(Clone, Copy)]
-pub(super) struct Watched {
+pub(super) struct BurstPlayback {
     since: Time,
-    beat: Beat,
-    /// When waiting is given up, in milliseconds of waking time.
-    until: f64,
+    phase: BurstPhase,
+    /// The `performance.now()` at which to stop waiting for a burst.
+    deadline_ms: f64,
 }
 
-/// So long a person waits for something to be told, in milliseconds; then it goes to what is.
-const UNTOLD: f64 = 5_000.0;
+/// How long to wait for narration, in real time, before jumping to the next mark.
+const NARRATION_TIMEOUT_MS: f64 = 5_000.0;
 
 #[derive(Clone, Copy)]
-enum Beat {
-    Ahead { after: Time },
-    Within,
+enum BurstPhase {
+    Waiting { after: Time },
+    Playing,
 }
 
-impl Beat {
-    /// What is left of this one, if it can be seen; `rate` is virtual microseconds for a second of screen.
-    fn next(view: &View, rate: f64) -> Beat {
+impl BurstPhase {
+    /// Plays the rest of the current burst if that takes long enough to see, and otherwise waits for the next one.
+    /// `rate` is in simulated microseconds per real second.
+    fn initial(view: &View, rate: f64) -> BurstPhase {
         let left = view.pace.until.since(view.frame.at.time).0 as f64;
         match view.pace.is_burst {
-            true if left > rate * VISIBLE => Beat::Within,
-            true => Beat::Ahead { after: view.pace.until },
-            false => Beat::Ahead { after: Time::ZERO },
+            true if left > rate * MIN_VISIBLE_SECONDS => BurstPhase::Playing,
+            true => BurstPhase::Waiting { after: view.pace.until },
+            false => BurstPhase::Waiting { after: Time::ZERO },
         }
     }
 }
 
-/// A silence that goes on for so long ends with nothing that one could wait for.
-const FOR_GOOD: Span = Span::seconds(45);
+/// An idle period of this length is treated as the end of the run.
+const FINAL_IDLE_SPAN: Span = Span::seconds(45);
 
-/// Nothing of interest follows by itself, and nothing that the script says.
-fn is_over(view: &View) -> bool {
-    let Pace { is_idle: silence, until, .. } = view.pace;
-    silence && until.since(view.frame.at.time) >= FOR_GOOD && until >= view.timeline.end
+/// Whether the run is idle for a long time and the script has no further commands.
+fn is_finished(view: &View) -> bool {
+    let Pace { is_idle, until, .. } = view.pace;
+    is_idle && until.since(view.frame.at.time) >= FINAL_IDLE_SPAN && until >= view.timeline.end
 }
 
-/// The clock stands at the end of all that is known, and nothing is to come.
-pub(super) fn rests(view: &View) -> bool {
+/// Whether the playhead is at the end of the run and no event is pending.
+pub(super) fn is_quiescent(view: &View) -> bool {
     view.pace.is_finished && view.frame.at.time >= view.timeline.end
 }
 
-/// A branch's past: which one it is, and how much was done in it.
-pub(super) type Past = (u32, usize);
+/// A timeline revision and the length of its schedule.
+pub(super) type BranchVersion = (u32, usize);
 
-fn past(view: &View) -> Past {
+fn branch_version(view: &View) -> BranchVersion {
     (view.timeline.revision, view.schedule.len())
 }
 
-/// What is over in less than so many seconds of screen is over.
-const VISIBLE: f64 = 0.4;
+/// The rest of a burst is skipped if it would play for less than this.
+const MIN_VISIBLE_SECONDS: f64 = 0.4;
 
-/// With reduced motion one beat follows the other at this distance.
-pub const BEAT_EVERY: f64 = 900.0;
+/// The real time between jumps with reduced motion.
+pub const BURST_INTERVAL_MS: f64 = 900.0;
 
 impl Driver {
-    /// How fast the clock should go in auto pace.
+    /// Returns the auto pace, slowed down for the selected operation if there is one.
     pub(super) fn pace(&self, view: &View) -> Pace {
-        if let Some(pace) = self.clock.conducted.get() {
+        if let Some(pace) = self.clock.external_pace.get() {
             return pace;
         }
-        self.course().map_or(view.pace, |course| course.pace(&view.frame, view.pace))
+        self.operation_trace().map_or(view.pace, |operation_trace| operation_trace.pace(&view.frame, view.pace))
     }
 
     pub fn run_until(&self, condition: String) {
-        self.play(false);
-        self.clock.looking.set(true);
-        self.ask(Request::RunUntil { condition });
+        self.set_playing(false);
+        self.clock.is_searching.set(true);
+        self.send(Request::RunUntil { condition });
     }
 
-    /// Runs the schedule under many seeds, up to the instant on screen; or no longer.
-    pub fn sample(&self, on: bool) {
-        self.reading.sampling.set(on);
-        if on {
-            self.ask(Request::SampleSeeds { until: self.position().time });
+    /// Starts or stops re-running the schedule with many seeds, up to the displayed instant.
+    pub fn set_sampling(&self, enabled: bool) {
+        self.queries.is_sampling.set(enabled);
+        if enabled {
+            self.send(Request::SampleSeeds { until: self.position().time });
         } else {
-            self.report(Report::Outcomes(None));
+            self.emit(DriverEvent::Outcomes(None));
         }
     }
 
     pub fn seek(&self, to: Position) {
-        self.clock.looking.set(false);
-        self.reading.pointing.set(None);
-        self.clock.metronome.borrow_mut().rest();
-        self.ask(Request::Seek { to });
+        self.clock.is_searching.set(false);
+        self.queries.pending_event.set(None);
+        self.clock.accumulator.borrow_mut().reset();
+        self.send(Request::Seek { to });
     }
 
-    pub(super) fn tempo(&self) -> Tempo {
-        self.clock.tempo.get()
+    pub(super) fn speed(&self) -> PlaybackSpeed {
+        self.clock.speed.get()
     }
 
     pub fn is_playing(&self) -> bool {
-        self.clock.playing.get()
+        self.clock.is_playing.get()
     }
 
-    pub fn play(&self, on: bool) {
-        self.clock.watched.set(None);
-        self.clock.halt.set(None);
-        self.clock.looking.set(false);
-        if self.clock.playing.replace(on) != on {
-            self.clock.metronome.borrow_mut().rest();
-            self.picture.look.borrow_mut().moving = on;
-            self.picture.dirty.set(true);
-            self.chrome.unpublished.set(true);
-            self.chrome.last_published.set(0.0);
-            self.report(Report::Playing(on));
+    pub fn set_playing(&self, enabled: bool) {
+        self.clock.burst_playback.set(None);
+        self.clock.stop_at.set(None);
+        self.clock.is_searching.set(false);
+        if self.clock.is_playing.replace(enabled) != enabled {
+            self.clock.accumulator.borrow_mut().reset();
+            self.renderer.options.borrow_mut().is_moving = enabled;
+            self.renderer.is_dirty.set(true);
+            self.publisher.is_stale.set(true);
+            self.publisher.last_published_ms.set(0.0);
+            self.emit(DriverEvent::Playing(enabled));
         }
     }
 
-    /// Plays on until a beat has ended of which there is a sentence; asked for again while it does, goes to the beat's end.
-    pub fn play_beat(&self) {
-        if self.clock.watched.get().is_some() {
-            self.play(false);
-            return self.ask(Request::StepBurst { forward: true });
+    /// Plays until the end of the next burst that has narration. A second call meanwhile jumps to the burst's end.
+    pub fn play_next_burst(&self) {
+        if self.clock.burst_playback.get().is_some() {
+            self.set_playing(false);
+            return self.send(Request::StepBurst { forward: true });
         }
-        if self.view().is_some_and(|view| self.is_all_told(&view) || is_over(&view)) {
-            return self.report(Report::StoryOver);
+        if self.view().is_some_and(|view| self.is_narration_finished(&view) || is_finished(&view)) {
+            return self.emit(DriverEvent::NarrationFinished);
         }
-        let watched = self.view().map(|view| Watched {
+        let playback = self.view().map(|view| BurstPlayback {
             since: view.frame.at.time,
-            beat: Beat::next(&view, self.clock.tempo.get().rate(&self.pace(&view))),
-            until: performance_now() + UNTOLD,
+            phase: BurstPhase::initial(&view, self.clock.speed.get().rate(&self.pace(&view))),
+            deadline_ms: performance_now() + NARRATION_TIMEOUT_MS,
         });
-        self.play(true);
-        self.clock.watched.set(watched);
+        self.set_playing(true);
+        self.clock.burst_playback.set(playback);
     }
 
-    fn is_all_told(&self, view: &View) -> bool {
-        self.clock.all_told.get().is_some_and(|(known, since)| known == past(view) && since <= view.frame.at.time)
+    fn is_narration_finished(&self, view: &View) -> bool {
+        self.clock
+            .narration_end
+            .get()
+            .is_some_and(|(known, since)| known == branch_version(view) && since <= view.frame.at.time)
     }
 
-    pub fn loop_over(&self, span: Option<LoopSpan>) {
-        self.clock.looping.set(span);
-        if let Some(LoopSpan { from, to: Some(_) }) = span {
+    pub fn set_loop_range(&self, range: Option<LoopRange>) {
+        self.clock.loop_range.set(range);
+        if let Some(LoopRange { from, to: Some(_) }) = range {
             self.seek(Position::at(from));
-            self.play(true);
+            self.set_playing(true);
         }
     }
 
-    /// What playing comes to: the end of the beat that was asked for, or of the range that is looped.
-    pub(super) fn arrived(&self, view: &View) {
-        let (within, now) = (view.pace.is_burst, view.frame.at.time);
-        if let Some(watched) = self.clock.watched.get() {
-            match watched.beat {
-                Beat::Ahead { after } if within && now >= after => {
-                    self.clock.watched.set(Some(Watched { beat: Beat::Within, ..watched }));
+    /// Pauses or seeks if playback has reached the end of the requested burst, the stop position or the loop's end.
+    pub(super) fn on_advanced(&self, view: &View) {
+        let (in_burst, now) = (view.pace.is_burst, view.frame.at.time);
+        if let Some(playback) = self.clock.burst_playback.get() {
+            match playback.phase {
+                BurstPhase::Waiting { after } if in_burst && now >= after => {
+                    self.clock.burst_playback.set(Some(BurstPlayback { phase: BurstPhase::Playing, ..playback }));
                 }
-                Beat::Within if !within => {
-                    let told = view.narration.last().is_some_and(|newest| newest.at > watched.since);
-                    if told {
-                        self.play(false);
+                BurstPhase::Playing if !in_burst => {
+                    let has_narration = view.narration.last().is_some_and(|newest| newest.at > playback.since);
+                    if has_narration {
+                        self.set_playing(false);
                     } else {
-                        self.clock.watched.set(Some(Watched { beat: Beat::Ahead { after: now }, ..watched }));
+                        self.clock
+                            .burst_playback
+                            .set(Some(BurstPlayback { phase: BurstPhase::Waiting { after: now }, ..playback }));
                     }
                 }
-                Beat::Ahead { .. } if !within && (performance_now() > watched.until || is_over(view)) => {
-                    self.play(false);
-                    let follows = view.timeline.marks.last().is_some_and(|mark| mark.at.time > now);
-                    if follows || now < view.timeline.end {
-                        self.ask(Request::StepMark { forward: true });
+                BurstPhase::Waiting { .. }
+                    if !in_burst && (performance_now() > playback.deadline_ms || is_finished(view)) =>
+                {
+                    self.set_playing(false);
+                    let has_later_mark = view.timeline.marks.last().is_some_and(|mark| mark.at.time > now);
+                    if has_later_mark || now < view.timeline.end {
+                        self.send(Request::StepMark { forward: true });
                     } else {
-                        self.clock.all_told.set(Some((past(view), now)));
-                        self.report(Report::StoryOver);
+                        self.clock.narration_end.set(Some((branch_version(view), now)));
+                        self.emit(DriverEvent::NarrationFinished);
                     }
                 }
-                Beat::Ahead { .. } | Beat::Within => {}
+                BurstPhase::Waiting { .. } | BurstPhase::Playing => {}
             }
         }
-        if let Some(to) = self.clock.halt.get().filter(|to| now >= to.time) {
-            self.play(false);
+        if let Some(to) = self.clock.stop_at.get().filter(|to| now >= to.time) {
+            self.set_playing(false);
             self.seek(to);
         }
-        if let Some(from) = self.clock.looping.get().and_then(|span| span.again(view.frame.at.time)) {
+        if let Some(from) = self.clock.loop_range.get().and_then(|range| range.restart_time(view.frame.at.time)) {
             self.seek(Position::at(from));
         }
     }
 
-    /// Where it will stand still, while it plays on to there.
-    pub fn heads_for(&self) -> Option<Position> {
-        self.clock.halt.get()
+    /// Returns the target of a [`Self::play_to`] that is in progress.
+    pub fn stop_position(&self) -> Option<Position> {
+        self.clock.stop_at.get()
     }
 
-    /// Plays on to an instant, and stands still there; to what lies behind it goes at once.
+    /// Plays up to `to` and pauses there. Seeks at once if `to` is not ahead of the playhead.
     pub fn play_to(&self, to: Position) {
         if to <= self.position() {
-            self.play(false);
+            self.set_playing(false);
             return self.seek(to);
         }
-        self.play(true);
-        self.clock.halt.set(Some(to));
+        self.set_playing(true);
+        self.clock.stop_at.set(Some(to));
     }
 
-    pub fn set_tempo(&self, tempo: Tempo) {
-        self.clock.tempo.set(tempo);
-        self.clock.metronome.borrow_mut().rest();
-        if tempo.mode == Mode::Step {
-            self.play(false);
+    pub fn set_speed(&self, speed: PlaybackSpeed) {
+        self.clock.speed.set(speed);
+        self.clock.accumulator.borrow_mut().reset();
+        if speed.mode == PlaybackMode::Step {
+            self.set_playing(false);
         }
-        self.picture.dirty.set(true);
+        self.renderer.is_dirty.set(true);
     }
 
-    /// Reduced motion: nothing flies, and the clock goes from one beat to the next.
-    pub fn set_calm(&self, calm: bool) {
-        self.clock.calm.set(calm);
-        self.look(|look| look.calm = calm);
+    /// Disables animation and makes playback jump from one segment to the next.
+    pub fn set_reduced_motion(&self, reduced_motion: bool) {
+        self.clock.reduced_motion.set(reduced_motion);
+        self.update_options(|options| options.reduced_motion = reduced_motion);
     }
 
-    pub fn hold(&self, on: bool) {
-        self.clock.held.set(on);
+    pub fn set_suspended(&self, enabled: bool) {
+        self.clock.is_suspended.set(enabled);
     }
 
-    /// Its clock is moved from outside from now on, at a pace that suits others as well.
-    pub fn conduct(&self, pace: Pace) {
-        self.clock.conducted.set(Some(pace));
+    /// Hands the clock to the caller, which advances the run at `pace` from now on.
+    pub fn set_external_pace(&self, pace: Pace) {
+        self.clock.external_pace.set(Some(pace));
     }
 
-    /// It has a run, and nothing is asked of its engine.
-    pub fn is_free(&self) -> bool {
-        !self.conversation.opening.get() && self.conversation.engine.borrow().as_ref().is_some_and(Engine::is_idle)
+    /// Whether a run is open and no request is outstanding.
+    pub fn is_idle(&self) -> bool {
+        !self.connection.is_opening.get() && self.connection.worker.borrow().as_ref().is_some_and(WorkerClient::is_idle)
     }
 
-    pub(super) fn move_clock(&self, passed: f64) {
-        if !self.clock.playing.get() || self.clock.held.get() || self.clock.conducted.get().is_some() {
+    pub(super) fn advance_clock(&self, elapsed_ms: f64) {
+        if !self.clock.is_playing.get() || self.clock.is_suspended.get() || self.clock.external_pace.get().is_some() {
             return;
         }
         let Some(view) = self.view() else { return };
-        let mut metronome = self.clock.metronome.borrow_mut();
-        metronome.tick(passed);
-        if !self.is_free() {
+        let mut accumulator = self.clock.accumulator.borrow_mut();
+        accumulator.tick(elapsed_ms);
+        if !self.is_idle() {
             return;
         }
-        let (shown, tempo) = (view.frame.at.time, self.clock.tempo.get());
-        if tempo.mode == Mode::Auto && rests(&view) {
-            return metronome.rest();
+        let (shown, speed) = (view.frame.at.time, self.clock.speed.get());
+        if speed.mode == PlaybackMode::Auto && is_quiescent(&view) {
+            return accumulator.reset();
         }
-        let due = if self.clock.calm.get() && tempo.mode == Mode::Auto {
-            metronome.beat(passed, BEAT_EVERY).then(|| view.pace.until.max(Time(shown.0 + 1)))
+        let due = if self.clock.reduced_motion.get() && speed.mode == PlaybackMode::Auto {
+            accumulator.is_interval_over(elapsed_ms, BURST_INTERVAL_MS).then(|| view.pace.until.max(Time(shown.0 + 1)))
         } else {
-            metronome.due(shown, tempo, &self.pace(&view))
+            accumulator.target_time(shown, speed, &self.pace(&view))
         };
-        drop(metronome);
-        let halt = self.clock.halt.get().map_or(Time::MAX, |halt| halt.time);
-        if let Some(to) = due.map(|to| to.min(halt)) {
-            self.ask(Request::Advance { to });
+        drop(accumulator);
+        let stop_at = self.clock.stop_at.get().map_or(Time::MAX, |stop_at| stop_at.time);
+        if let Some(to) = due.map(|to| to.min(stop_at)) {
+            self.send(Request::Advance { to });
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What changes with every frame and is too quick for the virtual DOM: the clock, the needle, the playhead.
+//! The clock, speed needle and playhead. They change on every frame, so they are written directly to the DOM.
 
 use std::cell::{Cell, RefCell};
 
@@ -7,8 +7,8 @@ use web_sys::{Element, HtmlElement};
 use worker_api::View;
 use yew::NodeRef;
 
-use crate::axis::Axis;
-use crate::words::{Words, digits};
+use crate::axis::TimeAxis;
+use crate::strings::{Strings, format};
 
 #[derive(Default)]
 pub struct Instruments {
@@ -16,80 +16,80 @@ pub struct Instruments {
     pub clock_tail: RefCell<Option<HtmlElement>>,
     pub speed: RefCell<Option<HtmlElement>>,
     pub needle: RefCell<Option<HtmlElement>>,
-    pub silence: RefCell<Option<HtmlElement>>,
+    pub idle_label: RefCell<Option<HtmlElement>>,
     pub playhead: RefCell<Option<HtmlElement>>,
-    pub flag: RefCell<Option<HtmlElement>>,
-    /// The scale on which the tracks were last drawn.
-    pub axis: RefCell<Option<Axis>>,
-    /// How the speed is told, and whether the clock chooses it.
-    pub words: Cell<Option<&'static Words>>,
+    pub playhead_label: RefCell<Option<HtmlElement>>,
+    /// The axis that the timeline tracks were last rendered with.
+    pub axis: RefCell<Option<TimeAxis>>,
+    pub strings: Cell<Option<&'static Strings>>,
+    /// Whether the speed label says that the speed is automatic.
     pub is_auto: Cell<bool>,
-    /// Where the present silence began and ends.
-    silence_span: Cell<Option<(Time, Time)>>,
+    /// The start and end of the current idle period.
+    idle_span: Cell<Option<(Time, Time)>>,
 }
 
 impl Instruments {
-    /// `rate` is virtual microseconds for a second of screen, none where the clock rests; `crosses` is true where silences
-    /// are crossed by themselves.
-    pub fn show(&self, view: &View, rate: Option<f64>, crosses: bool) {
+    /// `rate` is in simulated microseconds per real second, or `None` if the run is quiescent. `skips_idle` is true if
+    /// playback fast-forwards through idle periods.
+    pub fn update(&self, view: &View, rate: Option<f64>, skips_idle: bool) {
         let now = view.frame.at.time;
-        let (head, tail) = digits::clock(now);
-        write(&self.clock, &head);
-        write(&self.clock_tail, &tail);
+        let (head, tail) = format::clock_parts(now);
+        set_text(&self.clock, &head);
+        set_text(&self.clock_tail, &tail);
         if let Some(rate) = rate {
-            write(&self.speed, &self.speed_words(rate));
-            style(&self.needle, "left", &format!("{:.2}%", digits::on_scale(rate) * 100.0));
+            set_text(&self.speed, &self.speed_label(rate));
+            set_style(&self.needle, "left", &format!("{:.2}%", format::speed_fraction(rate) * 100.0));
         } else {
-            write(&self.speed, self.words.get().map_or("", |words| words.at_rest));
+            set_text(&self.speed, self.strings.get().map_or("", |strings| strings.idle));
         }
-        write(&self.silence, &self.silence_words(view, crosses));
-        let left = self.axis.borrow().as_ref().map_or(0.0, |axis| axis.at(now));
-        style(&self.playhead, "--at", &format!("{left:.5}"));
-        write(&self.flag, &format!("{} s", digits::stamp(now)));
+        set_text(&self.idle_label, &self.idle_text(view, skips_idle));
+        let left = self.axis.borrow().as_ref().map_or(0.0, |axis| axis.fraction_at(now));
+        set_style(&self.playhead, "--at", &format!("{left:.5}"));
+        set_text(&self.playhead_label, &format!("{} s", format::timestamp(now)));
     }
 
-    fn speed_words(&self, rate: f64) -> String {
-        let Some(words) = self.words.get() else { return String::new() };
-        let by_itself = if self.is_auto.get() { words.by_itself } else { "" };
-        format!("{}{by_itself}", digits::speed(rate, words))
+    fn speed_label(&self, rate: f64) -> String {
+        let Some(strings) = self.strings.get() else { return String::new() };
+        let auto_suffix = if self.is_auto.get() { strings.auto_suffix } else { "" };
+        format!("{}{auto_suffix}", format::speed(rate, strings))
     }
 
-    fn silence_words(&self, view: &View, crosses: bool) -> String {
-        if !view.pace.is_idle || !crosses {
-            self.silence_span.set(None);
+    fn idle_text(&self, view: &View, skips_idle: bool) -> String {
+        if !view.pace.is_idle || !skips_idle {
+            self.idle_span.set(None);
             return String::new();
         }
         let now = view.frame.at.time;
-        let (from, to) = match self.silence_span.get() {
+        let (from, to) = match self.idle_span.get() {
             Some((from, to)) if to == view.pace.until => (from, to),
             _ => (now, view.pace.until),
         };
-        self.silence_span.set(Some((from, to)));
-        format!("▸▸ {}", digits::span_text(to.since(from)))
+        self.idle_span.set(Some((from, to)));
+        format!("▸▸ {}", format::duration(to.since(from)))
     }
 }
 
-/// Keeps a rendered element at hand, to be written to without the virtual DOM.
-pub fn hold(slot: &RefCell<Option<HtmlElement>>, node: &NodeRef) {
+/// Stores a rendered element in one of the [`Instruments`] slots.
+pub fn bind(slot: &RefCell<Option<HtmlElement>>, node: &NodeRef) {
     *slot.borrow_mut() = node.cast::<HtmlElement>();
 }
 
-fn write(place: &RefCell<Option<HtmlElement>>, words: &str) {
-    if let Some(element) = &*place.borrow() {
+fn set_text(slot: &RefCell<Option<HtmlElement>>, text: &str) {
+    if let Some(element) = &*slot.borrow() {
         let element: &Element = element;
-        if element.text_content().as_deref() == Some(words) {
+        if element.text_content().as_deref() == Some(text) {
             return;
         }
         match element.first_child() {
-            // Costs less than another text in its place.
-            Some(text) => text.set_node_value(Some(words)),
-            None => element.set_text_content(Some(words)),
+            // Updating the text node is cheaper than replacing it.
+            Some(node) => node.set_node_value(Some(text)),
+            None => element.set_text_content(Some(text)),
         }
     }
 }
 
-fn style(place: &RefCell<Option<HtmlElement>>, property: &str, value: &str) {
-    if let Some(element) = &*place.borrow() {
+fn set_style(slot: &RefCell<Option<HtmlElement>>, property: &str, value: &str) {
+    if let Some(element) = &*slot.borrow() {
         let _ = element.style().set_property(property, value);
     }
 }

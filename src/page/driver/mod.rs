@@ -1,17 +1,24 @@
-//! A run on the screen, outside the virtual DOM: with each animation frame its clock goes on and its picture is drawn. What is
-//! rare goes to the chrome. A page may have several runs; what they share is on its `desk`.
+//! The driver of one run. It lives outside the virtual DOM: on each animation frame it advances playback and repaints
+//! the stage, and it passes less frequent changes to Yew as [`DriverEvent`]s. Drivers on one page share the
+//! [`AppServices`].
 //!
-//! `conversation` is the engine that runs it, `replies` what comes of its answers, `entries` its place in the browser's history; `clock` is how time goes by, `playback` how
-//! fast; `picture` is the stage and the instruments beside it, `reading` what is fetched while somebody looks, `album` pictures of some instants.
+//! Each submodule adds one group of methods to [`Driver`]:
+//!
+//! - `connection` and `replies`: the worker and its replies
+//! - `clock` and `playback`: when and how fast time advances
+//! - `renderer` and `instruments`: the canvas and the per-frame DOM updates
+//! - `queries`: data that is fetched only while a view needs it
+//! - `navigation`: the browser's history
+//! - `screenshots`: images for incident reports
 
-mod album;
+mod screenshots;
 pub mod clock;
-mod conversation;
-mod entries;
+mod connection;
+mod navigation;
 pub mod instruments;
-mod picture;
+mod renderer;
 pub mod playback;
-mod reading;
+mod queries;
 mod replies;
 
 use std::cell::{Cell, Ref, RefCell};
@@ -23,75 +30,73 @@ use worker_api::history::HistoryView;
 use worker_api::why::WhatIf;
 use worker_api::{Diagnostic, Request, SeedOutcomes, View};
 
-use self::album::Album;
-use self::clock::Clock;
-use self::conversation::Conversation;
-use self::entries::Entry;
-use self::picture::Picture;
-use self::reading::Reading;
-use crate::desk::Desk;
-use crate::incident::Plate;
-use crate::stage::paint::Look;
-use crate::state::Compared;
-use crate::trail::Trail;
+use self::clock::PlaybackClock;
+use self::connection::WorkerConnection;
+use self::navigation::Navigation;
+use self::queries::Queries;
+use self::renderer::Renderer;
+use self::screenshots::ScreenshotQueue;
+use crate::app_services::AppServices;
+use crate::incident_report::Screenshot;
+use crate::stage::paint::RenderOptions;
+use crate::state::ComparisonState;
+use crate::trace_cache::TraceCache;
 
-/// What the engine said of the last request, and whether that was an edit, which can be undone.
-pub struct Said {
-    pub words: String,
-    pub of_edit: bool,
+/// The worker's message about the last request.
+pub struct WorkerNotice {
+    pub text: String,
+    pub is_undoable: bool,
 }
 
-/// What the driver tells the chrome.
-pub enum Report {
-    /// An engine begins that has no run yet.
-    Starting,
-    /// A new instant, and a word about what a person did.
+/// A notification from the driver to the UI.
+pub enum DriverEvent {
+    /// A worker was started and has no run yet.
+    WorkerStarting,
+    /// A new view, with the worker's message about the request that caused it.
     View {
         view: Rc<View>,
-        notice: Option<Said>,
+        notice: Option<WorkerNotice>,
     },
     Script(String),
-    /// A script that somebody wrote runs.
-    Ran,
+    /// A script that the user submitted is now running.
+    ScriptAccepted,
     Link(String),
     Outcomes(Option<SeedOutcomes>),
-    Compared(Rc<Compared>),
-    Hearing(Box<HistoryView>),
-    /// What the end of each fault would bring.
-    Prospects(Vec<WhatIf>),
+    Comparison(Rc<ComparisonState>),
+    History(Box<HistoryView>),
+    /// The predicted effect of healing each active fault.
+    WhatIfs(Vec<WhatIf>),
     Transcript(String),
-    Refused {
+    Rejected {
         request: Box<Request>,
-        problem: Diagnostic,
+        error: Diagnostic,
     },
     Playing(bool),
-    /// A step was asked for, and nothing follows by itself.
-    StoryOver,
-    /// An entry of the trace, which was sought.
-    Pointed(u32),
-    /// The engine died and another took over.
-    Restarted,
-    /// What was photographed.
-    Album(Vec<Plate>),
-    /// An address carries a lecture.
-    Lecture(String),
-    /// Other conditions were set.
-    Conditions,
-    /// Another run took the place of the one on the screen, in which a person had done something, or not.
-    Left {
-        is_own: bool,
+    /// The user asked for the next burst, but there is none.
+    NarrationFinished,
+    /// The number of the trace entry that [`Driver::select_event_at`] was looking for.
+    EventLocated(u32),
+    /// The worker died, and a new one is resuming the run.
+    WorkerRestarted,
+    Screenshots(Vec<Screenshot>),
+    /// The URL has this fragment, which contains a presentation.
+    PresentationLink(String),
+    SettingsChanged,
+    /// Another run replaced the displayed one. `was_edited` is true if that was not an unmodified scenario.
+    RunReplaced {
+        was_edited: bool,
     },
-    /// It died before there was a run that another could take over.
-    Vacant,
-    /// It died too often.
-    Dead,
-    /// It never came.
-    Unreached,
-    /// What engines say stays English: the tables of another language could not be fetched.
-    Untranslated,
+    /// The worker died before there was a run to resume.
+    NothingToResume,
+    /// Workers died too often, or one could not be created.
+    WorkerDead,
+    /// No worker ever responded.
+    WorkerUnavailable,
+    /// The translation tables could not be fetched, so the worker's texts stay in English.
+    TranslationUnavailable,
 }
 
-type Reporter = Box<dyn Fn(&Driver, Report)>;
+type EventHandler = Box<dyn Fn(&Driver, DriverEvent)>;
 
 impl PartialEq for Driver {
     fn eq(&self, other: &Driver) -> bool {
@@ -100,96 +105,105 @@ impl PartialEq for Driver {
 }
 
 pub struct Driver {
-    me: Weak<Driver>,
-    pub desk: Rc<Desk>,
-    conversation: Conversation,
-    entry: Entry,
-    album: Album,
-    /// The instant on the screen.
-    shown: RefCell<Option<Rc<View>>>,
-    clock: Clock,
-    pub picture: Picture,
-    reading: Reading,
-    chrome: Chrome,
+    weak_self: Weak<Driver>,
+    pub services: Rc<AppServices>,
+    connection: WorkerConnection,
+    navigation: Navigation,
+    screenshots: ScreenshotQueue,
+    current_view: RefCell<Option<Rc<View>>>,
+    clock: PlaybackClock,
+    pub renderer: Renderer,
+    queries: Queries,
+    publisher: Publisher,
 }
 
-/// Whom the driver reports to, and what it has not told yet.
-struct Chrome {
-    report: Reporter,
-    last_published: Cell<f64>,
-    unpublished: Cell<bool>,
+/// The event handler, and the state for throttling view events.
+struct Publisher {
+    on_event: EventHandler,
+    last_published_ms: Cell<f64>,
+    is_stale: Cell<bool>,
 }
 
-/// While playing, the chrome is told at most every so many milliseconds.
-const CHROME_EVERY: f64 = 125.0;
+/// The minimum time between view events during playback.
+const PUBLISH_INTERVAL_MS: f64 = 125.0;
 
 impl Driver {
-    pub fn new(desk: Rc<Desk>, look: Look, report: impl Fn(&Driver, Report) + 'static) -> Rc<Driver> {
-        Rc::new_cyclic(|me| Driver {
-            me: me.clone(),
-            desk,
-            conversation: Conversation::default(),
-            entry: Entry::default(),
-            album: Album::default(),
-            shown: RefCell::default(),
-            clock: Clock::default(),
-            picture: Picture::new(look),
-            reading: Reading::default(),
-            chrome: Chrome { report: Box::new(report), last_published: Cell::new(0.0), unpublished: Cell::new(false) },
+    pub fn new(
+        services: Rc<AppServices>,
+        options: RenderOptions,
+        on_event: impl Fn(&Driver, DriverEvent) + 'static,
+    ) -> Rc<Driver> {
+        Rc::new_cyclic(|weak_self| Driver {
+            weak_self: weak_self.clone(),
+            services,
+            connection: WorkerConnection::default(),
+            navigation: Navigation::default(),
+            screenshots: ScreenshotQueue::default(),
+            current_view: RefCell::default(),
+            clock: PlaybackClock::default(),
+            renderer: Renderer::new(options),
+            queries: Queries::default(),
+            publisher: Publisher {
+                on_event: Box::new(on_event),
+                last_published_ms: Cell::new(0.0),
+                is_stale: Cell::new(false),
+            },
         })
     }
 
-    fn report(&self, report: Report) {
-        (self.chrome.report)(self, report);
+    fn emit(&self, event: DriverEvent) {
+        (self.publisher.on_event)(self, event);
     }
 
-    /// A line of script at the instant on the screen.
-    pub fn act(&self, line: String) {
-        self.ask(Request::Execute { at: self.position(), line });
+    /// Applies script commands at the displayed instant.
+    pub fn run_command(&self, line: String) {
+        self.send(Request::Execute { at: self.position(), line });
     }
 
     pub fn view(&self) -> Option<Rc<View>> {
-        self.shown.borrow().clone()
+        self.current_view.borrow().clone()
     }
 
     pub fn position(&self) -> Position {
-        self.shown.borrow().as_ref().map(|view| view.frame.at).unwrap_or_default()
+        self.current_view.borrow().as_ref().map(|view| view.frame.at).unwrap_or_default()
     }
 
-    /// The branch on the screen, as its engine last wrote it.
+    /// Returns the current branch's script, as last received from the worker.
     pub fn script(&self) -> String {
-        self.conversation.script.borrow().clone()
+        self.connection.script.borrow().clone()
     }
 
-    /// The trace, as far as it was fetched.
-    pub fn trail(&self) -> Ref<'_, Trail> {
-        self.reading.trail.borrow()
+    /// Returns the fetched part of the trace.
+    pub fn trace(&self) -> Ref<'_, TraceCache> {
+        self.queries.trace.borrow()
     }
 
-    /// Called each animation frame, with the time and how much of it passed.
-    pub fn frame(&self, now: f64, passed: f64) {
-        self.look_after_engine(passed);
-        self.sharpen();
-        self.move_clock(passed);
-        self.listen();
-        if self.picture.dirty.replace(false) {
-            self.redraw(passed);
+    /// Advances playback and repaints. `now` is the animation frame's timestamp in milliseconds.
+    pub fn on_frame(&self, now: f64, elapsed_ms: f64) {
+        self.poll_worker(elapsed_ms);
+        self.sync_pixel_ratio();
+        self.advance_clock(elapsed_ms);
+        self.poll_history();
+        if self.renderer.is_dirty.replace(false) {
+            self.redraw(elapsed_ms);
         }
-        let chrome = &self.chrome;
-        if chrome.unpublished.get() && (!self.is_playing() || now - chrome.last_published.get() >= CHROME_EVERY) {
-            chrome.last_published.set(now);
-            chrome.unpublished.set(false);
-            // No picture waits until the chrome is rendered.
-            let me = self.me.clone();
-            let publish = move || me.upgrade().into_iter().for_each(|driver| driver.publish(None));
+        let publisher = &self.publisher;
+        if publisher.is_stale.get()
+            && (!self.is_playing() || now - publisher.last_published_ms.get() >= PUBLISH_INTERVAL_MS)
+        {
+            publisher.last_published_ms.set(now);
+            publisher.is_stale.set(false);
+            // Publish in a separate task, so that Yew's rendering does not delay this frame.
+            let weak_self = self.weak_self.clone();
+            let publish = move || weak_self.upgrade().into_iter().for_each(|driver| driver.publish(None));
             Timeout::new(0, publish).forget();
         }
     }
 
-    fn publish(&self, notice: Option<Said>) {
-        self.chrome.unpublished.set(false);
+    fn publish(&self, notice: Option<WorkerNotice>) {
+        self.publisher.is_stale.set(false);
         if let Some(view) = self.view() {
-            self.report(Report::View { view, notice });
+            self.emit(DriverEvent::View { view, notice });
         }
     }
 }

@@ -1,105 +1,106 @@
-//! How fast the virtual clock goes on the screen. Pure: the driver feeds it the milliseconds that passed.
+//! Converts elapsed real time into simulated time. It uses no browser API.
 
 use describe::Time;
 use worker_api::Pace;
 
-/// The rates of the steady pace in virtual microseconds a second: ×1/10000 to ×100, three to a decade.
-const STEADY: [f64; 19] =
+/// The fixed rates in simulated microseconds per real second: ×1/10000 to ×100, three per decade.
+const FIXED_RATES: [f64; 19] =
     [1e2, 2e2, 5e2, 1e3, 2e3, 5e3, 1e4, 2e4, 5e4, 1e5, 2e5, 5e5, 1e6, 2e6, 5e6, 1e7, 2e7, 5e7, 1e8];
-pub const FASTEST: u8 = STEADY.len() as u8 - 1;
+pub const MAX_RATE_INDEX: u8 = FIXED_RATES.len() as u8 - 1;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Mode {
-    /// The run's own pace: slow while messages of interest fly, quick through silence.
+pub enum PlaybackMode {
+    /// Follows the run's pace: slow during bursts, fast through idle periods.
     #[default]
     Auto,
-    Steady,
-    /// One event at a time; nothing moves by itself.
+    Fixed,
+    /// Advances only on request, one event at a time.
     Step,
 }
 
-/// What the person chose.
+/// The user's speed settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Tempo {
-    pub mode: Mode,
-    /// Which of the steady rates.
-    pub level: u8,
-    /// Which of the flight times: what a median flight takes on the screen in auto pace.
-    pub flight: u8,
+pub struct PlaybackSpeed {
+    pub mode: PlaybackMode,
+    /// An index into `FIXED_RATES`.
+    pub rate_index: u8,
+    /// An index into `FLIGHT_TIMES_MS`.
+    pub flight_index: u8,
 }
 
-/// In milliseconds; the pace that comes with a run is for the third.
-const FLIGHTS: [u32; 7] = [300, 500, 700, 1_000, 1_500, 2_000, 3_000];
-const USUAL: u8 = 2;
-pub const SLOWEST: u8 = FLIGHTS.len() as u8 - 1;
+/// The choices for how long a median message takes on screen in auto mode. The worker's pace assumes the default.
+const FLIGHT_TIMES_MS: [u32; 7] = [300, 500, 700, 1_000, 1_500, 2_000, 3_000];
+const DEFAULT_FLIGHT_INDEX: u8 = 2;
+pub const MAX_FLIGHT_INDEX: u8 = FLIGHT_TIMES_MS.len() as u8 - 1;
 
-impl Default for Tempo {
+impl Default for PlaybackSpeed {
     fn default() -> Self {
-        Tempo { mode: Mode::Auto, level: 12, flight: USUAL }
+        PlaybackSpeed { mode: PlaybackMode::Auto, rate_index: 12, flight_index: DEFAULT_FLIGHT_INDEX }
     }
 }
 
-impl Tempo {
-    /// Virtual microseconds for a second of screen.
+impl PlaybackSpeed {
+    /// Returns simulated microseconds per real second.
     pub fn rate(&self, pace: &Pace) -> f64 {
         match self.mode {
-            Mode::Auto if pace.is_burst => {
-                pace.rate as f64 * f64::from(FLIGHTS[usize::from(USUAL)]) / f64::from(self.flight_ms())
+            PlaybackMode::Auto if pace.is_burst => {
+                pace.rate as f64 * f64::from(FLIGHT_TIMES_MS[usize::from(DEFAULT_FLIGHT_INDEX)])
+                    / f64::from(self.flight_ms())
             }
-            Mode::Auto if pace.rate > 0 => pace.rate as f64,
-            Mode::Auto => 1e6,
-            Mode::Steady | Mode::Step => STEADY[usize::from(self.level.min(FASTEST))],
+            PlaybackMode::Auto if pace.rate > 0 => pace.rate as f64,
+            PlaybackMode::Auto => 1e6,
+            PlaybackMode::Fixed | PlaybackMode::Step => FIXED_RATES[usize::from(self.rate_index.min(MAX_RATE_INDEX))],
         }
     }
 }
 
-impl Tempo {
-    /// What a median flight takes on the screen in auto pace, in milliseconds.
+impl PlaybackSpeed {
+    /// Returns how long a median message takes on screen in auto mode.
     pub fn flight_ms(&self) -> u32 {
-        FLIGHTS[usize::from(self.flight.min(SLOWEST))]
+        FLIGHT_TIMES_MS[usize::from(self.flight_index.min(MAX_FLIGHT_INDEX))]
     }
 }
 
-/// Turns screen time into virtual time without losing fractions of a microsecond.
+/// Turns real time into simulated time without losing fractions of a microsecond.
 #[derive(Debug, Default)]
-pub struct Metronome {
+pub struct TimeAccumulator {
     elapsed_ms: f64,
-    carried: f64,
+    remainder: f64,
 }
 
-/// A tab that slept must not jump ahead by its whole sleep.
-const LONGEST_FRAME_MS: f64 = 100.0;
+/// Caps the accumulated time, so that a background tab does not jump ahead when it wakes.
+const MAX_FRAME_MS: f64 = 100.0;
 
-impl Metronome {
-    pub fn tick(&mut self, milliseconds: f64) {
-        self.elapsed_ms = (self.elapsed_ms + milliseconds).min(LONGEST_FRAME_MS);
+impl TimeAccumulator {
+    pub fn tick(&mut self, elapsed_ms: f64) {
+        self.elapsed_ms = (self.elapsed_ms + elapsed_ms).min(MAX_FRAME_MS);
     }
 
-    pub fn rest(&mut self) {
-        *self = Metronome::default();
+    pub fn reset(&mut self) {
+        *self = TimeAccumulator::default();
     }
 
-    /// For reduced motion: true every so many milliseconds.
-    pub fn beat(&mut self, milliseconds: f64, every: f64) -> bool {
-        self.carried += milliseconds;
-        let due = self.carried >= every;
-        if due {
-            self.carried = 0.0;
+    /// Returns true once per `interval_ms`. Reduced motion uses this instead of [`Self::target_time`].
+    pub fn is_interval_over(&mut self, elapsed_ms: f64, interval_ms: f64) -> bool {
+        self.remainder += elapsed_ms;
+        let is_due = self.remainder >= interval_ms;
+        if is_due {
+            self.remainder = 0.0;
         }
-        due
+        is_due
     }
 
-    /// Where the clock should be by now, if it has moved at all. In auto pace it halts at the end of the present
-    /// stretch, whose successor may go at another rate.
-    pub fn due(&mut self, shown: Time, tempo: Tempo, pace: &Pace) -> Option<Time> {
-        let ahead = self.carried + self.elapsed_ms * tempo.rate(pace) / 1e3;
+    /// Consumes the accumulated time and returns the time to advance to, or `None` if that is still `shown`. In auto
+    /// mode it stops at the end of the current segment, since the next one may have another rate.
+    pub fn target_time(&mut self, shown: Time, speed: PlaybackSpeed, pace: &Pace) -> Option<Time> {
+        let ahead = self.remainder + self.elapsed_ms * speed.rate(pace) / 1e3;
         self.elapsed_ms = 0.0;
         let whole = ahead.floor();
-        self.carried = ahead - whole;
+        self.remainder = ahead - whole;
         let mut to = Time(shown.0.saturating_add(whole as u64));
-        if tempo.mode == Mode::Auto && pace.until > shown && to > pace.until {
+        if speed.mode == PlaybackMode::Auto && pace.until > shown && to > pace.until {
             to = pace.until;
-            self.carried = 0.0;
+            self.remainder = 0.0;
         }
         (to > shown).then_some(to)
     }
@@ -115,33 +116,33 @@ mod tests {
 
     #[test]
     fn fractions_add_up() {
-        let mut metronome = Metronome::default();
+        let mut accumulator = TimeAccumulator::default();
         let pace = pace(100, 1_000_000);
         let mut shown = Time::ZERO;
         for _ in 0..60 {
-            metronome.tick(1000.0 / 60.0);
-            shown = metronome.due(shown, Tempo::default(), &pace).unwrap_or(shown);
+            accumulator.tick(1000.0 / 60.0);
+            shown = accumulator.target_time(shown, PlaybackSpeed::default(), &pace).unwrap_or(shown);
         }
         assert!(shown.0.abs_diff(100) <= 1, "{shown:?}");
     }
 
     #[test]
-    fn auto_halts_where_the_stretch_ends() {
-        let mut metronome = Metronome::default();
-        metronome.tick(50.0);
-        assert_eq!(metronome.due(Time(10), Tempo::default(), &pace(1_000_000, 500)), Some(Time(500)));
+    fn auto_mode_stops_at_the_end_of_a_segment() {
+        let mut accumulator = TimeAccumulator::default();
+        accumulator.tick(50.0);
+        assert_eq!(accumulator.target_time(Time(10), PlaybackSpeed::default(), &pace(1_000_000, 500)), Some(Time(500)));
     }
 
     #[test]
     fn a_sleeping_tab_does_not_jump() {
-        let mut metronome = Metronome::default();
-        metronome.tick(60_000.0);
-        let tempo = Tempo { mode: Mode::Steady, ..Tempo::default() };
-        assert_eq!(metronome.due(Time::ZERO, tempo, &Pace::default()), Some(Time(100_000)));
+        let mut accumulator = TimeAccumulator::default();
+        accumulator.tick(60_000.0);
+        let speed = PlaybackSpeed { mode: PlaybackMode::Fixed, ..PlaybackSpeed::default() };
+        assert_eq!(accumulator.target_time(Time::ZERO, speed, &Pace::default()), Some(Time(100_000)));
     }
 
     #[test]
-    fn a_pace_that_is_not_set_goes_as_time_does() {
-        assert_eq!(Tempo::default().rate(&Pace::default()), 1e6);
+    fn the_default_pace_is_real_time() {
+        assert_eq!(PlaybackSpeed::default().rate(&Pace::default()), 1e6);
     }
 }

@@ -1,69 +1,69 @@
-//! What comes of the engine's replies.
+//! Handles the worker's replies.
 
 use std::rc::Rc;
 
 use worker_api::{Reply, Request, RunSource, View, share};
 
-use super::{Driver, Report, Said};
+use super::{Driver, DriverEvent, WorkerNotice};
 use crate::animation::performance_now;
-use crate::state::Compared;
+use crate::state::ComparisonState;
 
 impl Driver {
-    pub(super) fn hear(&self, bytes: &[u8]) {
-        let heard = self.conversation.engine.borrow_mut().as_mut().and_then(|engine| engine.take(bytes));
-        if let Some((request, reply)) = heard {
-            self.take(&request, reply);
+    pub(super) fn on_worker_message(&self, bytes: &[u8]) {
+        let response = self.connection.worker.borrow_mut().as_mut().and_then(|engine| engine.receive(bytes));
+        if let Some((request, reply)) = response {
+            self.handle_reply(&request, reply);
         }
     }
 
-    fn take(&self, request: &Request, mut reply: Reply) {
-        self.desk.language.translate_reply(&mut reply);
-        self.number_past(&mut reply);
-        if matches!(request, Request::Open { .. }) && self.conversation.opening.replace(false) {
-            // What was asked for meanwhile was asked of nobody.
-            self.forget_reading();
+    fn handle_reply(&self, request: &Request, mut reply: Reply) {
+        self.services.translator.translate_reply(&mut reply);
+        self.offset_revision(&mut reply);
+        if matches!(request, Request::Open { .. }) && self.connection.is_opening.replace(false) {
+            // Requests made while the run was opening were dropped.
+            self.reset_queries();
         }
         match reply {
-            Reply::View(view) => self.show(request, *view),
+            Reply::View(view) => self.show_view(request, *view),
             Reply::Script { text } => {
-                *self.conversation.script.borrow_mut() = text.clone();
-                self.report(Report::Script(text));
+                *self.connection.script.borrow_mut() = text.clone();
+                self.emit(DriverEvent::Script(text));
             }
-            Reply::Link { script } if self.is_photographing() => self.caption_plate(share::pack(&script)),
-            Reply::Link { script } => self.report(Report::Link(share::pack(&script))),
-            Reply::Transcript { text } => self.report(Report::Transcript(text)),
+            Reply::Link { script } if self.is_capturing() => self.set_screenshot_link(share::pack(&script)),
+            Reply::Link { script } => self.emit(DriverEvent::Link(share::pack(&script))),
+            Reply::Transcript { text } => self.emit(DriverEvent::Transcript(text)),
             Reply::Trace(part) => {
-                self.reading.fetching.set(false);
-                self.reading.trail.borrow_mut().take(part);
-                self.point();
-                self.follow();
-                self.picture.dirty.set(true);
-                self.chrome.unpublished.set(true);
-                self.fetch();
+                self.queries.is_fetching.set(false);
+                self.queries.trace.borrow_mut().append(part);
+                self.resolve_pending_event();
+                self.update_operation_trace();
+                self.renderer.is_dirty.set(true);
+                self.publisher.is_stale.set(true);
+                self.fetch_trace();
             }
-            Reply::History { revision, history: hearing } => {
-                self.reading.listener.borrow_mut().heard(revision, hearing.event_count, performance_now());
-                self.report(Report::Hearing(hearing));
+            Reply::History { revision, history } => {
+                self.queries.history_poller.borrow_mut().on_response(revision, history.event_count, performance_now());
+                self.emit(DriverEvent::History(history));
             }
-            Reply::WhatIfs(prospects) => self.report(Report::Prospects(prospects)),
+            Reply::WhatIfs(what_ifs) => self.emit(DriverEvent::WhatIfs(what_ifs)),
             Reply::SeedOutcomes(outcomes) => {
-                if self.reading.sampling.get() {
+                if self.queries.is_sampling.get() {
                     let until = outcomes.until;
                     let more = outcomes.completed < outcomes.total;
-                    self.reading.sampling.set(more);
-                    self.report(Report::Outcomes(Some(outcomes)));
+                    self.queries.is_sampling.set(more);
+                    self.emit(DriverEvent::Outcomes(Some(outcomes)));
                     if more {
-                        self.ask(Request::SampleSeeds { until });
+                        self.send(Request::SampleSeeds { until });
                     }
                 }
             }
             Reply::BranchComparison(comparison) => {
                 if let Request::CompareBranches { left, right } = request {
-                    let compared = Compared { left: *left, right: *right, comparison: *comparison };
-                    self.report(Report::Compared(Rc::new(compared)));
+                    let branches = ComparisonState { left: *left, right: *right, comparison: *comparison };
+                    self.emit(DriverEvent::Comparison(Rc::new(branches)));
                 }
             }
-            // Nothing of the kind is asked of who runs something.
+            // Only background workers send these.
             Reply::FuzzBatch(_)
             | Reply::ShrinkProgress { .. }
             | Reply::Shrunk(_)
@@ -73,61 +73,61 @@ impl Driver {
             | Reply::CheckedRecording(_)
             | Reply::RunComparison { .. }
             | Reply::File { .. } => {}
-            Reply::Error(problem) => {
+            Reply::Error(error) => {
                 match request {
-                    Request::Open { .. } => self.enter(None),
-                    Request::Advance { .. } => self.play(false),
-                    Request::RunUntil { .. } => self.clock.looking.set(false),
-                    Request::SampleSeeds { .. } => self.sample(false),
-                    Request::Trace { .. } => self.reading.fetching.set(false),
-                    Request::History => self.reading.listener.borrow_mut().forget(),
+                    Request::Open { .. } => self.finish_navigation(None),
+                    Request::Advance { .. } => self.set_playing(false),
+                    Request::RunUntil { .. } => self.clock.is_searching.set(false),
+                    Request::SampleSeeds { .. } => self.set_sampling(false),
+                    Request::Trace { .. } => self.queries.is_fetching.set(false),
+                    Request::History => self.queries.history_poller.borrow_mut().reset(),
                     _ => {}
                 }
-                self.report(Report::Refused { request: Box::new(request.clone()), problem });
+                self.emit(DriverEvent::Rejected { request: Box::new(request.clone()), error });
             }
         }
     }
 
-    fn show(&self, request: &Request, view: View) {
+    fn show_view(&self, request: &Request, view: View) {
         let view = Rc::new(view);
-        let before = self.shown.replace(Some(view.clone()));
+        let before = self.current_view.replace(Some(view.clone()));
         let is_opened = matches!(request, Request::Open { .. });
         if let Some(before) = &before {
-            if violations(&view) > violations(before) {
-                // A broken claim stops the clock and shows itself.
-                self.play(false);
+            if count_violations(&view) > count_violations(before) {
+                // Pause on a new violation, so that the user sees it.
+                self.set_playing(false);
             }
             if view.timeline.revision != before.timeline.revision {
-                // What was counted under many seeds, and what was pointed at, is of another past.
-                self.reading.sampling.set(false);
-                self.reading.pointing.set(None);
+                // The samples and the pending event belong to the previous revision.
+                self.queries.is_sampling.set(false);
+                self.queries.pending_event.set(None);
             }
         }
-        self.tell();
-        self.picture.dirty.set(true);
-        self.chrome.unpublished.set(true);
-        if view.is_seeking_condition && self.clock.looking.get() {
-            self.ask(request.clone());
+        self.update_trace_limit();
+        self.renderer.is_dirty.set(true);
+        self.publisher.is_stale.set(true);
+        if view.is_seeking_condition && self.clock.is_searching.get() {
+            self.send(request.clone());
         }
-        self.fetch();
-        self.foresee();
-        let of_edit = match request {
+        self.fetch_trace();
+        self.fetch_what_ifs();
+        let is_undoable = match request {
             Request::Open { source } => matches!(source, RunSource::Counterexample { .. }),
             request => matches!(request, Request::Execute { .. } | Request::Edit { .. } | Request::Configure { .. }),
         };
-        let said = view.notice.as_ref().map(|notice| Said { words: notice.to_string(), of_edit });
+        let notice = view.notice.as_ref().map(|notice| WorkerNotice { text: notice.to_string(), is_undoable });
         if matches!(request, Request::Open { source: RunSource::Script { .. } }) {
-            self.report(Report::Ran);
+            self.emit(DriverEvent::ScriptAccepted);
         }
         if matches!(request, Request::Configure { .. }) {
-            self.report(Report::Conditions);
+            self.emit(DriverEvent::SettingsChanged);
         }
-        let routine = matches!(request, Request::Advance { .. });
-        if routine {
-            self.arrived(&view);
+        let is_advance = matches!(request, Request::Advance { .. });
+        if is_advance {
+            self.on_advanced(&view);
         }
-        if !routine {
-            let changed = !matches!(
+        if !is_advance {
+            let changes_script = !matches!(
                 request,
                 Request::Seek { .. }
                     | Request::Step { .. }
@@ -135,23 +135,23 @@ impl Driver {
                     | Request::StepBurst { .. }
                     | Request::RunUntil { .. }
             );
-            if changed {
-                self.clock.metronome.borrow_mut().rest();
-                self.ask(Request::Script);
+            if changes_script {
+                self.clock.accumulator.borrow_mut().reset();
+                self.send(Request::Script);
             }
-            if matches!(request, Request::Seek { .. }) && self.is_photographing() {
-                return self.expose();
+            if matches!(request, Request::Seek { .. }) && self.is_capturing() {
+                return self.take_screenshot();
             }
-            self.publish(said);
+            self.publish(notice);
             if is_opened {
-                self.enter(before.as_deref());
+                self.finish_navigation(before.as_deref());
             }
-        } else if said.is_some() {
-            self.publish(said);
+        } else if notice.is_some() {
+            self.publish(notice);
         }
     }
 }
 
-fn violations(view: &View) -> usize {
-    view.frame.properties.iter().filter(|claim| claim.violation.is_some()).count()
+fn count_violations(view: &View) -> usize {
+    view.frame.properties.iter().filter(|property| property.violation.is_some()).count()
 }

@@ -3,17 +3,17 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlButtonElement, KeyboardEvent, MouseEvent};
 use yew::{Callback, hook, use_effect_with};
 
-/// Keys pressed and let go anywhere but in a field. The callback says whether it took the key. When the window is left, the
-/// keys that are held are let go elsewhere.
+/// Listens for key-down and key-up events outside input fields, and for Escape everywhere. `on_key` returns true to
+/// prevent the default action. `on_blur` fires when the window loses focus, after which no key-up will arrive.
 #[hook]
-pub fn use_keys(on_key: Callback<KeyboardEvent, bool>, on_leave: Callback<()>) {
+pub fn use_keys(on_key: Callback<KeyboardEvent, bool>, on_blur: Callback<()>) {
     use_effect_with((), move |()| {
-        let listener = EventListener::new(&gloo::utils::window(), "blur", move |_| on_leave.emit(()));
+        let listener = EventListener::new(&gloo::utils::window(), "blur", move |_| on_blur.emit(()));
         move || drop(listener)
     });
     use_effect_with(on_key, |on_key| {
         let document = gloo::utils::document();
-        let hear = |name: &'static str| {
+        let listen = |name: &'static str| {
             let on_key = on_key.clone();
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&document, name, options, move |event| {
@@ -21,14 +21,14 @@ pub fn use_keys(on_key: Callback<KeyboardEvent, bool>, on_leave: Callback<()>) {
                 let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
                 let in_field = target
                     .is_some_and(|element| matches!(element.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT"));
-                let free = !in_field || event.key() == "Escape";
-                if free && on_key.emit(event.clone()) {
+                let is_shortcut = !in_field || event.key() == "Escape";
+                if is_shortcut && on_key.emit(event.clone()) {
                     event.prevent_default();
                 }
             })
         };
-        let listeners = (hear("keydown"), hear("keyup"));
-        // A button clicked by mouse gives the keyboard back: Space is the clock's, not the button's.
+        let listeners = (listen("keydown"), listen("keyup"));
+        // Blur a button after a mouse click, so that Space toggles playback instead of pressing it again.
         let clicks = EventListener::new(&document, "click", |event| {
             let by_mouse = event.dyn_ref::<MouseEvent>().is_some_and(|event| event.detail() > 0);
             let focused = gloo::utils::document().active_element();

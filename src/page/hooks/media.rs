@@ -2,15 +2,15 @@ use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::MediaQueryListEvent;
 use yew::{hook, use_effect_with, use_state_eq};
 
-use crate::browser::theme::query;
+use crate::browser::theme::media_query;
 
-/// Whether a media query holds, kept up to date.
+/// Returns whether a media query matches, and re-renders when that changes.
 #[hook]
-pub fn use_media(media: &'static str) -> bool {
-    let holds = use_state_eq(|| query(media).is_some_and(|list| list.matches()));
-    let setter = holds.setter();
+pub fn use_media_query(media: &'static str) -> bool {
+    let is_match = use_state_eq(|| media_query(media).is_some_and(|list| list.matches()));
+    let setter = is_match.setter();
     use_effect_with(media, move |media| {
-        let list = query(media);
+        let list = media_query(media);
         let on_change = Closure::<dyn FnMut(MediaQueryListEvent)>::new(move |event: MediaQueryListEvent| {
             setter.set(event.matches());
         });
@@ -24,5 +24,5 @@ pub fn use_media(media: &'static str) -> bool {
             drop(on_change);
         }
     });
-    *holds
+    *is_match
 }

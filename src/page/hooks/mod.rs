@@ -1,15 +1,15 @@
-//! What components share with the browser: sizes, media, keys, focus, files, long lists.
+//! Yew hooks for element sizes, media queries, keys, focus, dropped files and virtual lists.
 
-mod drop;
+mod file_drop;
 mod focus;
 mod keys;
 mod media;
-mod rows;
+mod virtual_list;
 mod size;
 
-pub use drop::use_file_drop;
-pub use focus::{focused, use_focus_back};
+pub use file_drop::use_file_drop;
+pub use focus::{focused_element, use_focus_restore};
 pub use keys::use_keys;
-pub use media::use_media;
-pub use rows::{ROW, row_after, use_rows};
+pub use media::use_media_query;
 pub use size::use_size;
+pub use virtual_list::{ROW_HEIGHT_PX, row_after_key, use_virtual_list};

@@ -3,7 +3,7 @@ use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{HtmlElement, ResizeObserver};
 use yew::{NodeRef, hook, use_effect_with, use_state_eq};
 
-/// The width and height of an element in CSS pixels, kept up to date.
+/// Returns an element's width and height in CSS pixels, and re-renders when they change.
 #[hook]
 pub fn use_size(node: &NodeRef) -> (f64, f64) {
     let size = use_state_eq(|| (0.0, 0.0));

@@ -1,50 +1,51 @@
-//! Keys and what they mean, and the list of them behind `?`.
+//! Keyboard shortcuts, and their list for the help panel.
 
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 use worker_api::ScheduleEdit;
 
-use super::reshape::removal;
-use super::telling::Telling;
-use super::{DRAWER, Intent, verbs};
+use super::fault_edit::removal_changes;
+use super::presenting::PresentationCommand;
+use super::{DRAWER_SELECTOR, Intent, actions};
 use crate::driver::Driver;
 use crate::recording;
-use crate::stage::place::arrangement::Arrangement;
-use crate::stage::place::reach::Hit;
-use crate::state::measure::Cursors;
+use crate::stage::placement::arrangement::Arrangement;
+use crate::stage::placement::hit_test::Hit;
+use crate::state::cursors::Cursors;
 use crate::state::selection::Selection;
-use crate::state::{DrawerView, Panel, State};
-use crate::words::Words;
+use crate::state::{AppState, DrawerView, Panel};
+use crate::strings::Strings;
 
-pub struct Press<'a> {
+pub struct KeyPress<'a> {
     pub key: &'a str,
     pub alt: bool,
     pub shift: bool,
     /// Control, or Command.
     pub command: bool,
-    /// A button was reached by keyboard: Space is its own.
+    /// Whether a button has the focus, in which case Space presses it.
     pub on_button: bool,
-    /// The focus is in the drawer: that is what Escape means, once it has left the field.
+    /// Whether the focus is in the drawer. Escape then leaves the input field first, and closes the drawer next.
     pub in_drawer: bool,
     pub in_field: bool,
-    /// What the pointer or the focus is on.
+    /// The node or link under the pointer or with keyboard focus.
     pub hover: Option<Hit>,
 }
 
-/// What a key comes to, held down or let go; none if it is none of the page's. X is the knife as long as it is held.
-pub fn heard(event: &KeyboardEvent, driver: &Driver, state: &State) -> Option<Option<Intent>> {
+/// Handles a key-down or key-up event. Returns `None` to leave it to the browser, and `Some(None)` if it is consumed
+/// without an intent, as when X is held for the cut tool.
+pub fn handle_key(event: &KeyboardEvent, driver: &Driver, state: &AppState) -> Option<Option<Intent>> {
     let key = event.key();
-    let up = event.type_() == "keyup";
+    let is_release = event.type_() == "keyup";
     let (alt, shift) = (event.alt_key(), event.shift_key());
     let command = event.ctrl_key() || event.meta_key();
     if key.eq_ignore_ascii_case("x") && !alt && !command {
-        if up {
-            return Some(driver.desk.knife.drop().then(|| cut(driver.hover(), state)).flatten());
+        if is_release {
+            return Some(driver.services.cut_key.release().then(|| cut_intent(driver.hover(), state)).flatten());
         }
-        driver.desk.knife.take();
+        driver.services.cut_key.press();
         return Some(None);
     }
-    if up {
+    if is_release {
         return None;
     }
     let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
@@ -52,169 +53,169 @@ pub fn heard(event: &KeyboardEvent, driver: &Driver, state: &State) -> Option<Op
     if key.starts_with("Arrow") && !alt && !shift && target.as_ref().is_some_and(scrolls_sideways) {
         return None;
     }
-    let (on_button, in_drawer, in_field) = (within("button"), within(DRAWER), within("input, textarea"));
-    let press = Press { key: &key, alt, shift, command, on_button, in_drawer, in_field, hover: driver.hover() };
-    intent(&press, state).map(Some)
+    let (on_button, in_drawer, in_field) = (within("button"), within(DRAWER_SELECTOR), within("input, textarea"));
+    let press = KeyPress { key: &key, alt, shift, command, on_button, in_drawer, in_field, hover: driver.hover() };
+    intent_for(&press, state).map(Some)
 }
 
-/// Then it has no other keys to be read with than the arrows.
+/// Whether an element scrolls horizontally, and so needs the arrow keys itself.
 fn scrolls_sideways(element: &Element) -> bool {
     let overflow = || gloo::utils::window().get_computed_style(element).ok()??.get_property_value("overflow-x").ok();
     overflow().as_deref() == Some("auto") && element.scroll_width() > element.client_width()
 }
 
-/// What a key press asks for, if it is one of the page's. X is not among them: see [`cut`].
-pub fn intent(press: &Press, state: &State) -> Option<Intent> {
+/// Returns the intent of a shortcut. X is handled on release, by [`cut_intent`].
+pub fn intent_for(press: &KeyPress, state: &AppState) -> Option<Intent> {
     if state.panel.is_some() && !matches!(press.key, "Escape" | "?") {
-        // What opened the code closes it.
+        // The keys that lead to the QR code also close it.
         if let (Some(Panel::Qr(_)), "q" | "Q" | "p" | "P") = (&state.panel, press.key) {
             return Some(Intent::ClosePanel);
         }
-        // What lies beneath a panel is not at hand.
+        // A modal panel blocks all other shortcuts.
         return None;
     }
     if state.shows_recording() {
-        return recording::key(press, state);
+        return recording::intent_for_key(press, state);
     }
     if press.command {
         return matches!(press.key, "z" | "Z").then_some(Intent::Undo).filter(|_| !press.shift && !press.alt);
     }
     let intent = match (press.key, press.alt) {
         (" ", false) if !press.on_button => Intent::PlayPause,
-        ("ArrowLeft", false) if press.shift => Intent::StepBeat { ahead: false },
-        ("ArrowRight", false) if press.shift => Intent::StepBeat { ahead: true },
-        ("a" | "A", false) => Intent::Scale(state.scale.other()),
-        ("m" | "M", false) => Intent::Measure(measured(state)),
-        ("ArrowLeft", true) => Intent::Mark { ahead: false },
-        ("ArrowRight", true) => Intent::Mark { ahead: true },
-        ("ArrowLeft", false) => Intent::Events(-1),
-        ("ArrowRight", false) => Intent::Events(1),
-        ("Home", false) => Intent::Start,
-        ("End", false) => Intent::Live,
-        ("p" | "P", false) => Intent::Present,
-        ("s" | "S", false) => Intent::Open(Panel::Menu),
-        ("PageDown", false) => on_or_back(state, true),
-        ("PageUp", false) => on_or_back(state, false),
-        ("r" | "R", false) if state.present => Intent::ResetScene,
-        ("l" | "L", false) if state.present => Intent::Loop,
-        ("q" | "Q", false) => Intent::Qr,
-        ("w" | "W", false) => Intent::Ask(None),
-        ("?", _) => Intent::Open(Panel::Keys),
+        ("ArrowLeft", false) if press.shift => Intent::StepBurst { forward: false },
+        ("ArrowRight", false) if press.shift => Intent::StepBurst { forward: true },
+        ("a" | "A", false) => Intent::SetScale(state.scale.toggled()),
+        ("m" | "M", false) => Intent::SetCursors(toggled_cursors(state)),
+        ("ArrowLeft", true) => Intent::StepMark { forward: false },
+        ("ArrowRight", true) => Intent::StepMark { forward: true },
+        ("ArrowLeft", false) => Intent::StepEvents(-1),
+        ("ArrowRight", false) => Intent::StepEvents(1),
+        ("Home", false) => Intent::SeekToStart,
+        ("End", false) => Intent::SeekToEnd,
+        ("p" | "P", false) => Intent::TogglePresenting,
+        ("s" | "S", false) => Intent::TogglePanel(Panel::Menu),
+        ("PageDown", false) => clicker_intent(state, true),
+        ("PageUp", false) => clicker_intent(state, false),
+        ("r" | "R", false) if state.is_presenting => Intent::ResetScene,
+        ("l" | "L", false) if state.is_presenting => Intent::CycleLoop,
+        ("q" | "Q", false) => Intent::ShowQrCode,
+        ("w" | "W", false) => Intent::AskWhy(None),
+        ("?", _) => Intent::TogglePanel(Panel::Shortcuts),
         ("Escape", _) if press.in_drawer && press.in_field && state.panel.is_none() => Intent::LeaveField,
         ("Escape", _) if press.in_drawer && state.panel.is_none() => Intent::CloseDrawer,
-        ("Escape", _) => escape(state)?,
-        ("Delete" | "Backspace", false) => Intent::Edit(without_fault(state)?),
-        ("h" | "H", false) => Intent::Act("heal".into()),
-        ("0", false) => Intent::Arrange(Arrangement::default()),
-        ("+" | "=", false) => Intent::Zoom { nearer: true },
-        ("-", false) => Intent::Zoom { nearer: false },
+        ("Escape", _) => escape_intent(state)?,
+        ("Delete" | "Backspace", false) => Intent::EditSchedule(remove_selected_fault(state)?),
+        ("h" | "H", false) => Intent::RunCommand("heal".into()),
+        ("0", false) => Intent::SetArrangement(Arrangement::default()),
+        ("+" | "=", false) => Intent::Zoom { zoom_in: true },
+        ("-", false) => Intent::Zoom { zoom_in: false },
         ("g" | "G", false) => match press.hover? {
             Hit::Node(id) => Intent::Select(Selection::toggled(state.selection, id)),
             Hit::Link(..) => return None,
         },
         (key, false) => {
             if let Some(view) = DrawerView::ALL.into_iter().find(|view| view.key() == key) {
-                return (!state.present || !view.tells_ahead()).then_some(Intent::ToggleDrawer(view));
+                return (!state.is_presenting || !view.reveals_future()).then_some(Intent::ToggleDrawer(view));
             }
-            return verb(key, press.hover, state);
+            return action_for_key(key, press.hover, state);
         }
         _ => return None,
     };
     Some(intent)
 }
 
-/// What a clicker asks for: the lecture's next place, or what happens next.
-pub fn on_or_back(state: &State, ahead: bool) -> Intent {
-    match (state.lecturing, ahead) {
-        (Some(_), _) => Intent::Tell(Telling::Click { ahead }),
-        (None, true) => Intent::PlayBeat,
-        (None, false) => Intent::StepBeat { ahead: false },
+/// Returns the intent of a clicker's button: a step of the presentation if one is being given, or else of one burst.
+pub fn clicker_intent(state: &AppState, forward: bool) -> Intent {
+    match (state.presentation_step, forward) {
+        (Some(_), _) => Intent::Presentation(PresentationCommand::Step { forward }),
+        (None, true) => Intent::PlayBurst,
+        (None, false) => Intent::StepBurst { forward: false },
     }
 }
 
-/// X, once it is let go: held down it is the knife.
-pub fn cut(hover: Option<Hit>, state: &State) -> Option<Intent> {
-    verb("x", hover, state)
+/// Returns the intent of tapping X.
+pub fn cut_intent(hover: Option<Hit>, state: &AppState) -> Option<Intent> {
+    action_for_key("x", hover, state)
 }
 
-/// The verb of that key, of what is selected or else of what is under the pointer.
-fn verb(key: &str, hover: Option<Hit>, state: &State) -> Option<Intent> {
-    let seen = state.seen.as_ref().filter(|_| state.panel.is_none() && !state.shows_recording())?;
+/// Returns the enabled action that `key` triggers on the selection, or else on the hovered node or link.
+fn action_for_key(key: &str, hover: Option<Hit>, state: &AppState) -> Option<Intent> {
+    let view = state.view.as_ref().filter(|_| state.panel.is_none() && !state.shows_recording())?;
     let hovered = hover.map(|hit| match hit {
         Hit::Node(id) => Selection::Node(id),
         Hit::Link(a, b) => Selection::Link(a, b),
     });
-    // Of several nodes that are selected none is meant alone.
+    // While a group is selected, a key never applies to a single hovered node.
     let hovered = hovered.filter(|_| !matches!(state.selection, Some(Selection::Group(_))));
     [state.selection, hovered].into_iter().flatten().find_map(|selection| {
-        let verbs = verbs::of(&seen.frame, selection, state.words);
-        let verb = verbs::by_key(&verbs, key).filter(|verb| verb.disabled_reason.is_none())?;
-        Some(Intent::Act(verb.command.clone()))
+        let actions = actions::for_selection(&view.frame, selection, state.strings);
+        let action = actions::by_key(&actions, key).filter(|action| action.disabled_reason.is_none())?;
+        Some(Intent::RunCommand(action.command.clone()))
     })
 }
 
-/// Two cursors at the playhead, or none if there are some.
-fn measured(state: &State) -> Option<Cursors> {
-    let at = state.seen.as_ref()?.frame.at.time;
+/// Returns two cursors at the playhead, or `None` if cursors are already shown.
+fn toggled_cursors(state: &AppState) -> Option<Cursors> {
+    let at = state.view.as_ref()?.frame.at.time;
     state.cursors.is_none().then_some(Cursors { from: at, to: at })
 }
 
-/// The changes that take the fault whose bar is picked out of the schedule.
-fn without_fault(state: &State) -> Option<Vec<ScheduleEdit>> {
-    let faults = &state.seen.as_ref()?.timeline.faults;
-    let bar = faults.iter().find(|bar| Some(bar.entry) == state.fault)?;
-    Some(removal(bar, faults))
+/// Returns the schedule changes that remove the selected fault.
+fn remove_selected_fault(state: &AppState) -> Option<Vec<ScheduleEdit>> {
+    let faults = &state.view.as_ref()?.timeline.faults;
+    let bar = faults.iter().find(|bar| Some(bar.entry) == state.selected_fault)?;
+    Some(removal_changes(bar, faults))
 }
 
-/// From the top layer down.
-fn escape(state: &State) -> Option<Intent> {
+/// Closes the topmost layer of the UI.
+fn escape_intent(state: &AppState) -> Option<Intent> {
     if state.panel.is_some() {
         Some(Intent::ClosePanel)
-    } else if state.fault.is_some() {
-        Some(Intent::Fault(None))
+    } else if state.selected_fault.is_some() {
+        Some(Intent::SelectFault(None))
     } else if state.cursors.is_some() {
-        Some(Intent::Measure(None))
-    } else if state.asked.is_some() {
-        Some(Intent::Forget)
+        Some(Intent::SetCursors(None))
+    } else if state.why.is_some() {
+        Some(Intent::CloseWhy)
     } else if state.selection.is_some() {
         Some(Intent::Select(None))
     } else if state.notice.is_some() {
-        Some(Intent::Dismiss)
-    } else if state.present {
-        Some(Intent::Present)
+        Some(Intent::DismissNotice)
+    } else if state.is_presenting {
+        Some(Intent::TogglePresenting)
     } else {
         state.drawer.map(|_| Intent::CloseDrawer)
     }
 }
 
-/// The list behind `?`.
-pub fn list(words: &Words) -> Vec<(&'static [&'static str], &'static str)> {
+/// Returns the keys and description of each shortcut.
+pub fn shortcuts(strings: &Strings) -> Vec<(&'static [&'static str], &'static str)> {
     vec![
-        (&["Space"], words.key_play),
-        (&["←", "→"], words.key_events),
-        (&["Shift ←", "Shift →"], words.key_beats),
-        (&["Alt ←", "Alt →"], words.key_marks),
-        (&["Home", "End"], words.key_ends),
-        (&["K"], words.key_crash),
-        (&["Z"], words.key_pause),
-        (&["X"], words.key_cut),
-        (&["I"], words.key_isolate),
-        (&["G"], words.key_group),
-        (&["H"], words.key_heal),
-        (&["W"], words.key_why),
-        (&["Ctrl Z"], words.undo_last),
-        (&["Del"], words.key_remove_fault),
-        (&["+", "−", "0"], words.key_zoom),
-        (&["S"], words.scenarios),
-        (&["P"], words.key_present),
-        (&["PgUp", "PgDn"], words.key_beats),
-        (&["R", "L"], words.key_lecture),
-        (&["Q"], words.key_qr),
-        (&["A"], words.key_axis),
-        (&["M"], words.key_measure),
-        (&["1", "–", "9"], words.key_drawer),
-        (&["Tab"], words.key_nodes),
-        (&["Esc"], words.key_escape),
-        (&["?"], words.key_help),
+        (&["Space"], strings.key_play),
+        (&["←", "→"], strings.key_events),
+        (&["Shift ←", "Shift →"], strings.key_steps),
+        (&["Alt ←", "Alt →"], strings.key_markers),
+        (&["Home", "End"], strings.key_ends),
+        (&["K"], strings.key_crash),
+        (&["Z"], strings.key_pause),
+        (&["X"], strings.key_cut),
+        (&["I"], strings.key_isolate),
+        (&["G"], strings.key_group),
+        (&["H"], strings.key_heal),
+        (&["W"], strings.key_why),
+        (&["Ctrl Z"], strings.undo_last),
+        (&["Del"], strings.key_remove_fault),
+        (&["+", "−", "0"], strings.key_zoom),
+        (&["S"], strings.scenarios),
+        (&["P"], strings.key_present),
+        (&["PgUp", "PgDn"], strings.key_steps),
+        (&["R", "L"], strings.key_while_presenting),
+        (&["Q"], strings.key_qr),
+        (&["A"], strings.key_axis),
+        (&["M"], strings.key_measure),
+        (&["1", "–", "9"], strings.key_drawer),
+        (&["Tab"], strings.key_nodes),
+        (&["Esc"], strings.key_escape),
+        (&["?"], strings.key_help),
     ]
 }

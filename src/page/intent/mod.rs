@@ -1,10 +1,10 @@
-//! What a person wants, wherever they said it: a button, a key, a click on the stage.
+//! User intents and their handlers. Buttons, keys and gestures all emit an [`Intent`].
 
-mod asking;
+mod why;
 pub mod keyboard;
-pub mod reshape;
-pub mod telling;
-pub mod verbs;
+pub mod fault_edit;
+pub mod presenting;
+pub mod actions;
 
 use std::rc::Rc;
 
@@ -18,431 +18,439 @@ use worker_api::why::{Cause, Question};
 use worker_api::{Request, RunSource, ScheduleEdit, comparison};
 use yew::{Callback, UseReducerDispatcher};
 
-use self::telling::Telling;
-use crate::axis::Scale;
-use crate::browser::entries;
+use self::presenting::PresentationCommand;
+use crate::axis::TimeScale;
 use crate::browser::fragment;
-use crate::browser::memory;
+use crate::browser::history;
+use crate::browser::storage;
 use crate::browser::theme;
 use crate::driver::Driver;
-use crate::driver::playback::{Mode, Tempo};
-use crate::hooks::focused;
+use crate::driver::playback::{PlaybackMode, PlaybackSpeed};
+use crate::driver_events;
+use crate::hooks::focused_element;
 use crate::recording;
-use crate::reports;
-use crate::stage::hand::gesture::Tool;
-use crate::stage::place::arrangement::Arrangement;
-use crate::stage::place::geometry::point;
-use crate::state::looping::LoopSpan;
-use crate::state::measure::Cursors;
-use crate::state::opening::Opening;
+use crate::stage::input::gesture::Tool;
+use crate::stage::placement::arrangement::Arrangement;
+use crate::stage::placement::geometry::point;
+use crate::state::cursors::Cursors;
+use crate::state::loop_range::LoopRange;
 use crate::state::selection::Selection;
-use crate::state::{self, DrawerView, Panel, State};
-use crate::words::fill;
-use crate::words::state_text;
-use crate::workers::recordings::Exhibit;
+use crate::state::tour::TourStep;
+use crate::state::{self, AppState, DrawerView, Panel};
+use crate::strings::fill;
+use crate::strings::state_text;
+use crate::workers::recordings::ImportedHistory;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Intent {
     Select(Option<Selection>),
-    /// A line of script, now.
-    Act(String),
-    /// An option, a flaw or the seed.
-    Set(String),
+    /// Applies script commands at the displayed instant.
+    RunCommand(String),
+    /// Sets an option, a seeded bug or the seed, given as a script line.
+    ChangeSetting(String),
     PlayPause,
-    Events(i64),
-    Mark {
-        ahead: bool,
+    StepEvents(i64),
+    StepMark {
+        forward: bool,
     },
-    Start,
-    Live,
+    SeekToStart,
+    SeekToEnd,
     Seek(Position),
-    Tempo(Tempo),
-    Scenario {
+    SetSpeed(PlaybackSpeed),
+    OpenScenario {
         system: String,
         name: String,
     },
     RunScript(String),
-    /// What was typed over the branch's script, or that it is given up.
-    Draft(Option<Rc<str>>),
-    /// From a field of the drawer to the drawer.
+    /// Stores the user's edit of the script; `None` discards it.
+    SetDraft(Option<Rc<str>>),
+    /// Moves the focus from an input field to the drawer around it.
     LeaveField,
-    Switch(u32),
-    /// Calls a branch by a name of the person's own.
-    Name(u32, String),
-    /// Changes of the schedule: a branch.
-    Edit(Vec<ScheduleEdit>),
-    /// From beat to beat.
-    StepBeat {
-        ahead: bool,
+    SwitchBranch(u32),
+    RenameBranch(u32, String),
+    /// Applies changes to the schedule, which creates a branch.
+    EditSchedule(Vec<ScheduleEdit>),
+    StepBurst {
+        forward: bool,
     },
-    Scale(Scale),
-    /// Two cursors on the timeline, or none.
-    Measure(Option<Cursors>),
-    /// Runs on until a condition holds, or a claim is broken.
+    SetScale(TimeScale),
+    /// Shows or hides the measuring cursors.
+    SetCursors(Option<Cursors>),
+    /// Runs until a condition holds or a property is violated.
     RunUntil(String),
-    /// The same schedule under many seeds.
-    Sample,
-    StopSample,
-    Compare(u32, u32),
-    /// The branches that were compared, on the page for two runs.
-    Beside,
-    /// Looks for a run that violates a claim, from a seed on.
-    Hunt {
-        quarry: FuzzTarget,
-        from: u64,
+    /// Re-runs the schedule with many seeds.
+    StartSampling,
+    StopSampling,
+    CompareBranches(u32, u32),
+    /// Opens the compared branches on the side-by-side page.
+    OpenSideBySide,
+    StartFuzzing {
+        target: FuzzTarget,
+        first_seed: u64,
     },
-    StopHunt,
-    /// Opens what was found, shortly before the violation.
-    Watch(Rc<Counterexample>),
-    /// An entry of the trace picked out.
-    Event(Option<u32>),
-    /// A fault's bar on the timeline picked out, by its line's place in the schedule.
-    Fault(Option<u32>),
-    /// A recorded history is judged.
-    Judge {
+    StopFuzzing,
+    /// Opens a counterexample shortly before its violation.
+    OpenCounterexample(Rc<Counterexample>),
+    /// Selects a trace entry by its number.
+    SelectEvent(Option<u32>),
+    /// Selects a fault on the timeline by its schedule index.
+    SelectFault(Option<u32>),
+    /// Checks a file as a recorded history, or runs it if it is a script.
+    CheckFile {
         file: File,
-        terms: CheckOptions,
+        options: CheckOptions,
     },
-    /// The recorded history stays, and nobody judges it any more.
-    StopJudging,
-    /// Back from a recorded history to the run's own.
-    CloseHistory,
-    /// A recorded history that came as a link.
+    /// Cancels the check and keeps showing the history.
+    StopChecking,
+    /// Closes the imported history and returns to the run's own.
+    CloseRecording,
+    /// Opens a recorded history from a URL fragment.
     OpenRecording(String),
-    /// What a recorded history came to, as a file.
+    /// Downloads the result of checking the imported history.
     SaveVerdict,
-    /// What belongs to an entry of the trace, on the space-time diagram.
-    Messages {
+    /// Seeks to `at` and selects a trace entry in the space-time diagram.
+    ShowInDiagram {
         entry: u32,
         at: Position,
     },
-    /// Why something is so; without a question, what is selected or strikes most.
-    Ask(Option<Question>),
-    StopAsking,
-    /// The answer is put away.
-    Forget,
-    /// The run that was asked about, without these.
-    Without(Vec<Cause>),
-    /// Why a message flies, on the space-time diagram.
-    Why(u64),
-    /// What led to what happened at an instant, there too.
-    Cause(Position),
-    Transcript,
+    /// Asks "Why?". Without a question, asks about the selection or the run as a whole.
+    AskWhy(Option<Question>),
+    StopWhy,
+    CloseWhy,
+    /// Branches from the run that "Why?" was asked about, with these causes removed.
+    BranchWithout(Vec<Cause>),
+    /// Selects a message's send event in the space-time diagram, and asks why it happened.
+    ExplainMessage(u64),
+    /// Seeks to a position and selects its event in the space-time diagram.
+    ShowCause(Position),
+    DownloadTranscript,
     Undo,
     Share,
-    /// A node's state as text, into the clipboard.
-    Copy(NodeId),
-    /// A link as a code for telephones.
-    Qr,
-    Present,
-    /// On to the end of the next beat, playing.
-    PlayBeat,
-    /// The scene as it was opened, standing still.
+    /// Copies a node's state to the clipboard as text.
+    CopyNodeState(NodeId),
+    ShowQrCode,
+    TogglePresenting,
+    /// Plays to the end of the next burst.
+    PlayBurst,
+    /// Pauses and restores the scene to its initial state.
     ResetScene,
-    /// Begins a range, loops it, ends that.
-    Loop,
-    SkipOpening,
-    /// Makes or gives a lecture.
-    Tell(Telling),
-    /// What the page about an incident is called.
-    NameIncident(String),
+    /// Starts, closes or clears the loop range.
+    CycleLoop,
+    SkipTour,
+    Presentation(PresentationCommand),
+    SetIncidentTitle(String),
     SaveIncident,
     ToggleDrawer(DrawerView),
     CloseDrawer,
-    /// Opens that view, or leaves it open.
-    Drawer(DrawerView),
-    Tool(Tool),
-    Arrange(Arrangement),
+    OpenDrawer(DrawerView),
+    SetTool(Tool),
+    SetArrangement(Arrangement),
     Zoom {
-        nearer: bool,
+        zoom_in: bool,
     },
-    /// Or closes it, if it is open.
-    Open(Panel),
+    TogglePanel(Panel),
     ClosePanel,
-    Dismiss,
-    Language,
-    Theme,
+    DismissNotice,
+    ToggleLanguage,
+    ToggleTheme,
     Reload,
 }
 
 impl Intent {
-    /// For a button: one function for all of them, where closures of their own would be code of their own.
-    pub fn on_click(self, on: &Callback<Intent>) -> Callback<MouseEvent> {
-        on.reform(move |_| self.clone())
+    /// Returns a click handler that emits this intent. One shared closure keeps the wasm binary smaller than one per
+    /// button would.
+    pub fn on_click(self, on_intent: &Callback<Intent>) -> Callback<MouseEvent> {
+        on_intent.reform(move |_| self.clone())
     }
 }
 
-/// What lies beside the stage, and not the view of a projector's.
-pub const DRAWER: &str = ".app > .drawer";
-/// How much nearer a key brings the stage.
+/// Matches the drawer, but not the view inside the projector layout.
+pub const DRAWER_SELECTOR: &str = ".app > .drawer";
+/// The zoom factor of one key press.
 const ZOOM_STEP: f64 = 1.25;
 
-pub fn perform(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<State>, state: &State, intent: Intent) {
-    if let Some(next) = state.opening.after(state.hint(), &intent) {
-        dispatch.dispatch(state::Change::Opening(next));
-        if matches!(next, Opening::Over | Opening::Done) {
-            memory::remember_opening();
+pub fn handle_intent(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<AppState>, state: &AppState, intent: Intent) {
+    if let Some(next) = state.tour.after_intent(state.hint(), &intent) {
+        dispatch.dispatch(state::StateAction::SetTourStep(next));
+        if matches!(next, TourStep::Closing | TourStep::Inactive) {
+            storage::save_tour_done();
         }
     }
-    if state.shows_recording() && recording::gives_way_to(&intent) {
-        dispatch.dispatch(state::Change::Drawer(None));
+    if state.shows_recording() && recording::needs_run_visible(&intent) {
+        dispatch.dispatch(state::StateAction::SetDrawer(None));
     }
     match intent {
         Intent::Select(selection) => {
             if selection.is_none() {
-                from_verbs_to_pin();
+                move_focus_to_target();
             }
-            dispatch.dispatch(state::Change::Select(selection));
+            dispatch.dispatch(state::StateAction::Select(selection));
         }
-        Intent::Act(line) => driver.act(line),
-        Intent::Set(line) => driver.ask(Request::Configure { line, amend: state.has_set }),
-        Intent::PlayPause if state.tempo.mode == Mode::Step => driver.ask(Request::Step { events: 1 }),
-        Intent::PlayPause => driver.play(!state.playing),
-        Intent::Events(events) => {
-            driver.play(false);
-            driver.ask(Request::Step { events });
+        Intent::RunCommand(line) => driver.run_command(line),
+        Intent::ChangeSetting(line) => driver.send(Request::Configure { line, amend: state.has_changed_settings }),
+        Intent::PlayPause if state.speed.mode == PlaybackMode::Step => driver.send(Request::Step { events: 1 }),
+        Intent::PlayPause => driver.set_playing(!state.is_playing),
+        Intent::StepEvents(events) => {
+            driver.set_playing(false);
+            driver.send(Request::Step { events });
         }
-        Intent::Mark { ahead } => {
-            driver.play(false);
-            driver.ask(Request::StepMark { forward: ahead });
+        Intent::StepMark { forward } => {
+            driver.set_playing(false);
+            driver.send(Request::StepMark { forward });
         }
-        Intent::Start => {
-            driver.play(false);
+        Intent::SeekToStart => {
+            driver.set_playing(false);
             driver.seek(Position::default());
         }
-        Intent::Live => {
-            if let Some(seen) = &state.seen {
-                driver.seek(Position { time: seen.timeline.end, seq: u32::MAX });
+        Intent::SeekToEnd => {
+            if let Some(view) = &state.view {
+                driver.seek(Position { time: view.timeline.end, seq: u32::MAX });
             }
-            if state.tempo.mode != Mode::Step {
-                driver.play(true);
+            if state.speed.mode != PlaybackMode::Step {
+                driver.set_playing(true);
             }
         }
         Intent::Seek(to) => {
-            driver.play(false);
+            driver.set_playing(false);
             driver.seek(to);
         }
-        Intent::Tempo(tempo) => {
-            driver.set_tempo(tempo);
-            dispatch.dispatch(state::Change::Tempo(tempo));
+        Intent::SetSpeed(speed) => {
+            driver.set_speed(speed);
+            dispatch.dispatch(state::StateAction::SetSpeed(speed));
         }
-        Intent::Scenario { system, name } => {
-            dispatch.dispatch(state::Change::Opening(Opening::Done));
-            dispatch.dispatch(state::Change::Panel(None));
-            dispatch.dispatch(state::Change::Select(None));
-            driver.open_instead(RunSource::Scenario { system, name });
-            driver.play(state.tempo.mode != Mode::Step);
+        Intent::OpenScenario { system, name } => {
+            dispatch.dispatch(state::StateAction::SetTourStep(TourStep::Inactive));
+            dispatch.dispatch(state::StateAction::SetPanel(None));
+            dispatch.dispatch(state::StateAction::Select(None));
+            driver.navigate_to(RunSource::Scenario { system, name });
+            driver.set_playing(state.speed.mode != PlaybackMode::Step);
         }
         Intent::RunScript(text) => {
-            driver.play(false);
-            driver.open_instead(RunSource::Script { text });
+            driver.set_playing(false);
+            driver.navigate_to(RunSource::Script { text });
         }
-        Intent::Draft(draft) => dispatch.dispatch(state::Change::Draft(draft)),
+        Intent::SetDraft(draft) => dispatch.dispatch(state::StateAction::SetDraft(draft)),
         Intent::LeaveField => {
-            let drawer = gloo::utils::document().query_selector(DRAWER).ok().flatten();
+            let drawer = gloo::utils::document().query_selector(DRAWER_SELECTOR).ok().flatten();
             if let Some(drawer) = drawer.and_then(|drawer| drawer.dyn_into::<HtmlElement>().ok()) {
                 let _ = drawer.focus();
             }
         }
-        Intent::Switch(branch) => driver.ask(Request::SwitchBranch { branch }),
-        Intent::Name(branch, name) => driver.ask(Request::RenameBranch { branch, name }),
-        Intent::Edit(changes) => driver.ask(Request::Edit { changes }),
-        Intent::StepBeat { ahead } => {
-            driver.play(false);
-            driver.ask(Request::StepBurst { forward: ahead });
+        Intent::SwitchBranch(branch) => driver.send(Request::SwitchBranch { branch }),
+        Intent::RenameBranch(branch, name) => driver.send(Request::RenameBranch { branch, name }),
+        Intent::EditSchedule(changes) => driver.send(Request::Edit { changes }),
+        Intent::StepBurst { forward } => {
+            driver.set_playing(false);
+            driver.send(Request::StepBurst { forward });
         }
-        Intent::Scale(scale) => dispatch.dispatch(state::Change::Scale(scale)),
-        Intent::Measure(cursors) => dispatch.dispatch(state::Change::Measure(cursors)),
+        Intent::SetScale(scale) => dispatch.dispatch(state::StateAction::SetScale(scale)),
+        Intent::SetCursors(cursors) => dispatch.dispatch(state::StateAction::SetCursors(cursors)),
         Intent::RunUntil(condition) => driver.run_until(condition),
-        Intent::Sample => driver.sample(true),
-        Intent::StopSample => driver.sample(false),
-        Intent::Hunt { quarry, from } => driver.desk.hunting.start(quarry, from),
-        Intent::StopHunt => driver.desk.hunting.stop(),
-        Intent::Watch(find) => {
-            dispatch.dispatch(state::Change::Opening(Opening::Done));
-            dispatch.dispatch(state::Change::Select(None));
-            dispatch.dispatch(state::Change::Drawer(None));
-            driver.play(false);
-            let words = fill(state.words.hunt_branch, &[&find.seed]);
-            driver.open_instead(RunSource::Counterexample { text: find.script.clone(), label: words.into() });
+        Intent::StartSampling => driver.set_sampling(true),
+        Intent::StopSampling => driver.set_sampling(false),
+        Intent::StartFuzzing { target, first_seed } => driver.services.fuzzer.start(target, first_seed),
+        Intent::StopFuzzing => driver.services.fuzzer.stop(),
+        Intent::OpenCounterexample(counterexample) => {
+            dispatch.dispatch(state::StateAction::SetTourStep(TourStep::Inactive));
+            dispatch.dispatch(state::StateAction::Select(None));
+            dispatch.dispatch(state::StateAction::SetDrawer(None));
+            driver.set_playing(false);
+            let label = fill(state.strings.fuzz_branch, &[&counterexample.seed]);
+            driver.navigate_to(RunSource::Counterexample { text: counterexample.script.clone(), label: label.into() });
         }
-        Intent::Compare(left, right) => driver.ask(Request::CompareBranches { left, right }),
-        Intent::Beside => {
-            if let Some(compared) = &state.comparison {
-                driver.show_beside(compared.comparison.scripts.each_ref().map(String::as_str), driver.position());
+        Intent::CompareBranches(left, right) => driver.send(Request::CompareBranches { left, right }),
+        Intent::OpenSideBySide => {
+            if let Some(branches) = &state.comparison {
+                driver.open_side_by_side(branches.comparison.scripts.each_ref().map(String::as_str), driver.position());
             }
         }
-        Intent::Event(number) => dispatch.dispatch(state::Change::Event(number)),
-        Intent::Fault(entry) => dispatch.dispatch(state::Change::Fault(entry)),
-        Intent::Judge { file, terms } => judge(driver, dispatch.clone(), state, file, terms),
-        Intent::StopJudging => {
-            driver.desk.judge.stop();
-            let stopped = state.exhibit.as_ref().map(|exhibit| Rc::new(exhibit.stopped()));
-            dispatch.dispatch(state::Change::Exhibit(stopped));
+        Intent::SelectEvent(number) => dispatch.dispatch(state::StateAction::SelectEvent(number)),
+        Intent::SelectFault(entry) => dispatch.dispatch(state::StateAction::SelectFault(entry)),
+        Intent::CheckFile { file, options } => check_file(driver, dispatch.clone(), state, file, options),
+        Intent::StopChecking => {
+            driver.services.checker.stop();
+            let stopped = state.imported_history.as_ref().map(|imported_history| Rc::new(imported_history.stopped()));
+            dispatch.dispatch(state::StateAction::SetImportedHistory(stopped));
         }
-        Intent::CloseHistory => recording::close(driver, dispatch, state),
+        Intent::CloseRecording => recording::close(driver, dispatch, state),
         Intent::OpenRecording(fragment) => {
-            let found = recording::opened(dispatch, state.words, &fragment);
-            found.into_iter().for_each(|intent| perform(driver, dispatch, state, intent));
+            let found = recording::open_link(dispatch, state.strings, &fragment);
+            found.into_iter().for_each(|intent| handle_intent(driver, dispatch, state, intent));
         }
-        Intent::SaveVerdict => recording::save(state),
-        Intent::Messages { entry, at } => {
-            driver.play(false);
-            dispatch.dispatch(state::Change::Drawer(Some(DrawerView::Diagram)));
-            dispatch.dispatch(state::Change::Event(Some(entry)));
+        Intent::SaveVerdict => recording::save_report(state),
+        Intent::ShowInDiagram { entry, at } => {
+            driver.set_playing(false);
+            dispatch.dispatch(state::StateAction::SetDrawer(Some(DrawerView::Diagram)));
+            dispatch.dispatch(state::StateAction::SelectEvent(Some(entry)));
             driver.seek(at);
         }
-        Intent::Ask(question) => asking::ask(driver, dispatch, state, question),
-        Intent::StopAsking => asking::stop(driver, dispatch, state),
-        Intent::Forget => {
-            driver.desk.inquirer.stop();
-            dispatch.dispatch(state::Change::Asked(None));
+        Intent::AskWhy(question) => why::ask(driver, dispatch, state, question),
+        Intent::StopWhy => why::stop(driver, dispatch, state),
+        Intent::CloseWhy => {
+            driver.services.why_runner.stop();
+            dispatch.dispatch(state::StateAction::SetWhy(None));
         }
-        Intent::Without(causes) => asking::without(driver, state, &causes),
-        Intent::Why(flight) => {
-            driver.play(false);
-            dispatch.dispatch(state::Change::Drawer(Some(DrawerView::Diagram)));
-            let sent = driver.trail().flight(flight).0.map(|entry| entry.number);
-            dispatch.dispatch(state::Change::Event(sent));
+        Intent::BranchWithout(causes) => why::branch_without(driver, state, &causes),
+        Intent::ExplainMessage(message) => {
+            driver.set_playing(false);
+            dispatch.dispatch(state::StateAction::SetDrawer(Some(DrawerView::Diagram)));
+            let sent = driver.trace().send_and_end(message).0.map(|entry| entry.number);
+            dispatch.dispatch(state::StateAction::SelectEvent(sent));
             if let Some(sent) = sent {
-                asking::ask(driver, dispatch, state, Some(Question::Event(sent)));
+                why::ask(driver, dispatch, state, Some(Question::Event(sent)));
             }
         }
-        Intent::Cause(at) => {
-            driver.play(false);
-            dispatch.dispatch(state::Change::Drawer(Some(DrawerView::Diagram)));
+        Intent::ShowCause(at) => {
+            driver.set_playing(false);
+            dispatch.dispatch(state::StateAction::SetDrawer(Some(DrawerView::Diagram)));
             driver.seek(at);
-            driver.point_at(at);
+            driver.select_event_at(at);
         }
-        Intent::Transcript => driver.ask(Request::Transcript),
+        Intent::DownloadTranscript => driver.send(Request::Transcript),
         Intent::Undo => {
-            dispatch.dispatch(state::Change::Notice(None));
-            if state.has_own && state.seen.as_ref().is_some_and(|seen| seen.undo.is_none()) {
-                entries::back();
+            dispatch.dispatch(state::StateAction::SetNotice(None));
+            if state.has_previous_run && state.view.as_ref().is_some_and(|view| view.undo.is_none()) {
+                history::back();
             } else {
-                driver.ask(Request::Undo);
+                driver.send(Request::Undo);
             }
         }
         Intent::Share if state.shows_recording() => recording::share(dispatch.clone(), state),
         Intent::Share => share(driver, state),
-        Intent::Copy(id) => {
-            if let Some(seen) = &state.seen
-                && let Some(node) = seen.frame.nodes.get(usize::from(id.0))
+        Intent::CopyNodeState(id) => {
+            if let Some(view) = &state.view
+                && let Some(node) = view.frame.nodes.get(usize::from(id.0))
             {
-                reports::offer_text(dispatch.clone(), state.words, state_text::of_node(&seen.frame, node, state.words));
+                driver_events::copy_text(
+                    dispatch.clone(),
+                    state.strings,
+                    state_text::node_state_text(&view.frame, node, state.strings),
+                );
             }
         }
-        Intent::Qr => {
-            dispatch.dispatch(state::Change::Panel(Some(Panel::Qr(String::new()))));
+        Intent::ShowQrCode => {
+            dispatch.dispatch(state::StateAction::SetPanel(Some(Panel::Qr(String::new()))));
             share(driver, state);
         }
-        Intent::Present => dispatch.dispatch(state::Change::Present(!state.present)),
-        Intent::PlayBeat => driver.play_beat(),
+        Intent::TogglePresenting => dispatch.dispatch(state::StateAction::SetPresenting(!state.is_presenting)),
+        Intent::PlayBurst => driver.play_next_burst(),
         Intent::ResetScene => {
-            driver.play(false);
-            dispatch.dispatch(state::Change::Loop(None));
-            dispatch.dispatch(state::Change::Select(None));
-            dispatch.dispatch(state::Change::Arrange(Arrangement::default()));
-            match &state.seen {
-                Some(seen) if !seen.run.scenario.is_empty() => {
-                    let (system, name) = (seen.run.system.clone(), seen.run.scenario.clone());
+            driver.set_playing(false);
+            dispatch.dispatch(state::StateAction::SetLoopRange(None));
+            dispatch.dispatch(state::StateAction::Select(None));
+            dispatch.dispatch(state::StateAction::SetArrangement(Arrangement::default()));
+            match &state.view {
+                Some(view) if !view.run.scenario.is_empty() => {
+                    let (system, name) = (view.run.system.clone(), view.run.scenario.clone());
                     let source = RunSource::Scenario { system, name };
-                    // What was done in it is kept.
-                    if seen.undo.is_some() { driver.open_instead(source) } else { driver.open(source) }
+                    // Navigate if the run was edited, so that Back returns to the edits.
+                    if view.undo.is_some() { driver.navigate_to(source) } else { driver.open(source) }
                 }
                 _ => driver.seek(Position::default()),
             }
         }
-        Intent::Loop => {
-            let span = LoopSpan::pressed(state.span, driver.position().time);
-            dispatch.dispatch(state::Change::Loop(span));
+        Intent::CycleLoop => {
+            let range = LoopRange::after_press(state.loop_range, driver.position().time);
+            dispatch.dispatch(state::StateAction::SetLoopRange(range));
         }
-        Intent::SkipOpening => {}
-        Intent::Tell(telling) => telling::tell(driver, dispatch, state, telling),
-        Intent::NameIncident(title) => dispatch.dispatch(state::Change::Incident(title.into())),
+        Intent::SkipTour => {}
+        Intent::Presentation(command) => presenting::handle_command(driver, dispatch, state, command),
+        Intent::SetIncidentTitle(title) => dispatch.dispatch(state::StateAction::SetIncidentTitle(title.into())),
         Intent::SaveIncident => {
-            if let Some(seen) = &state.seen {
-                telling::photograph(driver, seen);
+            if let Some(view) = &state.view {
+                presenting::capture_incident(driver, view);
             }
         }
-        Intent::ToggleDrawer(view) => {
-            dispatch.dispatch(state::Change::Panel(None));
-            let view = (state.drawer != Some(view)).then_some(view);
-            dispatch.dispatch(state::Change::Drawer(view));
+        Intent::ToggleDrawer(drawer_view) => {
+            dispatch.dispatch(state::StateAction::SetPanel(None));
+            let drawer_view = (state.drawer != Some(drawer_view)).then_some(drawer_view);
+            dispatch.dispatch(state::StateAction::SetDrawer(drawer_view));
         }
-        Intent::CloseDrawer => dispatch.dispatch(state::Change::Drawer(None)),
-        Intent::Drawer(view) => dispatch.dispatch(state::Change::Drawer(Some(view))),
-        Intent::Tool(tool) => dispatch.dispatch(state::Change::Tool(tool)),
-        Intent::Arrange(arrangement) => dispatch.dispatch(state::Change::Arrange(arrangement)),
-        Intent::Zoom { nearer } => {
+        Intent::CloseDrawer => dispatch.dispatch(state::StateAction::SetDrawer(None)),
+        Intent::OpenDrawer(drawer_view) => dispatch.dispatch(state::StateAction::SetDrawer(Some(drawer_view))),
+        Intent::SetTool(tool) => dispatch.dispatch(state::StateAction::SetTool(tool)),
+        Intent::SetArrangement(arrangement) => dispatch.dispatch(state::StateAction::SetArrangement(arrangement)),
+        Intent::Zoom { zoom_in } => {
             if let Some(layout) = driver.layout() {
                 let mut arrangement = driver.arrangement();
                 let middle = point(layout.width / 2.0, layout.height / 2.0);
-                arrangement.zoom_by(if nearer { ZOOM_STEP } else { 1.0 / ZOOM_STEP }, middle);
-                dispatch.dispatch(state::Change::Arrange(arrangement));
+                arrangement.zoom_by(if zoom_in { ZOOM_STEP } else { 1.0 / ZOOM_STEP }, middle);
+                dispatch.dispatch(state::StateAction::SetArrangement(arrangement));
             }
         }
-        Intent::Open(panel) => {
+        Intent::TogglePanel(panel) => {
             let open = state.panel.as_ref() == Some(&panel);
-            dispatch.dispatch(state::Change::Panel((!open).then_some(panel)));
+            dispatch.dispatch(state::StateAction::SetPanel((!open).then_some(panel)));
         }
-        Intent::ClosePanel => dispatch.dispatch(state::Change::Panel(None)),
-        Intent::Dismiss => dispatch.dispatch(state::Change::Notice(None)),
-        Intent::Language => {
-            let words = state.words.other();
-            theme::set_language(words);
-            memory::remember_language(words.language_tag);
-            driver.speak(words);
-            dispatch.dispatch(state::Change::Words(words));
+        Intent::ClosePanel => dispatch.dispatch(state::StateAction::SetPanel(None)),
+        Intent::DismissNotice => dispatch.dispatch(state::StateAction::SetNotice(None)),
+        Intent::ToggleLanguage => {
+            let label = state.strings.other();
+            theme::set_language(label);
+            storage::save_language(label.language_tag);
+            driver.set_language(label);
+            dispatch.dispatch(state::StateAction::SetStrings(label));
         }
-        Intent::Theme => {
+        Intent::ToggleTheme => {
             theme::toggle();
-            driver.retheme();
+            driver.reload_theme();
         }
         Intent::Reload => fragment::reload(),
     }
 }
 
-fn judge(driver: &Rc<Driver>, dispatch: UseReducerDispatcher<State>, state: &State, file: File, terms: CheckOptions) {
-    dispatch.dispatch(state::Change::Panel(None));
-    dispatch.dispatch(state::Change::Drawer(Some(DrawerView::History)));
-    let speaker = driver.clone();
-    let before = state.exhibit.as_ref().filter(|exhibit| exhibit.file == file);
-    let last = before.and_then(|exhibit| exhibit.verdict().cloned());
-    let shown = state.exhibit.as_ref().filter(|_| state.shows_recording());
-    let before = shown.map_or(state.drawer, |exhibit| exhibit.before);
-    let run = {
+fn check_file(
+    driver: &Rc<Driver>,
+    dispatch: UseReducerDispatcher<AppState>,
+    state: &AppState,
+    file: File,
+    options: CheckOptions,
+) {
+    dispatch.dispatch(state::StateAction::SetPanel(None));
+    dispatch.dispatch(state::StateAction::SetDrawer(Some(DrawerView::History)));
+    let translating_driver = driver.clone();
+    let before = state.imported_history.as_ref().filter(|imported_history| imported_history.file == file);
+    let last = before.and_then(|imported_history| imported_history.result().cloned());
+    let shown = state.imported_history.as_ref().filter(|_| state.shows_recording());
+    let previous_drawer = shown.map_or(state.drawer, |imported_history| imported_history.previous_drawer);
+    let run_script = {
         let (driver, dispatch) = (driver.clone(), dispatch.clone());
         move |text: String| {
-            dispatch.dispatch(state::Change::Exhibit(None));
+            dispatch.dispatch(state::StateAction::SetImportedHistory(None));
             if let Some(scripts) = comparison::split_scripts(&text) {
-                return driver.show_beside(scripts, Position::default());
+                return driver.open_side_by_side(scripts, Position::default());
             }
-            dispatch.dispatch(state::Change::Drawer(Some(DrawerView::Script)));
-            dispatch.dispatch(state::Change::Draft(Some(text.as_str().into())));
-            driver.play(false);
-            driver.open_instead(RunSource::Script { text });
+            dispatch.dispatch(state::StateAction::SetDrawer(Some(DrawerView::Script)));
+            dispatch.dispatch(state::StateAction::SetDraft(Some(text.as_str().into())));
+            driver.set_playing(false);
+            driver.navigate_to(RunSource::Script { text });
         }
     };
-    driver.desk.judge.begin(file.clone(), terms.clone(), run, move |mut step| {
-        step.translate(&speaker.desk.language);
-        let exhibit = Exhibit { file: file.clone(), terms: terms.clone(), step, last: last.clone(), before };
-        dispatch.dispatch(state::Change::Exhibit(Some(Rc::new(exhibit))));
+    driver.services.checker.start(file.clone(), options.clone(), run_script, move |mut status| {
+        status.translate(&translating_driver.services.translator);
+        let imported_history = ImportedHistory {
+            file: file.clone(),
+            options: options.clone(),
+            status,
+            previous_result: last.clone(),
+            previous_drawer,
+        };
+        dispatch.dispatch(state::StateAction::SetImportedHistory(Some(Rc::new(imported_history))));
     });
 }
 
-/// When a selection goes, its verbs go; a focus that was on one of them is then on what they belong to.
-fn from_verbs_to_pin() {
-    let verbs = ".halo, .verb-row, .snip, .port, .inspector-head";
-    let on_verb = focused().is_some_and(|element| element.closest(verbs).ok().flatten().is_some());
-    let pin = gloo::utils::document().query_selector(".pin[aria-pressed='true']").ok().flatten();
-    if let (true, Some(pin)) = (on_verb, pin.and_then(|pin| pin.dyn_into::<HtmlElement>().ok())) {
-        let _ = pin.focus();
+/// Deselecting removes the action buttons. If one has the focus, moves it to the selected object's hit target.
+fn move_focus_to_target() {
+    let selector = ".halo, .verb-row, .snip, .port, .inspector-head";
+    let is_on_action = focused_element().is_some_and(|element| element.closest(selector).ok().flatten().is_some());
+    let target = gloo::utils::document().query_selector(".pin[aria-pressed='true']").ok().flatten();
+    if let (true, Some(target)) = (is_on_action, target.and_then(|target| target.dyn_into::<HtmlElement>().ok())) {
+        let _ = target.focus();
     }
 }
 
-fn share(driver: &Rc<Driver>, state: &State) {
-    driver.play(false);
-    let selection = state.selection.zip(state.seen.as_ref()).map(|(selection, seen)| selection.text(&seen.frame));
-    driver.ask(Request::Link { at: driver.position(), selection });
+fn share(driver: &Rc<Driver>, state: &AppState) {
+    driver.set_playing(false);
+    let selection = state.selection.zip(state.view.as_ref()).map(|(selection, view)| selection.to_text(&view.frame));
+    driver.send(Request::Link { at: driver.position(), selection });
 }

@@ -1,24 +1,24 @@
-//! The dock, always there: transport, and the run's whole length as tracks.
+//! The dock at the bottom of the page: the playback controls and the timeline.
 
 use std::rc::Rc;
 
 use yew::{Callback, Html, html};
 
+use super::playback_controls::playback_controls;
 use super::tracks::Tracks;
-use super::transport::transport;
 use crate::driver::Driver;
 use crate::intent::Intent;
-use crate::state::State;
+use crate::state::AppState;
 
-pub fn dock(driver: &Rc<Driver>, state: &State, narrow: bool, on: &Callback<Intent>) -> Html {
-    let State { words, seen, scale, cursors, fault, .. } = state;
-    // What is counted between the cursors comes with the trace, part by part.
-    let trail = cursors.map_or(0, |_| driver.trail().version());
+pub fn dock(driver: &Rc<Driver>, state: &AppState, is_narrow: bool, on_intent: &Callback<Intent>) -> Html {
+    let AppState { strings, view, scale, cursors, selected_fault, .. } = state;
+    // The counts between the cursors come from the trace, which loads in chunks.
+    let trace_version = cursors.map_or(0, |_| driver.trace().version());
     html! {
         <footer class="dock">
-            { transport(state, narrow, on) }
-            if let Some(seen) = seen {
-                <Tracks driver={driver.clone()} words={*words} seen={seen.clone()} scale={*scale} cursors={*cursors} fault={*fault} {trail} {narrow} on={on.clone()} />
+            { playback_controls(state, is_narrow, on_intent) }
+            if let Some(view) = view {
+                <Tracks driver={driver.clone()} strings={*strings} view={view.clone()} scale={*scale} cursors={*cursors} fault={*selected_fault} {trace_version} {is_narrow} on_intent={on_intent.clone()} />
             }
         </footer>
     }

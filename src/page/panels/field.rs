@@ -1,4 +1,4 @@
-//! A field for one value of the run: what is typed stays until it is given, however often the run is seen anew meanwhile.
+//! A text field for one setting. The user's draft survives re-rendering until it is submitted.
 
 use web_sys::HtmlInputElement;
 use yew::{
@@ -8,19 +8,19 @@ use yew::{
 
 #[derive(Properties, PartialEq)]
 pub struct FieldProps {
-    /// What holds now.
+    /// The current value.
     pub value: AttrValue,
     #[prop_or_default]
     pub label: Option<AttrValue>,
     #[prop_or_default]
     pub placeholder: Option<AttrValue>,
-    /// Whether only digits are wanted, for a phone's keyboard.
+    /// Whether a phone should show its numeric keyboard.
     #[prop_or_default]
     pub is_number: bool,
-    /// Whether the panel shows an error. When the error goes, a value that was submitted and refused goes too.
+    /// Whether the panel shows an error. When the error is cleared, a rejected draft is discarded.
     #[prop_or_default]
     pub has_error: bool,
-    pub on: Callback<String>,
+    pub on_submit: Callback<String>,
 }
 
 fn value_of(event: &Event) -> String {
@@ -29,36 +29,36 @@ fn value_of(event: &Event) -> String {
 
 #[component]
 pub fn Field(props: &FieldProps) -> Html {
-    let FieldProps { value, label, placeholder, is_number, has_error, on } = props;
-    // What was refused stands there until it is mended, or something else holds.
-    let typed = use_state_eq(|| None::<String>);
+    let FieldProps { value, label, placeholder, is_number, has_error, on_submit } = props;
+    // A rejected draft stays until the user corrects it or the value changes.
+    let draft = use_state_eq(|| None::<String>);
     {
-        let typed = typed.setter();
-        use_effect_with(value.clone(), move |_| typed.set(None));
+        let draft = draft.setter();
+        use_effect_with(value.clone(), move |_| draft.set(None));
     }
     let is_submitted = use_mut_ref(|| false);
     {
-        let (typed, is_submitted) = (typed.setter(), is_submitted.clone());
+        let (draft, is_submitted) = (draft.setter(), is_submitted.clone());
         use_effect_with(*has_error, move |has_error| {
             if !has_error && *is_submitted.borrow() {
-                typed.set(None);
+                draft.set(None);
             }
         });
     }
-    let keep = {
-        let (typed, is_submitted) = (typed.setter(), is_submitted.clone());
+    let on_input = {
+        let (draft, is_submitted) = (draft.setter(), is_submitted.clone());
         Callback::from(move |event: InputEvent| {
             is_submitted.replace(false);
-            typed.set(Some(value_of(&event)));
+            draft.set(Some(value_of(&event)));
         })
     };
-    let give = on.reform(move |event: Event| {
+    let on_change = on_submit.reform(move |event: Event| {
         is_submitted.replace(true);
         value_of(&event).trim().to_string()
     });
-    let shown = typed.as_ref().map_or_else(|| value.clone(), |typed| typed.clone().into());
+    let shown = draft.as_ref().map_or_else(|| value.clone(), |draft| draft.clone().into());
     html! {
         <input value={shown} aria-label={label.clone()} placeholder={placeholder.clone()}
-            inputmode={is_number.then_some("numeric")} oninput={keep} onchange={give} />
+            inputmode={is_number.then_some("numeric")} oninput={on_input} onchange={on_change} />
     }
 }

@@ -1,27 +1,27 @@
-//! The protocol's own readout: what the experiment is about, large, and below it what else is counted.
+//! A system's own metrics: the main ones in large type, and the others below.
 
 use worker_api::frame::{MetricFrame, MetricValue};
 use yew::{Html, html};
 
-use crate::state::seen::Seen;
-use crate::words::digits;
+use crate::state::shared_view::SharedView;
+use crate::strings::format;
 
-/// A figure in two parts, the second of which is smaller: `2.86` and `s`.
-fn parts(value: &MetricValue) -> (String, String) {
+/// Splits a value into its number and its unit, such as `2.86` and `s`.
+fn value_and_unit(value: &MetricValue) -> (String, String) {
     match value {
         MetricValue::Count(count) => (count.to_string(), String::new()),
-        MetricValue::Text(words) => (words.to_string(), String::new()),
-        MetricValue::Duration { elapsed: passed, .. } if passed.0 == 0 => ("0".to_string(), "s".to_string()),
-        MetricValue::Duration { elapsed: passed, .. } => {
-            let (number, unit) = digits::span(*passed);
+        MetricValue::Text(text) => (text.to_string(), String::new()),
+        MetricValue::Duration { elapsed, .. } if elapsed.0 == 0 => ("0".to_string(), "s".to_string()),
+        MetricValue::Duration { elapsed, .. } => {
+            let (number, unit) = format::duration_parts(*elapsed);
             (number, unit.to_string())
         }
     }
 }
 
-/// A figure's value in one piece.
+/// Formats a value with its unit.
 pub fn figure_text(value: &MetricValue) -> String {
-    let (number, unit) = parts(value);
+    let (number, unit) = value_and_unit(value);
     format!("{number} {unit}").trim_end().to_string()
 }
 
@@ -29,11 +29,11 @@ fn is_violation(figure: &MetricFrame) -> bool {
     figure.is_bad && !matches!(figure.value, MetricValue::Count(0) | MetricValue::Text(_))
 }
 
-pub fn figures(seen: &Seen) -> Html {
-    let figures = &seen.frame.stats.metrics;
+pub fn figures(view: &SharedView) -> Html {
+    let figures = &view.frame.stats.metrics;
     let (main, rest): (Vec<_>, Vec<_>) = figures.iter().partition(|figure| figure.is_main);
     let big = |figure: &&MetricFrame| {
-        let (number, unit) = parts(&figure.value);
+        let (number, unit) = value_and_unit(&figure.value);
         let class = if matches!(figure.value, MetricValue::Text(_)) { "figure said" } else { "figure" };
         html! {
             <div {class}>
@@ -43,7 +43,7 @@ pub fn figures(seen: &Seen) -> Html {
         }
     };
     let small = |figure: &&MetricFrame| {
-        let (number, unit) = parts(&figure.value);
+        let (number, unit) = value_and_unit(&figure.value);
         let class = if is_violation(figure) { "bad-text" } else { "" };
         html! { <div><dt>{ figure.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
     };
@@ -55,13 +55,13 @@ pub fn figures(seen: &Seen) -> Html {
     }
 }
 
-/// The large ones, a row each.
-pub fn figures_in_a_row(seen: &Seen, class: &'static str) -> Html {
-    let main = seen.frame.stats.metrics.iter().filter(|figure| figure.is_main);
+/// The main metrics, one per row.
+pub fn main_figure_rows(view: &SharedView, class: &'static str) -> Html {
+    let main = view.frame.stats.metrics.iter().filter(|figure| figure.is_main);
     let row = |figure: &MetricFrame| {
-        let (number, unit) = parts(&figure.value);
-        let said = matches!(figure.value, MetricValue::Text(_)).then_some("said");
-        html! { <div {class}><span class="who">{ figure.label.as_str() }</span><b class={said}>{ number }{ " " }{ unit }</b></div> }
+        let (number, unit) = value_and_unit(&figure.value);
+        let text_class = matches!(figure.value, MetricValue::Text(_)).then_some("said");
+        html! { <div {class}><span class="who">{ figure.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
     };
     html! { <>{ for main.map(row) }</> }
 }

@@ -1,12 +1,12 @@
-//! The drawing grammar's signs for the chrome, as the canvas draws them.
+//! SVG versions of the symbols on the stage, for the legend and the panels.
 
 use describe::{Fill, Shape};
 use worker_api::frame::Outcome;
 use yew::{Html, html};
 
-/// A message's sign, in ink, since a legend is of no epoch.
-pub fn glyph(shape: Shape, fill: Fill) -> Html {
-    let inside = match fill {
+/// A message's symbol, without an epoch's color.
+pub fn message_glyph(shape: Shape, fill: Fill) -> Html {
+    let fill_class = match fill {
         Fill::Request => "pale",
         Fill::Reply { .. } => "paper",
         Fill::Committed => "solid",
@@ -18,11 +18,11 @@ pub fn glyph(shape: Shape, fill: Fill) -> Html {
         _ => "",
     };
     let body = match shape {
-        Shape::Election => html! { <path class={inside} d="M10 2 18 10 10 18 2 10z" /> },
+        Shape::Election => html! { <path class={fill_class} d="M10 2 18 10 10 18 2 10z" /> },
         Shape::Proposal | Shape::Decision => {
-            html! { <rect class={inside} x="3.5" y="3.5" width="13" height="13" rx="1.8" /> }
+            html! { <rect class={fill_class} x="3.5" y="3.5" width="13" height="13" rx="1.8" /> }
         }
-        Shape::Bulk => html! { <rect class={inside} x="0.8" y="5.5" width="18.4" height="9" rx="1.5" /> },
+        Shape::Bulk => html! { <rect class={fill_class} x="0.8" y="5.5" width="18.4" height="9" rx="1.5" /> },
         Shape::Routine => {
             let class = if matches!(fill, Fill::Reply { positive: false }) { "dot hollow" } else { "dot" };
             html! { <circle {class} cx="10" cy="10" r="2.6" /> }
@@ -31,13 +31,13 @@ pub fn glyph(shape: Shape, fill: Fill) -> Html {
     let mark = if shape == Shape::Routine { "" } else { mark };
     html! {
         <svg class="glyph" width="20" height="20" viewBox="0 0 20 20" aria-hidden="true">
-            { body }<path class={if inside == "solid" { "mark on" } else { "mark" }} d={mark} />
+            { body }<path class={if fill_class == "solid" { "mark on" } else { "mark" }} d={mark} />
         </svg>
     }
 }
 
-/// Signs that are not messages.
-pub fn sign(name: &str) -> Html {
+/// The named symbol of anything other than a message. An unknown name gives the timer's symbol.
+pub fn legend_glyph(name: &str) -> Html {
     let body = match name {
         "cut" => {
             html! { <><path class="bar" d="M11 4.5v11" /><path class="thin" d="M1 10h10" /><path class="ghost" d="M14 10h5" /></> }
@@ -105,8 +105,8 @@ pub fn sign(name: &str) -> Html {
     html! { <svg class="glyph" width="20" height="20" viewBox="0 0 20 20" aria-hidden="true">{ body }</svg> }
 }
 
-/// An operation's outcome.
-pub fn outcome(outcome: Outcome) -> Html {
+/// The symbol of an operation's outcome.
+pub fn outcome_glyph(outcome: Outcome) -> Html {
     let body = match outcome {
         Outcome::Pending => html! { <circle class="paper" cx="10" cy="10" r="5.5" /> },
         Outcome::Ok => {

@@ -1,4 +1,4 @@
-//! Line icons on a grid of sixteen, in the colour of the text beside them.
+//! Line icons on a 16 × 16 grid, in the color of the surrounding text.
 
 use yew::{Html, html};
 

@@ -1,44 +1,46 @@
-//! The chrome around the stage: small, told by properties what to show, answering with intents.
+//! The panels around the stage. They render their properties and emit intents; none changes the state directly.
 //!
-//! `bar` above, `side` beside, `dock` with transport and `tracks` below, `drawer` with one large view, `overlay` over all.
+//! `top_bar` is above the stage, `side` next to it, and `dock` (`playback_controls` and `tracks`) below it. `drawer`
+//! shows one large view, and `overlay` the dialogs.
 
 mod about;
-mod bar;
-mod cells;
+mod top_bar;
+mod log_cells;
 mod dock;
 mod drawer;
 mod field;
 mod figures;
 mod glyphs;
 mod icons;
-mod meaning;
+mod tooltip;
 mod narration;
 mod overlay;
 mod side;
-mod speaker;
-pub mod tenure_rows;
+mod live_region;
+pub mod interval_rows;
 mod toast;
 pub mod tracks;
-mod transport;
-mod trouble;
-mod verb_button;
+mod playback_controls;
+mod diagnostic;
+mod action_button;
 
-pub use about::introduction;
-pub use bar::bar;
-pub use cells::{Cells, lost};
+pub use about::scenario_description;
+pub use action_button::action_button;
 pub use dock::dock;
-pub use drawer::{drawer, history, show_open_view};
-pub use figures::figures_in_a_row;
-pub use glyphs::{glyph, outcome, sign};
+pub use drawer::{drawer, history, scroll_to_open_tab};
+pub use figures::main_figure_rows;
+pub use glyphs::{legend_glyph, message_glyph, outcome_glyph};
 pub use icons::icon;
-pub use meaning::Meaning;
-pub use narration::caption;
-pub use overlay::{Overlay, Timing};
+pub use interval_rows::ownership_sections;
+pub use live_region::LiveRegion;
+pub use log_cells::{LogCells, lost_writes};
+pub use narration::current_caption;
+pub use overlay::{Overlay, TimeControls};
+pub use playback_controls::{playback_mode_selector, scale_selector};
 pub use side::{
-    Side, Stuck, because, blocked, leader, operations_head, outages, readout, side_row, verdict, without_leader,
+    SidePanel, WaitGraph, blocked_reasons, leader_name, leaderless_label, operations_heading, outages, readout,
+    side_row, verdict_bar, why_panel,
 };
-pub use speaker::Speaker;
-pub use tenure_rows::ownership;
 pub use toast::toast;
-pub use transport::{axis, pace};
-pub use verb_button::verb_button;
+pub use tooltip::Tooltip;
+pub use top_bar::top_bar;

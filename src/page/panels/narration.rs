@@ -1,4 +1,4 @@
-//! What happened, in sentences; the speaker speaks them to those who listen.
+//! Recent events as sentences. `live_region` announces them to screen readers.
 
 use describe::Time;
 use worker_api::frame::Position;
@@ -7,24 +7,24 @@ use yew::{Callback, Html, html};
 
 use super::icon;
 use crate::intent::Intent;
-use crate::state::seen::Seen;
-use crate::words::Words;
-use crate::words::digits;
-use crate::words::terms::Terms;
+use crate::state::shared_view::SharedView;
+use crate::strings::Strings;
+use crate::strings::format;
+use crate::strings::glossary::GlossaryText;
 
-/// The newest comes last and stays in sight, unless somebody scrolled back; on a phone it comes first.
-pub fn narration(words: &'static Words, seen: &Seen, narrow: bool, on: &Callback<Intent>) -> Html {
-    let last = seen.narration.len().saturating_sub(1);
+/// The newest sentence is last and stays visible unless the user scrolls back.
+pub fn narration(strings: &'static Strings, view: &SharedView, is_narrow: bool, on_intent: &Callback<Intent>) -> Html {
+    let last = view.narration.len().saturating_sub(1);
     html! {
         <section class="narration">
-            <div class="line-head"><span>{ words.what_happened }</span><span class="right">{ words.select_hint }</span></div>
-            if seen.narration.is_empty() { <p class="dim">{ words.nothing_yet }</p> }
-            <div class="sentences" tabindex={(!narrow).then_some("0")} role="group" aria-label={words.what_happened}>
+            <div class="line-head"><span>{ strings.recent_events }</span><span class="right">{ strings.select_hint }</span></div>
+            if view.narration.is_empty() { <p class="dim">{ strings.no_events }</p> }
+            <div class="sentences" tabindex={(!is_narrow).then_some("0")} role="group" aria-label={strings.recent_events}>
                 <ol>
-                    { for in_order(seen.narration.iter().enumerate().collect(), narrow).into_iter().map(|(i, sentence)| {
+                    { for display_order(view.narration.iter().enumerate().collect(), is_narrow).into_iter().map(|(i, sentence)| {
                         let at = sentence.at;
-                        // The same may be said twice at one instant.
-                        let nth = seen.narration[..i].iter().filter(|other| *other == sentence).count();
+                        // The key must differ for identical sentences at the same time.
+                        let nth = view.narration[..i].iter().filter(|other| *other == sentence).count();
                         let class = match sentence.kind {
                             SentenceKind::Caption => "said",
                             SentenceKind::Violation => "violated",
@@ -33,8 +33,8 @@ pub fn narration(words: &'static Words, seen: &Seen, narrow: bool, on: &Callback
                         };
                         html! {
                             <li {class} key={format!("{}-{}-{nth}", at.0, sentence.text)}>
-                                <button onclick={Intent::Seek(Position::at(at)).on_click(on)}>{ format!("{} s", digits::stamp(at)) }</button>
-                                <span>{ (sentence.kind == SentenceKind::Violation).then(|| icon("warning")) }<Terms text={sentence.text.to_string()} stops={i == last} /></span>
+                                <button onclick={Intent::Seek(Position::at(at)).on_click(on_intent)}>{ format!("{} s", format::timestamp(at)) }</button>
+                                <span>{ (sentence.kind == SentenceKind::Violation).then(|| icon("warning")) }<GlossaryText text={sentence.text.to_string()} is_focusable={i == last} /></span>
                             </li>
                         }
                     }) }
@@ -44,26 +44,27 @@ pub fn narration(words: &'static Words, seen: &Seen, narrow: bool, on: &Callback
     }
 }
 
-/// On a phone the newest comes first, where the sheet shows it.
-fn in_order<T>(mut sentences: Vec<T>, narrow: bool) -> Vec<T> {
-    if narrow {
+/// On a phone the newest sentence is first, where the bottom sheet shows it.
+fn display_order<T>(mut sentences: Vec<T>, is_narrow: bool) -> Vec<T> {
+    if is_narrow {
         sentences.reverse();
     }
     sentences
 }
 
-/// The sentence of the moment: what the scenario says, until the beat in which it says so is over, or else the newest.
-pub fn caption(seen: &Seen) -> &str {
-    let said = seen.narration.iter().rev().find(|sentence| sentence.kind == SentenceKind::Caption);
-    let said = said.filter(|sentence| sentence.at >= beat(&seen.timeline.pacing, seen.frame.at.time));
-    said.or(seen.narration.last()).map_or(&seen.run.caption, |sentence| &sentence.text)
+/// Returns the scenario's `say` text until the burst in which it was said is over, and otherwise the newest sentence.
+pub fn current_caption(view: &SharedView) -> &str {
+    let scripted = view.narration.iter().rev().find(|sentence| sentence.kind == SentenceKind::Caption);
+    let scripted =
+        scripted.filter(|sentence| sentence.at >= current_burst_start(&view.timeline.pacing, view.frame.at.time));
+    scripted.or(view.narration.last()).map_or(&view.run.caption, |sentence| &sentence.text)
 }
 
-/// Since when what happens now, or was the last to happen, goes on.
-fn beat(story: &[PaceSegment], now: Time) -> Time {
-    let behind = story.iter().take_while(|stretch| stretch.until < now).count();
-    let last = story.iter().take(behind + 1).rposition(|stretch| !stretch.is_idle).unwrap_or(0);
-    last.checked_sub(1).map_or(Time::ZERO, |before| story[before].until)
+/// Returns the start of the current burst of activity or, while idle, of the last one.
+fn current_burst_start(segments: &[PaceSegment], now: Time) -> Time {
+    let elapsed = segments.iter().take_while(|segment| segment.until < now).count();
+    let last = segments.iter().take(elapsed + 1).rposition(|segment| !segment.is_idle).unwrap_or(0);
+    last.checked_sub(1).map_or(Time::ZERO, |before| segments[before].until)
 }
 
 #[cfg(test)]
@@ -71,11 +72,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_silence_belongs_to_the_beat_before_it() {
-        let stretch =
-            |until, silence| PaceSegment { until: Time(until), screen_ms: 100, is_idle: silence, is_burst: !silence };
-        let story = [stretch(10, true), stretch(20, false), stretch(30, false), stretch(90, true), stretch(95, false)];
-        let since = |now| beat(&story, Time(now)).0;
+    fn an_idle_segment_belongs_to_the_preceding_burst() {
+        let segment = |until, is_idle| PaceSegment { until: Time(until), screen_ms: 100, is_idle, is_burst: !is_idle };
+        let segments =
+            [segment(10, true), segment(20, false), segment(30, false), segment(90, true), segment(95, false)];
+        let since = |now| current_burst_start(&segments, Time(now)).0;
         assert_eq!([5, 15, 25, 30, 60, 90, 93, 200].map(since), [0, 10, 20, 20, 20, 20, 90, 90]);
     }
 }

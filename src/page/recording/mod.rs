@@ -1,4 +1,4 @@
-//! A recorded history on the whole page: what a person asks of it, and that the run stands still behind it.
+//! An imported history that fills the page: its keys, its links and its saved report. The run is paused behind it.
 
 mod report;
 
@@ -15,27 +15,27 @@ use yew::{Callback, UseReducerDispatcher, hook, use_effect_with};
 use crate::browser::fragment;
 use crate::driver::Driver;
 use crate::intent::Intent;
-use crate::intent::keyboard::Press;
-use crate::state::{Change, DrawerView, Notice, Panel, State};
-use crate::words::Words;
-use crate::workers::recordings::read;
+use crate::intent::keyboard::KeyPress;
+use crate::state::{AppState, DrawerView, Notice, Panel, StateAction};
+use crate::strings::Strings;
+use crate::workers::recordings::read_file;
 
-impl State {
+impl AppState {
     pub fn shows_recording(&self) -> bool {
-        self.exhibit.is_some() && self.drawer == Some(DrawerView::History) && !self.present
+        self.imported_history.is_some() && self.drawer == Some(DrawerView::History) && !self.is_presenting
     }
 }
 
-/// Holds the run's clock while a recording is shown, and opens those that come as links.
+/// Holds the run's clock while `is_shown`, and opens histories from links.
 #[hook]
-pub fn use_recording(driver: &Rc<Driver>, is_shown: bool, on: &Callback<Intent>) {
+pub fn use_recording(driver: &Rc<Driver>, is_shown: bool, on_intent: &Callback<Intent>) {
     let clock = driver.clone();
-    use_effect_with(is_shown, move |&is_shown| clock.hold(is_shown));
-    let on = on.clone();
+    use_effect_with(is_shown, move |&is_shown| clock.set_suspended(is_shown));
+    let on_intent = on_intent.clone();
     use_effect_with((), move |()| {
         let open = move || match fragment::current().filter(|fragment| recording_link::is_recording_link(fragment)) {
-            Some(fragment) => on.emit(Intent::OpenRecording(fragment)),
-            None => on.emit(Intent::CloseHistory),
+            Some(fragment) => on_intent.emit(Intent::OpenRecording(fragment)),
+            None => on_intent.emit(Intent::CloseRecording),
         };
         if fragment::current().is_some_and(|fragment| recording_link::is_recording_link(&fragment)) {
             open();
@@ -45,88 +45,88 @@ pub fn use_recording(driver: &Rc<Driver>, is_shown: bool, on: &Callback<Intent>)
     });
 }
 
-/// Keys are the run's, which is not to be seen: these lead back to it, or lie over both.
-pub fn key(press: &Press, state: &State) -> Option<Intent> {
+/// Maps keys while the history hides the run. Only keys that open a dialog or lead back to the run apply.
+pub fn intent_for_key(press: &KeyPress, state: &AppState) -> Option<Intent> {
     match press.key {
         _ if press.command || press.alt => None,
-        "?" => Some(Intent::Open(Panel::Keys)),
-        "s" | "S" => Some(Intent::Open(Panel::Menu)),
+        "?" => Some(Intent::TogglePanel(Panel::Shortcuts)),
+        "s" | "S" => Some(Intent::TogglePanel(Panel::Menu)),
         "Escape" if state.panel.is_some() => Some(Intent::ClosePanel),
         "Escape" if press.in_field => Some(Intent::LeaveField),
-        "Escape" if state.notice.is_some() => Some(Intent::Dismiss),
-        "Escape" => Some(Intent::CloseHistory),
+        "Escape" if state.notice.is_some() => Some(Intent::DismissNotice),
+        "Escape" => Some(Intent::CloseRecording),
         key => DrawerView::ALL.into_iter().find(|view| view.key() == key).map(Intent::ToggleDrawer),
     }
 }
 
-/// What is asked for is a run's, which has to be seen then.
-pub fn gives_way_to(intent: &Intent) -> bool {
-    let of_run = |panel: &Panel| matches!(panel, Panel::Setup | Panel::About | Panel::Write);
+/// Returns whether an intent concerns the run, so that the imported history must be closed.
+pub fn needs_run_visible(intent: &Intent) -> bool {
+    let is_about_run = |panel: &Panel| matches!(panel, Panel::Settings | Panel::About | Panel::ClientRequest);
     match intent {
-        Intent::Scenario { .. } | Intent::RunScript(_) | Intent::Undo | Intent::ResetScene => true,
-        Intent::Open(panel) => of_run(panel),
+        Intent::OpenScenario { .. } | Intent::RunScript(_) | Intent::Undo | Intent::ResetScene => true,
+        Intent::TogglePanel(panel) => is_about_run(panel),
         _ => false,
     }
 }
 
-/// A link that has the recording in it.
-pub fn share(dispatch: UseReducerDispatcher<State>, state: &State) {
-    let Some(exhibit) = &state.exhibit else { return };
-    let (words, file, terms) = (state.words, exhibit.file.clone(), exhibit.terms.clone());
+/// Copies a link that contains the whole history. If it is too long, offers to save the verdict instead.
+pub fn share(dispatch: UseReducerDispatcher<AppState>, state: &AppState) {
+    let Some(imported) = &state.imported_history else { return };
+    let (strings, file, options) = (state.strings, imported.file.clone(), imported.options.clone());
     spawn_local(async move {
-        let Some(bytes) = read(&file).await else { return };
-        let named = NamedRecording { name: file.name(), recording: Recording { bytes, options: terms } };
+        let Some(bytes) = read_file(&file).await else { return };
+        let named = NamedRecording { name: file.name(), recording: Recording { bytes, options } };
         let Some(fragment) = recording_link::pack(&named) else {
-            let offers = Some((words.save_verdict, Intent::SaveVerdict));
-            let hint = words.recording_save_instead.to_owned();
-            let notice = Notice { hint, offers, lasting: true, ..Notice::brief(words.recording_too_long) };
-            return dispatch.dispatch(Change::Notice(Some(notice)));
+            let action = Some((strings.save_verdict, Intent::SaveVerdict));
+            let hint = strings.recording_save_instead.to_owned();
+            let notice = Notice { hint, action, is_sticky: true, ..Notice::transient(strings.recording_too_long) };
+            return dispatch.dispatch(StateAction::SetNotice(Some(notice)));
         };
-        let address = fragment::address();
+        let address = fragment::url();
         let page = address.split('#').next().unwrap_or_default();
-        // What came with the address is in the link itself.
+        // The query is dropped, because the link has the file itself.
         let link = format!("{}#{fragment}", page.split('?').next().unwrap_or_default());
-        dispatch.dispatch(if fragment::copied(&link).await {
-            Change::Notice(Some(Notice::brief(words.recording_linked)))
+        dispatch.dispatch(if fragment::copy_to_clipboard(&link).await {
+            StateAction::SetNotice(Some(Notice::transient(strings.recording_linked)))
         } else {
-            Change::Panel(Some(Panel::Link(link)))
+            StateAction::SetPanel(Some(Panel::Link(link)))
         });
     });
 }
 
-/// What to judge of a link; where it cannot be read it is said why.
-pub fn opened(dispatch: &UseReducerDispatcher<State>, words: &Words, fragment: &str) -> Option<Intent> {
+/// Returns the intent that checks the history in a link. If the link is invalid, shows a notice and returns `None`.
+pub fn open_link(dispatch: &UseReducerDispatcher<AppState>, strings: &Strings, fragment: &str) -> Option<Intent> {
     match recording_link::unpack(fragment) {
-        Ok(NamedRecording { name, recording: Recording { bytes, options: terms } }) => {
+        Ok(NamedRecording { name, recording: Recording { bytes, options } }) => {
             let file = File::new_with_u8_array_sequence(&Array::of1(&Uint8Array::from(&bytes[..])), &name).ok()?;
-            Some(Intent::Judge { file, terms })
+            Some(Intent::CheckFile { file, options })
         }
-        Err(problem) => {
-            let head = format!("{}: {}", words.broken_link, problem.message);
-            let notice = Notice { hint: problem.hint.to_string(), lasting: true, ..Notice::brief(head) };
-            dispatch.dispatch(Change::Notice(Some(notice)));
+        Err(diagnostic) => {
+            let message = format!("{}: {}", strings.broken_link, diagnostic.message);
+            let notice = Notice { hint: diagnostic.hint.to_string(), is_sticky: true, ..Notice::transient(message) };
+            dispatch.dispatch(StateAction::SetNotice(Some(notice)));
             fragment::clear();
             None
         }
     }
 }
 
-/// The verdict as a file.
-pub fn save(state: &State) {
-    let Some(exhibit) = &state.exhibit else { return };
-    if let Some(verdict) = exhibit.verdict() {
-        let name = exhibit.file.name();
-        fragment::download(&format!("{name}.verdict.txt"), &report::report(state.words, &name, verdict));
+/// Downloads the verdict as a text file.
+pub fn save_report(state: &AppState) {
+    let Some(imported) = &state.imported_history else { return };
+    if let Some(result) = imported.result() {
+        let name = imported.file.name();
+        fragment::download_text(&format!("{name}.verdict.txt"), &report::report(state.strings, &name, result));
     }
 }
 
-/// Back to the page as it was before.
-pub fn close(driver: &Driver, dispatch: &UseReducerDispatcher<State>, state: &State) {
-    driver.desk.judge.stop();
-    if let Some(exhibit) = state.exhibit.as_ref().filter(|_| state.shows_recording()) {
-        dispatch.dispatch(Change::Drawer(exhibit.before));
+/// Stops the checker and restores the previous drawer view.
+pub fn close(driver: &Driver, dispatch: &UseReducerDispatcher<AppState>, state: &AppState) {
+    driver.services.checker.stop();
+    if let Some(imported) = state.imported_history.as_ref().filter(|_| state.shows_recording()) {
+        dispatch.dispatch(StateAction::SetDrawer(imported.previous_drawer));
     }
-    dispatch.dispatch(Change::Exhibit(None));
+    dispatch.dispatch(StateAction::SetImportedHistory(None));
     if fragment::current().is_some_and(|fragment| recording_link::is_recording_link(&fragment)) {
         fragment::clear();
     }

@@ -1,55 +1,66 @@
-//! A verdict as a text for whoever was not there. Pure.
+//! A verdict as a self-contained text report.
 
 use std::fmt::Write as _;
 
 use worker_api::history::HistoryView;
 
-use crate::panels::history::{Found, finding_says, held_to, in_recording, label};
-use crate::words::{Words, fill};
-use crate::workers::recordings::Verdict;
+use crate::panels::history::{HistoryVerdict, checked_model_text, operation_label, recording_location, verdict_text};
+use crate::strings::{Strings, fill};
+use crate::workers::recordings::RecordingResult;
 
-/// So many operations before what cannot be placed are told, and so many behind it.
-const BEFORE: usize = 10;
-const BEHIND: usize = 5;
+/// The number of operations listed before and after the unexplained one.
+const CONTEXT_BEFORE: usize = 10;
+const CONTEXT_AFTER: usize = 5;
 
-pub fn report(words: &'static Words, name: &str, verdict: &Verdict) -> String {
-    let Verdict { hearing, format, notes, .. } = verdict;
-    let found = Found::of(hearing, None);
-    let mut text = format!("{name}\n{}: {format}\n", words.format);
-    if let Some(held_to) = held_to(words, hearing) {
-        let _ = writeln!(text, "{held_to}");
+pub fn report(strings: &'static Strings, name: &str, result: &RecordingResult) -> String {
+    let RecordingResult { history, format, notes, .. } = result;
+    let verdict = HistoryVerdict::of(history, None);
+    let mut text = format!("{name}\n{}: {format}\n", strings.format);
+    if let Some(checked_model) = checked_model_text(strings, history) {
+        let _ = writeln!(text, "{checked_model}");
     }
-    let _ = writeln!(text, "{}\n", fill(words.history_counts, &[&hearing.operations.len(), &hearing.rows.len()]));
-    let _ = writeln!(text, "{}", finding_says(words, hearing, found, false));
-    let judgement = hearing.check.as_ref();
-    let conflict = judgement.and_then(|judgement| judgement.conflict.as_ref());
+    let _ = writeln!(text, "{}\n", fill(strings.history_counts, &[&history.operations.len(), &history.rows.len()]));
+    let _ = writeln!(text, "{}", verdict_text(strings, history, verdict, false));
+    let check = history.check.as_ref();
+    let conflict = check.and_then(|check| check.conflict.as_ref());
     for line in conflict.iter().flat_map(|conflict| &conflict.messages).chain(notes) {
         let _ = writeln!(text, "{line}");
     }
-    if let Found::Broken(operation) = found {
-        let named = conflict.map(|conflict| &conflict.operations[..]).unwrap_or_default();
-        let _ = write!(text, "\n{}\n{}", words.operations_around, around(words, hearing, operation, named));
+    if let HistoryVerdict::Violated(operation) = verdict {
+        let conflicting = conflict.map(|conflict| &conflict.operations[..]).unwrap_or_default();
+        let _ = write!(
+            text,
+            "\n{}\n{}",
+            strings.nearby_operations,
+            nearby_operations(strings, history, operation, conflicting)
+        );
     }
     text
 }
 
-/// Those that were called shortly before and behind an operation, and those that stand against it.
-fn around(words: &'static Words, hearing: &HistoryView, operation: u32, named: &[u32]) -> String {
-    let here = operation as usize;
-    let near = here.saturating_sub(BEFORE)..(here + BEHIND + 1).min(hearing.operations.len());
-    let mut all: Vec<usize> = near.chain(named.iter().map(|one| *one as usize)).collect();
+/// Lists the operations invoked around `operation`, and the `conflicting` ones.
+fn nearby_operations(strings: &'static Strings, history: &HistoryView, operation: u32, conflicting: &[u32]) -> String {
+    let unexplained = operation as usize;
+    let near =
+        unexplained.saturating_sub(CONTEXT_BEFORE)..(unexplained + CONTEXT_AFTER + 1).min(history.operations.len());
+    let mut all: Vec<usize> = near.chain(conflicting.iter().map(|one| *one as usize)).collect();
     all.sort();
     all.dedup();
     let (mut text, mut next) = (String::new(), None);
-    for place in all {
-        let Some(told) = hearing.operations.get(place) else { continue };
-        if next.is_some_and(|next| next != place) {
+    for index in all {
+        let Some(operation_view) = history.operations.get(index) else { continue };
+        if next.is_some_and(|next| next != index) {
             text.push_str("    …\n");
         }
-        next = Some(place + 1);
-        let mark = if place == here { "✕ " } else { "  " };
-        let row = hearing.rows.get(told.row as usize).map(|row| row.name.as_str()).unwrap_or_default();
-        let _ = writeln!(text, "{mark}{}  {row}  {}", in_recording(words, hearing, told), label(told));
+        next = Some(index + 1);
+        let mark = if index == unexplained { "✕ " } else { "  " };
+        let row = history.rows.get(operation_view.row as usize).map(|row| row.name.as_str()).unwrap_or_default();
+        let _ = writeln!(
+            text,
+            "{mark}{}  {row}  {}",
+            recording_location(strings, history, operation_view),
+            operation_label(operation_view)
+        );
     }
     text
 }

@@ -1,5 +1,4 @@
-//! The canvas in the few strokes that the drawing grammar needs. A canvas that refuses a stroke draws less; nothing
-//! else depends on it, so its errors are dropped here.
+//! Drawing primitives on top of the 2D canvas. Canvas errors are ignored: a failed call only leaves something undrawn.
 
 use std::cell::Cell;
 use std::f64::consts::{FRAC_PI_2, TAU};
@@ -7,123 +6,123 @@ use std::f64::consts::{FRAC_PI_2, TAU};
 use super::canvas::{self, Canvas};
 use super::font::Font;
 use super::palette::Palette;
-use crate::stage::place::geometry::{Point, Segment, point};
+use crate::stage::placement::geometry::{Point, Segment, point};
 
 pub struct Brush<'a> {
-    pub on: &'a Canvas,
+    pub canvas: &'a Canvas,
     pub palette: &'a Palette,
-    /// What the canvas was told last, which it need not hear again.
-    lettering: Cell<(Option<Font>, Option<Align>)>,
+    /// The font and alignment last set on the canvas, to skip redundant calls.
+    text_style: Cell<(Option<Font>, Option<Align>)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Align {
     Left,
-    Middle,
+    Centre,
     Right,
 }
 
 impl<'a> Brush<'a> {
-    /// Corners are round, whatever is drawn.
-    pub fn new(on: &'a Canvas, palette: &'a Palette) -> Brush<'a> {
-        on.set_line_join("round");
-        Brush { on, palette, lettering: Cell::default() }
+    /// Creates a brush, and sets the canvas to round line joins.
+    pub fn new(canvas: &'a Canvas, palette: &'a Palette) -> Brush<'a> {
+        canvas.set_line_join("round");
+        Brush { canvas, palette, text_style: Cell::default() }
     }
 
-    /// What is set meanwhile, as a clip or a way to turn, does not last.
-    pub fn apart(&self, draw: impl FnOnce()) {
-        let lettering = self.lettering.get();
-        self.on.save();
+    /// Runs `draw` between `save` and `restore`, so that its clips and transforms are undone.
+    pub fn with_saved_state(&self, draw: impl FnOnce()) {
+        let text_style = self.text_style.get();
+        self.canvas.save();
         draw();
-        self.on.restore();
-        self.lettering.set(lettering);
+        self.canvas.restore();
+        self.text_style.set(text_style);
     }
 
-    /// Nothing is drawn outside a rectangle.
-    pub fn within(&self, [x, y, w, h]: [f64; 4], draw: impl FnOnce()) {
-        self.apart(|| {
-            self.on.begin_path();
-            self.on.rect(x, y, w, h);
-            self.on.clip();
+    /// Runs `draw` clipped to a rectangle.
+    pub fn clipped(&self, [x, y, w, h]: [f64; 4], draw: impl FnOnce()) {
+        self.with_saved_state(|| {
+            self.canvas.begin_path();
+            self.canvas.rect(x, y, w, h);
+            self.canvas.clip();
             draw();
         });
     }
 
-    /// What is drawn meanwhile stands farther down.
-    pub fn lowered(&self, by: f64, draw: impl FnOnce()) {
-        let _ = self.on.translate(0.0, by);
+    /// Runs `draw` with everything moved down by `by` pixels.
+    pub fn shifted_down(&self, by: f64, draw: impl FnOnce()) {
+        let _ = self.canvas.translate(0.0, by);
         draw();
-        let _ = self.on.translate(0.0, -by);
+        let _ = self.canvas.translate(0.0, -by);
     }
 
     pub fn fill(&self, colour: &str) {
-        self.on.set_fill_style_str(colour);
-        self.on.fill();
+        self.canvas.set_fill_style_str(colour);
+        self.canvas.fill();
     }
 
     pub fn stroke(&self, colour: &str, width: f64) {
-        self.on.set_stroke_style_str(colour);
-        self.on.set_line_width(width);
-        self.on.stroke();
+        self.canvas.set_stroke_style_str(colour);
+        self.canvas.set_line_width(width);
+        self.canvas.stroke();
     }
 
     pub fn dash(&self, pattern: &[f64]) {
-        canvas::dash(self.on, pattern);
+        canvas::set_dash(self.canvas, pattern);
     }
 
     pub fn solid(&self) {
         self.dash(&[]);
     }
 
-    pub fn faded(&self, alpha: f64, draw: impl FnOnce()) {
-        let before = self.on.global_alpha();
-        self.on.set_global_alpha(before * alpha);
+    pub fn with_alpha(&self, alpha: f64, draw: impl FnOnce()) {
+        let before = self.canvas.global_alpha();
+        self.canvas.set_global_alpha(before * alpha);
         draw();
-        self.on.set_global_alpha(before);
+        self.canvas.set_global_alpha(before);
     }
 
     pub fn line(&self, segment: Segment, colour: &str, width: f64) {
-        self.on.begin_path();
-        self.on.move_to(segment.a.x, segment.a.y);
-        self.on.line_to(segment.b.x, segment.b.y);
+        self.canvas.begin_path();
+        self.canvas.move_to(segment.a.x, segment.a.y);
+        self.canvas.line_to(segment.b.x, segment.b.y);
         self.stroke(colour, width);
     }
 
     pub fn path(&self, points: &[Point], closed: bool) {
-        self.on.begin_path();
+        self.canvas.begin_path();
         for (i, at) in points.iter().enumerate() {
-            if i == 0 { self.on.move_to(at.x, at.y) } else { self.on.line_to(at.x, at.y) }
+            if i == 0 { self.canvas.move_to(at.x, at.y) } else { self.canvas.line_to(at.x, at.y) }
         }
         if closed {
-            self.on.close_path();
+            self.canvas.close_path();
         }
     }
 
     pub fn circle(&self, at: Point, radius: f64) {
-        self.on.begin_path();
-        let _ = self.on.arc(at.x, at.y, radius.max(0.0), 0.0, TAU);
+        self.canvas.begin_path();
+        let _ = self.canvas.arc(at.x, at.y, radius.max(0.0), 0.0, TAU);
     }
 
-    /// The share of a circle that is left, counted back to twelve o'clock, so that it empties clockwise.
-    pub fn arc_left(&self, at: Point, radius: f64, share: f64) {
-        self.on.begin_path();
-        let _ = self.on.arc(at.x, at.y, radius.max(0.0), -FRAC_PI_2, -FRAC_PI_2 + TAU * share.clamp(0.0, 1.0));
+    /// Starts the path of a countdown arc, which runs clockwise from twelve o'clock over `fraction` of a circle.
+    pub fn remaining_arc(&self, at: Point, radius: f64, fraction: f64) {
+        self.canvas.begin_path();
+        let _ = self.canvas.arc(at.x, at.y, radius.max(0.0), -FRAC_PI_2, -FRAC_PI_2 + TAU * fraction.clamp(0.0, 1.0));
     }
 
-    pub fn rounded(&self, x: f64, y: f64, w: f64, h: f64, radius: f64) {
-        self.on.begin_path();
-        let _ = self.on.round_rect_with_f64(x, y, w, h, radius.min(w / 2.0).min(h / 2.0).max(0.0));
+    pub fn rounded_rect(&self, x: f64, y: f64, w: f64, h: f64, radius: f64) {
+        self.canvas.begin_path();
+        let _ = self.canvas.round_rect_with_f64(x, y, w, h, radius.min(w / 2.0).min(h / 2.0).max(0.0));
     }
 
-    /// Hatching within the present path: not certain.
-    pub fn hatch(&self, around: Point, reach: f64, colour: &str, pitch: f64) {
-        self.apart(|| {
-            self.on.clip();
-            self.on.begin_path();
-            let mut offset = -2.0 * reach;
-            while offset <= 2.0 * reach {
-                self.on.move_to(around.x + offset - reach, around.y + reach);
-                self.on.line_to(around.x + offset + reach, around.y - reach);
+    /// Hatches the current path. On the stage, hatching means uncertainty.
+    pub fn hatch(&self, around: Point, radius: f64, colour: &str, pitch: f64) {
+        self.with_saved_state(|| {
+            self.canvas.clip();
+            self.canvas.begin_path();
+            let mut offset = -2.0 * radius;
+            while offset <= 2.0 * radius {
+                self.canvas.move_to(around.x + offset - radius, around.y + radius);
+                self.canvas.line_to(around.x + offset + radius, around.y - radius);
                 offset += pitch;
             }
             self.stroke(colour, pitch * 0.34);
@@ -131,76 +130,77 @@ impl<'a> Brush<'a> {
     }
 
     fn set_font(&self, font: Font) {
-        let (told, align) = self.lettering.get();
-        if told != Some(font) {
-            self.palette.fonts.tell(font, |name| self.on.set_font(name));
-            self.lettering.set((Some(font), align));
+        let (current, align) = self.text_style.get();
+        if current != Some(font) {
+            self.palette.fonts.with_css(font, |name| self.canvas.set_font(name));
+            self.text_style.set((Some(font), align));
         }
     }
 
     fn set_align(&self, align: Align) {
-        let (font, told) = self.lettering.get();
-        if told != Some(align) {
-            self.on.set_text_align(match align {
+        let (font, current) = self.text_style.get();
+        if current != Some(align) {
+            self.canvas.set_text_align(match align {
                 Align::Left => "left",
-                Align::Middle => "center",
+                Align::Centre => "center",
                 Align::Right => "right",
             });
-            self.lettering.set((font, Some(align)));
+            self.text_style.set((font, Some(align)));
         }
     }
 
-    pub fn text(&self, words: &str, at: Point, font: Font, colour: &str, align: Align) {
+    pub fn text(&self, text: &str, at: Point, font: Font, colour: &str, align: Align) {
         self.set_font(font);
         self.set_align(align);
-        self.on.set_fill_style_str(colour);
-        let _ = self.on.fill_text(words, at.x, at.y);
+        self.canvas.set_fill_style_str(colour);
+        let _ = self.canvas.fill_text(text, at.x, at.y);
     }
 
-    /// Text with a rim of paper, legible where it crosses a line.
-    pub fn text_over(&self, words: &str, at: Point, font: Font, colour: &str, align: Align) {
+    /// Draws text with an outline in the background colour, so that it stays legible over lines.
+    pub fn outlined_text(&self, text: &str, at: Point, font: Font, colour: &str, align: Align) {
         self.set_font(font);
         self.set_align(align);
-        self.on.set_stroke_style_str(&self.palette.paper);
-        self.on.set_line_width(4.0);
-        let _ = self.on.stroke_text(words, at.x, at.y);
-        self.text(words, at, font, colour, align);
+        self.canvas.set_stroke_style_str(&self.palette.paper);
+        self.canvas.set_line_width(4.0);
+        let _ = self.canvas.stroke_text(text, at.x, at.y);
+        self.text(text, at, font, colour, align);
     }
 
-    pub fn measure(&self, words: &str, font: Font) -> f64 {
-        // All its own letters are as wide as one.
-        if font.is_mono() && words.len() > 1 && words.is_ascii() {
-            return self.measure("0", font) * words.len() as f64;
+    /// Returns the width of `text` in pixels. Results are cached.
+    pub fn measure(&self, text: &str, font: Font) -> f64 {
+        // All ASCII characters of a monospace font have the same width.
+        if font.is_mono() && text.len() > 1 && text.is_ascii() {
+            return self.measure("0", font) * text.len() as f64;
         }
-        self.palette.fonts.width(font, words).unwrap_or_else(|| {
+        self.palette.fonts.width(font, text).unwrap_or_else(|| {
             self.set_font(font);
-            let width = self.on.measure_text(words).map_or(0.0, |size| size.width());
-            self.palette.fonts.remember(font, words, width);
+            let width = self.canvas.measure_text(text).map_or(0.0, |size| size.width());
+            self.palette.fonts.cache_width(font, text, width);
             width
         })
     }
 
-    pub fn plus(&self, at: Point, reach: f64, colour: &str, width: f64) {
-        self.minus(at, reach, colour, width);
-        self.line(Segment { a: point(at.x, at.y - reach), b: point(at.x, at.y + reach) }, colour, width);
+    pub fn plus(&self, at: Point, radius: f64, colour: &str, width: f64) {
+        self.minus(at, radius, colour, width);
+        self.line(Segment { a: point(at.x, at.y - radius), b: point(at.x, at.y + radius) }, colour, width);
     }
 
-    pub fn minus(&self, at: Point, reach: f64, colour: &str, width: f64) {
-        self.line(Segment { a: point(at.x - reach, at.y), b: point(at.x + reach, at.y) }, colour, width);
+    pub fn minus(&self, at: Point, radius: f64, colour: &str, width: f64) {
+        self.line(Segment { a: point(at.x - radius, at.y), b: point(at.x + radius, at.y) }, colour, width);
     }
 
-    pub fn cross(&self, at: Point, reach: f64, colour: &str, width: f64) {
-        for way in [1.0, -1.0] {
-            let (a, b) = (point(at.x - reach, at.y - way * reach), point(at.x + reach, at.y + way * reach));
+    pub fn cross(&self, at: Point, radius: f64, colour: &str, width: f64) {
+        for sign in [1.0, -1.0] {
+            let (a, b) = (point(at.x - radius, at.y - sign * radius), point(at.x + radius, at.y + sign * radius));
             self.line(Segment { a, b }, colour, width);
         }
     }
 
-    pub fn tick(&self, at: Point, reach: f64, colour: &str, width: f64) {
+    pub fn check_mark(&self, at: Point, radius: f64, colour: &str, width: f64) {
         let points = [
-            point(at.x - reach, at.y + reach * 0.1),
-            point(at.x - reach * 0.3, at.y + reach * 0.75),
-            point(at.x + reach, at.y - reach * 0.75),
+            point(at.x - radius, at.y + radius * 0.1),
+            point(at.x - radius * 0.3, at.y + radius * 0.75),
+            point(at.x + radius, at.y - radius * 0.75),
         ];
         self.path(&points, false);
         self.stroke(colour, width);

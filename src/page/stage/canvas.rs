@@ -1,9 +1,9 @@
-//! What the stage is drawn on: a canvas of the browser. Natively there is none, and what is drawn is written down as SVG.
+//! The drawing backend: the browser's 2D context on wasm, and an SVG writer in native builds.
 
-pub use here::{Canvas, dash, fill_path, intern, of, stroke_path, unintern};
+pub use backend::{Canvas, context_of, fill_path, intern, set_dash, stroke_path, unintern};
 
 #[cfg(target_family = "wasm")]
-mod here {
+mod backend {
     use js_sys::Array;
     use wasm_bindgen::{JsCast, JsValue};
     pub use wasm_bindgen::{intern, unintern};
@@ -29,20 +29,20 @@ mod here {
 }
 
 #[cfg(not(target_family = "wasm"))]
-mod here {
+mod backend {
     use web_sys::{HtmlCanvasElement, Path2d};
 
     pub use crate::stage::svg::Canvas;
 
-    pub fn of(_element: &HtmlCanvasElement) -> Option<Canvas> {
+    pub fn context_of(_element: &HtmlCanvasElement) -> Option<Canvas> {
         None
     }
 
-    pub fn dash(on: &Canvas, pattern: &[f64]) {
-        on.set_line_dash(pattern);
+    pub fn set_dash(canvas: &Canvas, pattern: &[f64]) {
+        canvas.set_line_dash(pattern);
     }
 
-    // Paths of the browser are for the drawer's canvases, which are drawn there alone.
+    // Only the drawer's canvases use `Path2d`, and they are never drawn natively.
     pub fn stroke_path(_on: &Canvas, _path: &Path2d) {}
 
     pub fn fill_path(_on: &Canvas, _path: &Path2d) {}

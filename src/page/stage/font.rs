@@ -1,4 +1,4 @@
-//! The fonts of a canvas, and how wide words are in them: measuring each anew was a sixth of a frame.
+//! Canvas fonts and a cache of text widths. Without the cache, measuring took a sixth of each frame.
 
 use std::cell::RefCell;
 
@@ -6,10 +6,10 @@ use rustc_hash::FxHashMap;
 
 use super::canvas::{intern, unintern};
 
-/// Words that change with every operation are forgotten now and then.
-const MOST_WORDS: usize = 1_000;
-/// A picture has some thirty. While its size changes, each has others.
-const MOST_FONTS: usize = 128;
+/// A font's cache is cleared at this size, since some texts change with every operation.
+const MAX_CACHED_WIDTHS: usize = 1_000;
+/// A frame uses about thirty fonts, but every frame of a resize uses different sizes.
+const MAX_CACHED_FONTS: usize = 128;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Family {
@@ -26,7 +26,7 @@ pub struct Font {
 }
 
 impl Font {
-    /// A size in pixels.
+    /// `size` is in pixels.
     pub fn new(family: Family, weight: u16, size: f64) -> Font {
         Font { family, weight, size: (size * 100.0).round() as u32 }
     }
@@ -36,59 +36,59 @@ impl Font {
     }
 }
 
-/// What is known of each font in use, as long as the page's letters stay the same.
+/// The CSS name and text widths of each font in use. It must be replaced when web fonts load.
 #[derive(Debug, Default)]
-pub struct Fonts {
+pub struct FontCache {
     sans: String,
     mono: String,
-    known: RefCell<Vec<Known>>,
+    cached: RefCell<Vec<CachedFont>>,
 }
 
 #[derive(Debug)]
-struct Known {
+struct CachedFont {
     font: Font,
-    /// As the canvas is told it.
-    name: String,
+    /// The value for the canvas's `font` property.
+    css: String,
     widths: FxHashMap<String, f64>,
 }
 
-impl Fonts {
-    /// Of the style sheet's two families.
-    pub fn new(sans: String, mono: String) -> Fonts {
-        Fonts { sans, mono, known: RefCell::default() }
+impl FontCache {
+    /// Takes the style sheet's two `font-family` values.
+    pub fn new(sans: String, mono: String) -> FontCache {
+        FontCache { sans, mono, cached: RefCell::default() }
     }
 
-    fn with<T>(&self, font: Font, use_it: impl FnOnce(&mut Known) -> T) -> T {
-        let mut known = self.known.borrow_mut();
-        let place = known.iter().position(|known| known.font == font).unwrap_or_else(|| {
+    fn with_entry<T>(&self, font: Font, f: impl FnOnce(&mut CachedFont) -> T) -> T {
+        let mut cached = self.cached.borrow_mut();
+        let index = cached.iter().position(|cached| cached.font == font).unwrap_or_else(|| {
             let family = match font.family {
                 Family::Sans => &self.sans,
                 Family::Mono => &self.mono,
             };
             let name = format!("{} {}px {family}", font.weight, f64::from(font.size) / 100.0);
-            if known.len() >= MOST_FONTS {
-                known.drain(..).for_each(|known| unintern(&known.name));
+            if cached.len() >= MAX_CACHED_FONTS {
+                cached.drain(..).for_each(|cached| unintern(&cached.css));
             }
-            known.push(Known { font, name: intern(&name).to_owned(), widths: FxHashMap::default() });
-            known.len() - 1
+            cached.push(CachedFont { font, css: intern(&name).to_owned(), widths: FxHashMap::default() });
+            cached.len() - 1
         });
-        use_it(&mut known[place])
+        f(&mut cached[index])
     }
 
-    pub fn tell(&self, font: Font, canvas: impl FnOnce(&str)) {
-        self.with(font, |known| canvas(&known.name));
+    pub fn with_css(&self, font: Font, apply: impl FnOnce(&str)) {
+        self.with_entry(font, |cached| apply(&cached.css));
     }
 
-    pub fn width(&self, font: Font, words: &str) -> Option<f64> {
-        self.with(font, |known| known.widths.get(words).copied())
+    pub fn width(&self, font: Font, text: &str) -> Option<f64> {
+        self.with_entry(font, |cached| cached.widths.get(text).copied())
     }
 
-    pub fn remember(&self, font: Font, words: &str, width: f64) {
-        self.with(font, |known| {
-            if known.widths.len() >= MOST_WORDS {
-                known.widths.clear();
+    pub fn cache_width(&self, font: Font, text: &str, width: f64) {
+        self.with_entry(font, |cached| {
+            if cached.widths.len() >= MAX_CACHED_WIDTHS {
+                cached.widths.clear();
             }
-            known.widths.insert(words.to_owned(), width);
+            cached.widths.insert(text.to_owned(), width);
         });
     }
 }

@@ -1,81 +1,89 @@
-//! A hint over the stage, with a line to what it speaks of; and a scenario's own words in the same place.
+//! The banner over the stage: a tour hint with an arrow to its target, or the scenario's narration.
 
 use worker_api::{Sentence, SentenceKind};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;
-use crate::stage::place::geometry::{Point, Segment, point};
-use crate::stage::place::layout::Layout;
-use crate::stage::place::reach::Hit;
+use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::stage::placement::hit_test::Hit;
+use crate::stage::placement::layout::Layout;
 use crate::state::Panel;
-use crate::state::opening::Hint;
-use crate::state::seen::Seen;
-use crate::state::selection::name;
-use crate::words::{Words, fill};
+use crate::state::selection::node_name;
+use crate::state::shared_view::SharedView;
+use crate::state::tour::Hint;
+use crate::strings::{Strings, fill};
 
-/// Where the line leaves the hint: the middle of its lower edge.
-const LOWER_EDGE: f64 = 56.0;
+/// The y coordinate at which the arrow leaves the hint.
+const HINT_BOTTOM_PX: f64 = 56.0;
 
-/// The pill, and a line from it to what it speaks of; on a phone the pill stands in the place of the caption.
-pub fn hint(seen: &Seen, layout: &Layout, hint: Hint, words: &'static Words, on: &Callback<Intent>) -> Html {
+/// Renders a hint and the marker on its target. On a phone the hint's text replaces the caption instead.
+pub fn hint_overlay(
+    view: &SharedView,
+    layout: &Layout,
+    hint: Hint,
+    strings: &'static Strings,
+    on_intent: &Callback<Intent>,
+) -> Html {
     html! {
         <>
-            { hint.target().map(|target| pointer(seen, layout, target)) }
-            if layout.note().is_some() { { hint_pill(seen, hint, words, on) } }
+            { hint.target().map(|target| target_marker(view, layout, target)) }
+            if layout.banner_area().is_some() { { hint_pill(view, hint, strings, on_intent) } }
         </>
     }
 }
 
-pub fn hint_pill(seen: &Seen, hint: Hint, words: &'static Words, on: &Callback<Intent>) -> Html {
-    let frame = &seen.frame;
+pub fn hint_pill(view: &SharedView, hint: Hint, strings: &'static Strings, on_intent: &Callback<Intent>) -> Html {
+    let frame = &view.frame;
     let text = match hint {
         Hint::Crash { node } if frame.stats.leader == Some(node) => {
-            fill(words.hint_crash_leader, &[&name(frame, node)])
+            fill(strings.hint_crash_leader, &[&node_name(frame, node)])
         }
-        Hint::Crash { node } => fill(words.hint_crash, &[&name(frame, node)]),
-        Hint::Cut { a, b } => fill(words.hint_cut, &[&name(frame, a), &name(frame, b)]),
-        Hint::Heal { node } => fill(words.hint_heal, &[&name(frame, node), &words.heal_all]),
-        Hint::Over => words.tour_over.to_owned(),
+        Hint::Crash { node } => fill(strings.hint_crash, &[&node_name(frame, node)]),
+        Hint::Cut { a, b } => fill(strings.hint_cut, &[&node_name(frame, a), &node_name(frame, b)]),
+        Hint::Heal { node } => fill(strings.hint_heal, &[&node_name(frame, node), &strings.heal_all]),
+        Hint::Closing => strings.tour_over.to_owned(),
     };
-    let is_over = hint == Hint::Over;
+    let is_closing = hint == Hint::Closing;
     html! {
         <div class="hint" role="note">
             <span>{ text }</span>
-            if is_over { <button class="outlined" onclick={Intent::Open(Panel::Menu).on_click(on)}>{ words.scenarios }</button> }
-            <button class="plain" onclick={Intent::SkipOpening.on_click(on)}>{ if is_over { words.close } else { words.skip } }</button>
+            if is_closing { <button class="outlined" onclick={Intent::TogglePanel(Panel::Menu).on_click(on_intent)}>{ strings.scenarios }</button> }
+            <button class="plain" onclick={Intent::SkipTour.on_click(on_intent)}>{ if is_closing { strings.close } else { strings.skip } }</button>
         </div>
     }
 }
 
-/// A ring around the target, and a line to it from the hint.
-fn pointer(seen: &Seen, layout: &Layout, target: Hit) -> Html {
-    let links = || seen.frame.links.iter().map(|link| (link.a, link.b));
-    let (at, reach) = match target {
-        Hit::Node(id) => match layout.place(id) {
-            Some(place) => (place.at, place.half.x + 14.0),
+/// Renders a ring around the target, and an arrow to it if the path is clear.
+fn target_marker(view: &SharedView, layout: &Layout, target: Hit) -> Html {
+    let links = || view.frame.links.iter().map(|link| (link.a, link.b));
+    let (at, radius) = match target {
+        Hit::Node(id) => match layout.placement(id) {
+            Some(placement) => (placement.at, placement.half_size.x + 14.0),
             None => return Html::default(),
         },
-        // Where the mouse finds scissors, and a finger the link.
-        Hit::Link(a, b) => match if layout.compact { layout.clearest(a, b, links()) } else { layout.snip(a, b) } {
-            Some(at) => (at, 18.0),
-            None => return Html::default(),
-        },
+        // Point at the scissors for a mouse, and at the link's clearest point for touch.
+        Hit::Link(a, b) => {
+            match if layout.is_compact { layout.clearest_point(a, b, links()) } else { layout.scissors(a, b) } {
+                Some(at) => (at, 18.0),
+                None => return Html::default(),
+            }
+        }
     };
-    let from = point(layout.note().map_or(0.0, |note| note.x + note.w / 2.0), LOWER_EDGE);
+    let from = point(layout.banner_area().map_or(0.0, |banner| banner.x + banner.w / 2.0), HINT_BOTTOM_PX);
     let direction = from.to(at).unit();
-    let tip = at.plus(direction, -(reach + 4.0));
+    let tip = at.plus(direction, -(radius + 4.0));
     html! {
         <svg class="hint-line" width={layout.width.to_string()} height={layout.height.to_string()} aria-hidden="true">
-            <circle cx={px(at.x)} cy={px(at.y)} r={px(reach)} />
-            if layout.note().is_some() && from.distance(at) > reach + 30.0 && is_clear(layout, from, tip) { <path d={arrow(from, tip, direction)} /> }
+            <circle cx={px(at.x)} cy={px(at.y)} r={px(radius)} />
+            if layout.banner_area().is_some() && from.distance(at) > radius + 30.0 && is_clear(layout, from, tip) { <path d={arrow(from, tip, direction)} /> }
         </svg>
     }
 }
 
-/// No other node stands in the line's way.
+/// Whether the arrow misses every node.
 fn is_clear(layout: &Layout, from: Point, tip: Point) -> bool {
     let line = Segment { a: from, b: tip };
-    layout.places.iter().all(|place| line.distance(place.at) > place.half.x + 6.0)
+    layout.placements.iter().all(|placement| line.distance(placement.at) > placement.half_size.x + 6.0)
 }
 
 fn arrow(from: Point, tip: Point, direction: Point) -> String {
@@ -91,14 +99,14 @@ fn px(value: f64) -> String {
     format!("{value:.1}")
 }
 
-/// What the scenario last said, as long as it is among the newest sentences and nothing was done to the cluster since.
-pub fn last_said(seen: &Seen) -> Option<&Sentence> {
-    let newest = || seen.narration.iter().rev();
-    let said = newest().find(|sentence| sentence.kind == SentenceKind::Caption)?;
-    (!newest().any(|other| other.kind == SentenceKind::Command && other.at > said.at)).then_some(said)
+/// Returns the scenario's latest `say` line, if it is among the recent sentences and no command has followed it.
+pub fn current_narration(view: &SharedView) -> Option<&Sentence> {
+    let newest = || view.narration.iter().rev();
+    let narration = newest().find(|sentence| sentence.kind == SentenceKind::Caption)?;
+    (!newest().any(|other| other.kind == SentenceKind::Command && other.at > narration.at)).then_some(narration)
 }
 
-pub fn said(seen: &Seen) -> Html {
+pub fn narration_pill(view: &SharedView) -> Html {
     let pill = |sentence: &Sentence| html! { <p class="said-pill" key={sentence.at.0}>{ sentence.text.as_str() }</p> };
-    last_said(seen).map(pill).unwrap_or_default()
+    current_narration(view).map(pill).unwrap_or_default()
 }

@@ -1,21 +1,22 @@
-//! The stage: a canvas that the driver draws on, and over it real buttons for keyboard, screen reader and tests.
+//! The stage (cluster view): a canvas that the driver paints, with real buttons over it for keyboards, screen readers
+//! and tests.
 //!
-//! `place` says where things stand, `draw` how each of them looks, `paint` what is drawn in which order, `settling` what of
-//! it takes its time; `hand` is what a person does with all that.
+//! [`placement`] computes positions, [`draw`] draws each kind of element, [`paint`] composes them into a frame, and
+//! [`input`] handles gestures and the buttons.
 
 pub mod brush;
 pub mod canvas;
 pub mod draw;
 pub mod font;
-mod gauge;
-pub mod hand;
+mod clock;
+pub mod input;
 mod hint;
 mod legend;
-mod motion;
+mod easing;
 pub mod paint;
 pub mod palette;
-pub mod place;
-mod settling;
+pub mod placement;
+mod transitions;
 #[cfg(not(target_family = "wasm"))]
 pub mod svg;
 
@@ -28,95 +29,95 @@ use yew::{
     use_state_eq,
 };
 
-use self::draw::label::Written;
-pub use self::draw::label::{clock_words, role_words};
+use self::clock::Clock;
+use self::draw::label::LabelLine;
+pub use self::draw::label::{clock_skew_text, role_text};
+pub use self::draw::partition::size_text;
 pub use self::draw::tally::vote_order;
-pub use self::draw::territory::share;
-use self::gauge::Clock;
-use self::hand::gesture::Tool;
-use self::hand::halo::Halo;
-use self::hand::pins::Pins;
-pub use self::hand::pins::{node_name, outcome_words};
-use self::hand::tools::Tools;
-use self::hand::{Grasp, use_hand};
-pub use self::hint::{hint_pill, last_said};
+pub use self::hint::{current_narration, hint_pill};
+use self::input::action_menu::ActionMenu;
+use self::input::gesture::Tool;
+use self::input::hit_targets::HitTargets;
+pub use self::input::hit_targets::{node_description, outcome_text};
+use self::input::toolbar::Toolbar;
+use self::input::{InputProps, use_pointer_input};
 use self::legend::Legend;
-use self::place::arrangement::Arrangement;
-use self::place::layout::{Layout, Screen, lens};
-use self::place::reach::Hit;
+use self::placement::arrangement::Arrangement;
+use self::placement::hit_test::Hit;
+use self::placement::layout::{Layout, Screen, magnification};
 use crate::driver::Driver;
-use crate::driver::playback::Tempo;
-use crate::hooks::{use_media, use_size};
+use crate::driver::playback::PlaybackSpeed;
+use crate::hooks::{use_media_query, use_size};
 use crate::intent::Intent;
-use crate::state::opening::Hint;
-use crate::state::seen::Seen;
 use crate::state::selection::Selection;
-use crate::words::Words;
-use crate::words::terms::Names;
+use crate::state::shared_view::SharedView;
+use crate::state::tour::Hint;
+use crate::strings::Strings;
+use crate::strings::glossary::Glossary;
 
 #[derive(Properties, PartialEq)]
 pub struct StageProps {
     pub driver: Rc<Driver>,
-    pub seen: Option<Seen>,
-    /// How often the words in the picture have changed.
-    pub rewritten: u32,
+    pub view: Option<SharedView>,
+    /// Changes whenever the node labels do, to re-render their tooltips.
+    pub label_version: u32,
     pub selection: Option<Selection>,
-    pub playing: bool,
-    pub tempo: Tempo,
-    pub words: &'static Words,
-    pub narrow: bool,
-    /// An engine is on its way.
-    pub starting: bool,
-    /// What is shown until there is a run.
-    pub first: Option<AttrValue>,
+    pub is_playing: bool,
+    pub speed: PlaybackSpeed,
+    pub strings: &'static Strings,
+    pub is_narrow: bool,
+    /// Whether a worker is starting.
+    pub is_starting: bool,
+    /// The HTML to show until there is a run.
+    pub first_picture: Option<AttrValue>,
     pub tool: Tool,
     pub arrangement: Arrangement,
     pub hint: Option<Hint>,
-    /// A run of one's own lies behind this one.
-    pub has_own: bool,
-    /// What it is called where there is another.
+    /// Whether Undo can return to a previous run that the user edited.
+    pub has_previous_run: bool,
+    /// The stage's accessible name, on a page with two stages.
     #[prop_or_default]
     pub name: Option<AttrValue>,
-    /// For a projector: larger, and without legend and tools.
+    /// Whether to use the projector layout: larger, and without legend or toolbar.
     pub projected: bool,
-    pub on: Callback<Intent>,
+    pub on_intent: Callback<Intent>,
 }
 
 #[component]
 pub fn Stage(props: &StageProps) -> Html {
     let StageProps {
         driver,
-        seen,
+        view,
         selection,
-        playing,
-        tempo,
-        words,
-        narrow,
-        starting,
-        first,
+        is_playing,
+        speed,
+        strings,
+        is_narrow,
+        is_starting,
+        first_picture,
         tool,
         arrangement,
         hint,
-        has_own,
+        has_previous_run,
         name,
         projected,
-        on,
+        on_intent,
         ..
     } = props;
     let frame_ref = use_node_ref();
     let canvas_ref = use_node_ref();
     let size = use_size(&frame_ref);
-    let names = use_context::<Names>().unwrap_or_default();
+    let glossary = use_context::<Glossary>().unwrap_or_default();
     let hover = use_state_eq(|| None::<Hit>);
-    // A phone held upright is no projector's stage.
-    let large = use_media("(min-width: 1800px) and (min-height: 960px)");
-    let screen = match (*projected && size.0 >= size.1, narrow) {
+    // A portrait stage never uses the projector's geometry.
+    let large = use_media_query("(min-width: 1800px) and (min-height: 960px)");
+    let screen = match (*projected && size.0 >= size.1, is_narrow) {
         (true, _) => Screen::Projector,
         (_, true) => Screen::Phone,
-        _ if large && !*projected => Screen::LargeDesk,
-        _ => Screen::Desk,
+        _ if large && !*projected => Screen::LargeDesktop,
+        _ => Screen::Desktop,
     };
-    let is_desk = matches!(screen, Screen::Desk | Screen::LargeDesk);
+    let is_desktop = matches!(screen, Screen::Desktop | Screen::LargeDesktop);
     {
         let driver = driver.clone();
         use_effect_with(canvas_ref.clone(), move |canvas| {
@@ -128,82 +129,90 @@ pub fn Stage(props: &StageProps) -> Html {
     {
         let driver = driver.clone();
         use_effect_with((size, screen), move |&((width, height), screen)| {
-            driver.look(|look| look.screen = screen);
+            driver.update_options(|options| options.screen = screen);
             driver.resize(width, height);
         });
     }
     {
         let driver = driver.clone();
-        use_effect_with(names.clone(), move |names| driver.look(|look| look.names = names.clone()));
+        use_effect_with(glossary.clone(), move |glossary| {
+            driver.update_options(|options| options.glossary = glossary.clone())
+        });
     }
     {
         let driver = driver.clone();
-        use_effect_with(*hover, move |&hover| driver.look(|look| look.hover = hover));
+        use_effect_with(*hover, move |&hover| driver.update_options(|options| options.hover = hover));
     }
-    let lens = lens(screen, size.0);
-    let layout = seen.as_ref().map(|seen| layout_of(&seen.frame, size, screen, arrangement)).unwrap_or_default();
-    // Of fifty nodes that takes longer than everything else, and changes with no message.
-    let grips = {
-        let links = seen.iter().flat_map(|seen| &seen.frame.links).map(|link| (link.a, link.b)).collect::<Vec<_>>();
-        use_memo((layout.clone(), links), |(layout, links)| layout.grips(links.iter().copied()))
+    let zoom = magnification(screen, size.0);
+    let layout = view.as_ref().map(|view| layout_of(&view.frame, size, screen, arrangement)).unwrap_or_default();
+    // Memoized: with fifty nodes this dominates the render time, and messages do not affect it.
+    let handles = {
+        let links = view.iter().flat_map(|view| &view.frame.links).map(|link| (link.a, link.b)).collect::<Vec<_>>();
+        use_memo((layout.clone(), links), |(layout, links)| layout.handles(links.iter().copied()))
     };
     let on_hover = {
         let hover = hover.setter();
-        Callback::from(move |met| hover.set(met))
+        Callback::from(move |hit| hover.set(hit))
     };
-    use_hand(
+    use_pointer_input(
         &frame_ref,
-        Grasp { driver: driver.clone(), tool: *tool, screen, on: on.clone(), on_hover: on_hover.clone() },
+        InputProps {
+            driver: driver.clone(),
+            tool: *tool,
+            screen,
+            on_intent: on_intent.clone(),
+            on_hover: on_hover.clone(),
+        },
     );
-    let marked = match (*hover, selection) {
+    let highlighted = match (*hover, selection) {
         (_, Some(Selection::Link(a, b))) => Some((*a, *b)),
         (Some(Hit::Link(a, b)), _) => Some((a, b)),
         _ => None,
     };
-    let class = if *tool == Tool::Knife { "stage knife" } else { "stage" };
+    let class = if *tool == Tool::Cut { "stage knife" } else { "stage" };
     html! {
-        <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(words.stage.into())} ref={frame_ref}>
+        <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={frame_ref}>
             <canvas ref={canvas_ref} aria-hidden="true"></canvas>
-            <Clock driver={driver.clone()} tempo={*tempo} {words} narrow={*narrow} />
-            if let Some(first) = first {
-                { Html::from_html_unchecked(first.clone()) }
+            <Clock driver={driver.clone()} speed={*speed} {strings} is_narrow={*is_narrow} />
+            if let Some(first_picture) = first_picture {
+                { Html::from_html_unchecked(first_picture.clone()) }
             }
-            if *starting {
-                <p class="starting" role="status"><span class="sweep" aria-hidden="true"></span>{ words.starting }</p>
+            if *is_starting {
+                <p class="starting" role="status"><span class="sweep" aria-hidden="true"></span>{ strings.starting }</p>
             }
-            if let Some(seen) = seen {
-                <div class="overlay" style={(lens != 1.0).then(|| format!("transform:scale({lens:.4});width:{:.2}%;height:{:.2}%", 100.0 / lens, 100.0 / lens))}>
-                    { Pins { seen, layout: &layout, grips: &grips, selection: *selection, marked, playing: *playing, names: &names, words, on_hover: &on_hover, on }.view() }
-                    // A list of its own: however long it is, what stands beside it stays the same and keeps its focus.
-                    <>{ for meanings(driver, &names) }</>
+            if let Some(view) = view {
+                <div class="overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
+                    { HitTargets { view, layout: &layout, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
+                    // A separate list, so that its siblings keep their identity and focus when its length changes.
+                    <>{ for term_tooltips(driver, &glossary) }</>
                     if let Some(hint) = hint {
-                        { hint::hint(seen, &layout, *hint, words, on) }
-                    } else if is_desk {
-                        { hint::said(seen) }
+                        { hint::hint_overlay(view, &layout, *hint, strings, on_intent) }
+                    } else if is_desktop {
+                        { hint::narration_pill(view) }
                     }
-                    if !*narrow || *projected {
-                        <Halo seen={seen.clone()} layout={layout.clone()} selection={*selection} {words} on={on.clone()} />
+                    if !*is_narrow || *projected {
+                        <ActionMenu view={view.clone()} layout={layout.clone()} selection={*selection} {strings} on_intent={on_intent.clone()} />
                     }
                 </div>
-                if is_desk { <Legend seen={seen.clone()} playing={*playing} most={layout.legend_lines()} {words} /> }
-                if !*projected { { Tools { words, seen, tool: *tool, has_own: *has_own, hint: *hint, layout: &layout }.view(on) } }
+                if is_desktop { <Legend view={view.clone()} is_playing={*is_playing} max_lines={layout.legend_lines()} {strings} /> }
+                if !*projected { { Toolbar { strings, view, tool: *tool, has_previous_run: *has_previous_run, hint: *hint, layout: &layout }.render(on_intent) } }
             }
         </div>
     }
 }
 
-/// What the words in the picture mean, over each of them.
-fn meanings(driver: &Driver, names: &Names) -> Vec<Html> {
-    let word = |word: Written| {
-        let (says, area) = (word.meaning(names)?, word.area);
+/// Renders an invisible tooltip element over each label line that has a glossary entry.
+fn term_tooltips(driver: &Driver, glossary: &Glossary) -> Vec<Html> {
+    let line = |line: LabelLine| {
+        let (definition, area) = (line.definition(glossary)?, line.area);
         let style = format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;height:{:.0}px", area.x, area.y, area.w, area.h);
-        Some(html! { <dfn class="written" tabindex="-1" data-says={says} {style}></dfn> })
+        Some(html! { <dfn class="written" tabindex="-1" data-says={definition} {style}></dfn> })
     };
-    driver.written().into_iter().filter_map(word).collect()
+    driver.label_lines().into_iter().filter_map(line).collect()
 }
 
 fn layout_of(frame: &Frame, (width, height): (f64, f64), screen: Screen, arrangement: &Arrangement) -> Layout {
-    let lens = lens(screen, width);
+    let zoom = magnification(screen, width);
     let kinds: Vec<_> = frame.nodes.iter().map(|node| node.kind).collect();
-    Layout::of(screen, &kinds, frame.membership.members, width / lens, height / lens).arranged(arrangement)
+    Layout::with_members(screen, &kinds, frame.membership.members, width / zoom, height / zoom).arranged(arrangement)
 }

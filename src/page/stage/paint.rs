@@ -1,4 +1,4 @@
-//! One picture of one instant, layer by layer. It is called from the animation frame, outside the virtual DOM.
+//! Paints one frame of the stage, layer by layer. It runs in the animation frame, outside the virtual DOM.
 
 use std::rc::Rc;
 
@@ -10,111 +10,114 @@ use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, NodeFrame};
 use super::brush::{Align, Brush};
 use super::canvas::{self, Canvas};
 use super::palette::Palette;
-use super::settling::Settling;
-use crate::stage::draw::crowd::{MOST_GLYPHS, draw_dot, draw_merged, merged};
-use crate::stage::draw::desk::draw_desk;
-use crate::stage::draw::flight::{draw_bearings, draw_flight, draw_names, draw_queue_counts};
-use crate::stage::draw::hand::draw_line;
-use crate::stage::draw::holdings;
-use crate::stage::draw::key::{draw_standing, standing_areas};
-use crate::stage::draw::label::{Block, LabelLook, Written, block, draw_block, mark_terms, written};
-use crate::stage::draw::link::{LinkLook, draw_link};
+use super::transitions::Transitions;
+use crate::stage::draw::attachment_areas;
+use crate::stage::draw::label::{
+    Label, LabelLine, LabelOptions, build_label, draw_label, label_lines, underline_terms,
+};
+use crate::stage::draw::large_cluster::{MAX_MESSAGE_GLYPHS, draw_dot, draw_merged, merge_by_link};
+use crate::stage::draw::link::{LinkStyle, draw_link};
+use crate::stage::draw::lock::{draw_lock_state, lock_state_areas};
 use crate::stage::draw::matrix::draw_matrix;
-use crate::stage::draw::needle::{draw_needle, needle};
-use crate::stage::draw::node::{NodeLook, draw_node, inbox_area};
-use crate::stage::draw::operation::{Bubbles, draw_operations};
-use crate::stage::draw::petal::{draw_petal, petal};
-use crate::stage::draw::programs::draw_programs;
-use crate::stage::draw::strip::draw_strip;
-use crate::stage::draw::territory;
-use crate::stage::draw::traffic::{self, draw_streams, further, is_in_stream};
-use crate::stage::hand::severance::is_drawn;
-use crate::stage::place::arrangement::Arrangement;
-use crate::stage::place::fan::{Fan, PITCH, USUAL_ROWS};
-use crate::stage::place::geometry::{Area, Point, Segment, point};
-use crate::stage::place::labels::{Scene, Wish};
-use crate::stage::place::layout::{Layout, Place, Screen, lens};
-use crate::stage::place::reach::Hit;
-use crate::stage::place::stations::Pattern;
+use crate::stage::draw::message::{draw_direction_arrows, draw_in_flight, draw_names, draw_queue_counts};
+use crate::stage::draw::node::{NodeStyle, draw_node, inbox_area};
+use crate::stage::draw::operation::{OperationBubbles, draw_operations};
+use crate::stage::draw::partition;
+use crate::stage::draw::peer_status::{draw_peer_status, peer_status_axis};
+use crate::stage::draw::resource_writes::draw_resource_writes;
+use crate::stage::draw::side_tables::draw_side_tables;
+use crate::stage::draw::stroke::draw_stroke;
+use crate::stage::draw::threads::draw_threads;
+use crate::stage::draw::traffic::{self, advance_dash_offset, draw_streams, is_in_stream};
+use crate::stage::draw::vote_arrow::{draw_vote_arrow, vote_arrow_axis};
+use crate::stage::input::cut_gesture::is_drawn;
+use crate::stage::placement::arrangement::Arrangement;
+use crate::stage::placement::geometry::{Area, Point, Segment, point};
+use crate::stage::placement::hit_test::Hit;
+use crate::stage::placement::labels::{LabelRequest, Obstacles};
+use crate::stage::placement::layout::{Layout, NodePlacement, Screen, magnification};
+use crate::stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TYPICAL_ROWS};
+use crate::stage::placement::pattern::LayoutPattern;
 use crate::state::selection::Selection;
-use crate::trail::course::Course;
-use crate::words::terms::Names;
-use crate::words::{Words, fill};
+use crate::strings::glossary::Glossary;
+use crate::strings::{Strings, fill};
+use crate::trace_cache::operation::OperationTrace;
 
-/// What the picture depends on besides the frame.
+/// Everything besides the frame that affects the painted image.
 #[derive(Clone, PartialEq)]
-pub struct Look {
+pub struct RenderOptions {
     pub selection: Option<Selection>,
-    /// What the selected operation has caused.
-    pub course: Option<Rc<Course>>,
+    /// The events that the selected operation caused.
+    pub operation_trace: Option<Rc<OperationTrace>>,
     pub hover: Option<Hit>,
-    pub moving: bool,
-    /// Reduced motion: everything is where it belongs at once.
-    pub calm: bool,
-    /// Virtual microseconds for a second of screen; none pass while paused.
+    pub is_moving: bool,
+    /// Disables transitions and moving dashes.
+    pub reduced_motion: bool,
+    /// Simulated microseconds per real second; 0 while paused.
     pub rate: f64,
-    pub words: &'static Words,
+    pub strings: &'static Strings,
     pub arrangement: Arrangement,
     pub screen: Screen,
-    /// A hint, a scenario's words or a notice stands over the stage.
-    pub noted: bool,
-    /// What a lasso or a knife has drawn so far, and whether it is the knife.
-    pub line: Option<(Vec<Point>, bool)>,
-    /// The terms of art that are marked while the picture stands still.
-    pub names: Names,
+    /// Whether a hint, narration or notice covers the top of the stage.
+    pub has_banner: bool,
+    /// The stroke of a gesture in progress, and whether it is a cut.
+    pub stroke: Option<(Vec<Point>, bool)>,
+    /// The terms to underline while paused.
+    pub glossary: Glossary,
 }
 
-impl Look {
-    pub fn new(words: &'static Words) -> Look {
-        Look {
+impl RenderOptions {
+    pub fn new(strings: &'static Strings) -> RenderOptions {
+        RenderOptions {
             selection: None,
-            course: None,
+            operation_trace: None,
             hover: None,
-            moving: false,
-            calm: false,
+            is_moving: false,
+            reduced_motion: false,
             rate: 0.0,
-            words,
+            strings,
             arrangement: Arrangement::default(),
             screen: Screen::default(),
-            noted: false,
-            line: None,
-            names: Names::default(),
+            has_banner: false,
+            stroke: None,
+            glossary: Glossary::default(),
         }
     }
 }
 
+/// Paints frames on one canvas, and keeps the layout and transitions between them.
 pub struct Painter {
-    /// None where nothing is shown but written down.
+    /// `None` when rendering to SVG.
     element: Option<HtmlCanvasElement>,
     context: Canvas,
     palette: Palette,
     layout: Layout,
-    /// What the layout was made for.
+    /// The node kinds that `layout` was computed for.
     kinds: Vec<NodeKind>,
-    /// Who have opinions of each other.
+    /// The size of the membership matrix that `layout` was computed for.
     members: u16,
     arrangement: Arrangement,
     screen: Screen,
-    /// The canvas in CSS pixels, and how many of its own pixels each is.
+    /// The canvas size in CSS pixels.
     size: (f64, f64),
-    ratio: f64,
-    settling: Settling,
-    /// How far traffic has run along its lines.
-    run: f64,
-    /// The words about nodes in the last picture: about whom, in which box; and their lines.
-    boxes: Vec<(NodeId, Area)>,
-    written: Vec<Written>,
-    /// How often these have changed.
-    rewritten: u32,
+    pixel_ratio: f64,
+    transitions: Transitions,
+    /// The animation phase of the traffic lines.
+    dash_offset: f64,
+    /// The area of each node's label in the last frame.
+    label_boxes: Vec<(NodeId, Area)>,
+    label_lines: Vec<LabelLine>,
+    /// Incremented whenever `label_lines` changes.
+    label_version: u32,
 }
 
 impl Painter {
     pub fn new(canvas: HtmlCanvasElement) -> Option<Painter> {
-        let painter = Painter::on(canvas::of(&canvas)?, Palette::read()?);
+        let painter = Painter::with_context(canvas::context_of(&canvas)?, Palette::read()?);
         Some(Painter { element: Some(canvas), ..painter })
     }
 
-    pub fn on(context: Canvas, palette: Palette) -> Painter {
+    pub fn with_context(context: Canvas, palette: Palette) -> Painter {
         Painter {
             element: None,
             context,
@@ -125,221 +128,231 @@ impl Painter {
             arrangement: Arrangement::default(),
             screen: Screen::default(),
             size: (0.0, 0.0),
-            ratio: 1.0,
-            settling: Settling::default(),
-            run: 0.0,
-            boxes: Vec::new(),
-            written: Vec::new(),
-            rewritten: 0,
+            pixel_ratio: 1.0,
+            transitions: Transitions::default(),
+            dash_offset: 0.0,
+            label_boxes: Vec::new(),
+            label_lines: Vec::new(),
+            label_version: 0,
         }
     }
 
-    pub fn resize(&mut self, width: f64, height: f64, ratio: f64) {
+    pub fn resize(&mut self, width: f64, height: f64, pixel_ratio: f64) {
         self.size = (width, height);
-        self.ratio = ratio;
+        self.pixel_ratio = pixel_ratio;
         if let Some(element) = &self.element {
-            element.set_width((width * ratio).round() as u32);
-            element.set_height((height * ratio).round() as u32);
+            element.set_width((width * pixel_ratio).round() as u32);
+            element.set_height((height * pixel_ratio).round() as u32);
         }
-        self.settling.leave(&self.layout);
+        self.transitions.start_from(&self.layout);
         self.lay_out();
     }
 
-    /// Has as many pixels as a screen of this ratio; true if it had others.
-    pub fn sharpen(&mut self, ratio: f64) -> bool {
-        let other = ratio != self.ratio;
-        if other {
-            self.resize(self.size.0, self.size.1, ratio);
+    /// Resizes the canvas for a device pixel ratio. Returns true if the ratio changed.
+    pub fn set_pixel_ratio(&mut self, pixel_ratio: f64) -> bool {
+        let has_changed = pixel_ratio != self.pixel_ratio;
+        if has_changed {
+            self.resize(self.size.0, self.size.1, pixel_ratio);
         }
-        other
+        has_changed
     }
 
-    /// Where everything stood in the last picture.
+    /// Returns the current layout, without transitions.
     pub fn layout(&self) -> &Layout {
         &self.layout
     }
 
-    pub fn image(&self) -> String {
+    pub fn to_data_url(&self) -> String {
         self.element.as_ref().and_then(|element| element.to_data_url().ok()).unwrap_or_default()
     }
 
-    pub fn boxes(&self) -> &[(NodeId, Area)] {
-        &self.boxes
+    pub fn label_boxes(&self) -> &[(NodeId, Area)] {
+        &self.label_boxes
     }
 
-    pub fn rewritten(&self) -> u32 {
-        self.rewritten
+    pub fn label_version(&self) -> u32 {
+        self.label_version
     }
 
-    pub fn written(&self) -> &[Written] {
-        &self.written
+    pub fn label_lines(&self) -> &[LabelLine] {
+        &self.label_lines
     }
 
-    fn lens(&self) -> f64 {
-        lens(self.screen, self.size.0)
+    fn magnification(&self) -> f64 {
+        magnification(self.screen, self.size.0)
     }
 
     fn lay_out(&mut self) {
-        let (width, height) = (self.size.0 / self.lens(), self.size.1 / self.lens());
-        self.layout = Layout::of(self.screen, &self.kinds, self.members, width, height).arranged(&self.arrangement);
+        let (width, height) = (self.size.0 / self.magnification(), self.size.1 / self.magnification());
+        self.layout =
+            Layout::with_members(self.screen, &self.kinds, self.members, width, height).arranged(&self.arrangement);
     }
 
-    pub fn retheme(&mut self) {
+    pub fn reload_theme(&mut self) {
         if let Some(palette) = Palette::read() {
             self.palette = palette;
         }
     }
 
-    /// Draws, and says whether something still settles and wants another frame.
-    pub fn paint(&mut self, frame: &Frame, look: &Look, milliseconds: f64) -> bool {
+    /// Paints a frame. Returns true if a transition is in progress and needs another repaint.
+    pub fn paint(&mut self, frame: &Frame, options: &RenderOptions, elapsed_ms: f64) -> bool {
         let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
         let members = frame.membership.members;
         if kinds != self.kinds
             || members != self.members
-            || look.arrangement != self.arrangement
-            || look.screen != self.screen
+            || options.arrangement != self.arrangement
+            || options.screen != self.screen
         {
             if kinds != self.kinds {
-                self.settling.forget();
+                self.transitions.reset();
             }
             (self.kinds, self.members) = (kinds, members);
-            self.arrangement = look.arrangement.clone();
-            self.screen = look.screen;
+            self.arrangement = options.arrangement.clone();
+            self.screen = options.screen;
             self.lay_out();
         }
-        let mut settling = std::mem::take(&mut self.settling);
-        settling.begin(if look.calm { f64::INFINITY } else { milliseconds });
-        settling.open(&frame.node_groups);
-        let layout = settling.layout(&self.layout);
-        let scale = self.ratio * self.lens();
+        let mut transitions = std::mem::take(&mut self.transitions);
+        transitions.begin_frame(if options.reduced_motion { f64::INFINITY } else { elapsed_ms });
+        transitions.update_partition(&frame.node_groups);
+        let layout = transitions.layout(&self.layout);
+        let scale = self.pixel_ratio * self.magnification();
         let _ = self.context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0);
         self.context.clear_rect(0.0, 0.0, layout.width, layout.height);
         let brush = Brush::new(&self.context, &self.palette);
-        let picture = Picture { brush: &brush, layout: &layout, frame, look };
-        for (territory, clients) in picture.sides(&settling.territories) {
-            brush.faded(settling.split, || {
-                territory::draw_territory(&brush, &layout, territory, &clients, settling.split)
+        let layers = Layers { brush: &brush, layout: &layout, frame, options };
+        for (side, clients) in layers.sides_with_clients(&transitions.sides) {
+            brush.with_alpha(transitions.partition_progress, || {
+                partition::draw_side(&brush, &layout, side, &clients, transitions.partition_progress)
             });
         }
-        picture.links(&mut settling);
-        if look.moving && look.rate > 0.0 && !look.calm {
-            self.run = further(self.run, milliseconds);
+        layers.draw_links(&mut transitions);
+        if options.is_moving && options.rate > 0.0 && !options.reduced_motion {
+            self.dash_offset = advance_dash_offset(self.dash_offset, elapsed_ms);
         }
-        draw_streams(&brush, &layout, frame, self.run);
-        draw_matrix(&brush, &layout, frame, look.selection);
-        picture.nodes();
-        let mut signs = picture.needles(&mut settling);
-        signs.extend(picture.petals());
-        let (words, lines) = picture.words(&mut settling, &signs);
-        let avoid = if settling.territories.is_empty() { Vec::new() } else { picture.kept_free(&words) };
-        for (territory, clients) in picture.sides(&settling.territories) {
-            let tag = territory::tag(frame, territory, look.words);
-            brush.faded(settling.split, || {
+        draw_streams(&brush, &layout, frame, self.dash_offset);
+        draw_matrix(&brush, &layout, frame, options.selection);
+        layers.draw_nodes();
+        let mut markers = layers.draw_vote_arrows(&mut transitions);
+        markers.extend(layers.draw_peer_statuses());
+        let (label_boxes, lines) = layers.draw_labels(&mut transitions, &markers);
+        let avoid = if transitions.sides.is_empty() { Vec::new() } else { layers.side_label_obstacles(&label_boxes) };
+        for (side, clients) in layers.sides_with_clients(&transitions.sides) {
+            let tag = partition::client_tag(frame, side, options.strings);
+            brush.with_alpha(transitions.partition_progress, || {
                 let clients = (&clients[..], tag.as_deref());
-                territory::draw_words(&brush, &layout, (territory, look.words), clients, &avoid)
+                partition::draw_side_label(&brush, &layout, (side, options.strings), clients, &avoid)
             });
         }
-        picture.flights();
-        if let Some((line, cuts)) = &look.line {
-            draw_line(&brush, line, *cuts);
+        layers.draw_messages();
+        if let Some((line, is_cut)) = &options.stroke {
+            draw_stroke(&brush, line, *is_cut);
         }
-        let still = settling.is_still();
-        self.settling = settling;
-        self.rewritten += u32::from(lines != self.written);
-        (self.boxes, self.written) = (words, lines);
-        !still
+        let is_settled = transitions.is_settled();
+        self.transitions = transitions;
+        self.label_version += u32::from(lines != self.label_lines);
+        (self.label_boxes, self.label_lines) = (label_boxes, lines);
+        !is_settled
     }
 }
 
-/// What the layers draw from.
-struct Picture<'a> {
+/// The inputs that all layers share.
+struct Layers<'a> {
     brush: &'a Brush<'a>,
     layout: &'a Layout,
     frame: &'a Frame,
-    look: &'a Look,
+    options: &'a RenderOptions,
 }
 
-impl Picture<'_> {
-    /// The sides of a split, each with its clients.
-    fn sides<'a>(&'a self, territories: &'a [NodeGroup]) -> Vec<(&'a NodeGroup, Vec<&'a Place>)> {
-        let mut sides: Vec<(&NodeGroup, Vec<&Place>)> = territories.iter().map(|side| (side, Vec::new())).collect();
-        for (node, place) in
-            self.frame.nodes.iter().zip(&self.layout.places).filter(|(_, place)| place.kind == NodeKind::Client)
+impl Layers<'_> {
+    /// Pairs each side of a partition with its clients.
+    fn sides_with_clients<'a>(&'a self, sides: &'a [NodeGroup]) -> Vec<(&'a NodeGroup, Vec<&'a NodePlacement>)> {
+        let mut with_clients: Vec<(&NodeGroup, Vec<&NodePlacement>)> =
+            sides.iter().map(|side| (side, Vec::new())).collect();
+        for (node, placement) in self
+            .frame
+            .nodes
+            .iter()
+            .zip(&self.layout.placements)
+            .filter(|(_, placement)| placement.kind == NodeKind::Client)
         {
-            let own = territory::side_of(territories, &self.frame.links, node.id);
-            for (_, clients) in sides.iter_mut().filter(|(side, _)| own.is_some_and(|own| std::ptr::eq(own, *side))) {
-                clients.push(place);
+            let own = partition::side_of(sides, &self.frame.links, node.id);
+            for (_, clients) in
+                with_clients.iter_mut().filter(|(side, _)| own.is_some_and(|own| std::ptr::eq(own, *side)))
+            {
+                clients.push(placement);
             }
         }
-        sides
+        with_clients
     }
 
-    fn links(&self, settling: &mut Settling) {
-        let Picture { brush, layout, frame, look } = *self;
+    fn draw_links(&self, transitions: &mut Transitions) {
+        let Layers { brush, layout, frame, options } = *self;
         let pair_number = |a: NodeId, b: NodeId| u64::from(a.min(b).0) << 16 | u64::from(a.max(b).0);
         let busy = frame
             .in_flight
             .iter()
-            .filter(|flight| flight.view.shape != Shape::Routine)
-            .map(|flight| pair_number(flight.from, flight.to));
+            .filter(|message| message.view.shape != Shape::Routine)
+            .map(|message| pair_number(message.from, message.to));
         let busy = busy.sorted().collect_vec();
-        let hovered = look.hover.and_then(|hit| match hit {
+        let hovered = options.hover.and_then(|hit| match hit {
             Hit::Link(a, b) => Some((a, b)),
             Hit::Node(_) => None,
         });
-        let selected = look.selection.and_then(|selection| match selection {
+        let selected = options.selection.and_then(|selection| match selection {
             Selection::Link(a, b) => Some((a, b)),
             _ => None,
         });
-        let sent = look.course.as_ref().and_then(|course| course.last_sent(frame.at));
-        let followed = sent.map(|message| (message.from.min(message.to), message.from.max(message.to)));
-        let marks = settling.marks(hovered.into_iter().chain(selected));
-        let (many, crowd) = (layout.has_many(), layout.is_crowd());
-        let mut later: Vec<(&LinkFrame, f64, bool)> = Vec::new();
+        let sent = options.operation_trace.as_ref().and_then(|operation_trace| operation_trace.last_sent(frame.at));
+        let followed = sent.map(|last| (last.from.min(last.to), last.from.max(last.to)));
+        let highlights = transitions.highlights(hovered.into_iter().chain(selected));
+        let (many, is_large) = (layout.has_many_servers(), layout.is_large_cluster());
+        let mut highlighted: Vec<(&LinkFrame, f64, bool)> = Vec::new();
         for link in &frame.links {
             let pair = (link.a, link.b);
             let cut = link.a_to_b.is_cut || link.b_to_a.is_cut;
             let is_busy = busy.binary_search(&pair_number(pair.0, pair.1)).is_ok();
-            if let Some(&strength) = marks.get(&pair) {
-                later.push((link, strength, is_busy));
+            if let Some(&strength) = highlights.get(&pair) {
+                highlighted.push((link, strength, is_busy));
             }
-            if crowd && !cut {
+            if is_large && !cut {
                 continue;
             }
-            let plain = LinkLook { marked: false, busy: is_busy, followed: followed == Some(pair) };
+            let plain = LinkStyle { is_highlighted: false, is_busy, is_followed: followed == Some(pair) };
             if many && !cut && !is_busy {
-                brush.faded(0.45, || draw_link(brush, layout, link, &plain));
+                brush.with_alpha(0.45, || draw_link(brush, layout, link, &plain));
             } else {
                 draw_link(brush, layout, link, &plain);
             }
         }
-        for (link, strength, busy) in later {
-            brush.faded(strength, || draw_link(brush, layout, link, &LinkLook { marked: true, busy, followed: false }));
+        for (link, strength, is_busy) in highlighted {
+            brush.with_alpha(strength, || {
+                draw_link(brush, layout, link, &LinkStyle { is_highlighted: true, is_busy, is_followed: false })
+            });
         }
     }
 
-    fn nodes(&self) {
-        let Picture { brush, layout, frame, look } = *self;
+    fn draw_nodes(&self) {
+        let Layers { brush, layout, frame, options } = *self;
         let now = frame.at.time;
-        let violations = frame.properties.iter().filter_map(|claim| claim.violation.as_ref());
-        let accused: Vec<NodeId> = violations.flat_map(|violation| violation.nodes.iter().copied()).collect();
-        let crowd = layout.is_crowd();
-        for (node, place) in frame.nodes.iter().zip(&layout.places) {
-            let selected = look.selection.is_some_and(|selection| selection.has_node(node.id));
-            let node_look = NodeLook { selected, accused: accused.contains(&node.id) };
+        let violations = frame.properties.iter().filter_map(|property| property.violation.as_ref());
+        let in_violation: Vec<NodeId> = violations.flat_map(|violation| violation.nodes.iter().copied()).collect();
+        let is_large = layout.is_large_cluster();
+        for (node, placement) in frame.nodes.iter().zip(&layout.placements) {
+            let selected = options.selection.is_some_and(|selection| selection.has_node(node.id));
+            let style = NodeStyle { selected, in_violation: in_violation.contains(&node.id) };
             let is_agent = node.kind == NodeKind::Client && node.id.0 < frame.membership.members;
-            if crowd && (is_agent || node.kind != NodeKind::Client) {
-                draw_dot(brush, place, node, &node_look);
+            if is_large && (is_agent || node.kind != NodeKind::Client) {
+                draw_dot(brush, placement, node, &style);
             } else {
-                draw_node(brush, layout, place, node, now, &node_look);
+                draw_node(brush, layout, placement, node, now, &style);
             }
-            if crowd && is_agent {
+            if is_large && is_agent {
                 continue;
             }
-            draw_programs(brush, layout, node);
-            self.paint_ownership(place, node);
-            if let Some(bubbles) = Bubbles::of(layout, frame, node.id) {
-                let selected = look.selection.and_then(|selection| match selection {
+            draw_threads(brush, layout, node);
+            self.draw_ownership(placement, node);
+            if let Some(bubbles) = OperationBubbles::of(layout, frame, node.id) {
+                let selected = options.selection.and_then(|selection| match selection {
                     Selection::Operation(id) => Some(id),
                     _ => None,
                 });
@@ -348,221 +361,232 @@ impl Picture<'_> {
         }
     }
 
-    /// Who has what, who waits and who believes.
-    fn paint_ownership(&self, place: &Place, node: &NodeFrame) {
-        let Picture { brush, layout, frame, look } = *self;
-        draw_desk(brush, layout, place, node, frame.at.time, look.words);
-        if let Some(strip) = &node.view.resource_log {
-            draw_strip(brush, layout, place, strip);
+    /// Draws a node's lock queues, log, resource writes and client lock state.
+    fn draw_ownership(&self, placement: &NodePlacement, node: &NodeFrame) {
+        let Layers { brush, layout, frame, options } = *self;
+        draw_side_tables(brush, layout, placement, node, frame.at.time, options.strings);
+        if let Some(writes) = &node.view.resource_log {
+            draw_resource_writes(brush, layout, placement, writes);
         }
         if node.kind == NodeKind::Client {
-            draw_standing(brush, layout, place, node, frame);
+            draw_lock_state(brush, layout, placement, node, frame);
         }
     }
 
-    /// What that fills.
-    fn ownership(&self, place: &Place, node: &NodeFrame) -> Vec<Area> {
-        let Picture { layout, frame, .. } = *self;
-        let mut areas = holdings(layout, place, node);
+    /// Returns the areas that `draw_ownership` covers.
+    fn ownership_areas(&self, placement: &NodePlacement, node: &NodeFrame) -> Vec<Area> {
+        let Layers { layout, frame, .. } = *self;
+        let mut areas = attachment_areas(layout, placement, node);
         if node.kind == NodeKind::Client {
-            areas.extend(standing_areas(layout, place, node, frame));
+            areas.extend(lock_state_areas(layout, placement, node, frame));
         }
         areas
     }
 
-    /// Votes in an election by pointing, and where they are drawn.
-    fn needles(&self, settling: &mut Settling) -> Vec<Segment> {
-        let Picture { brush, layout, frame, .. } = *self;
+    /// Draws the vote arrows and returns their target axes, for labels to avoid.
+    fn draw_vote_arrows(&self, transitions: &mut Transitions) -> Vec<Segment> {
+        let Layers { brush, layout, frame, .. } = *self;
         let vote = |id: NodeId| frame.nodes.get(usize::from(id.0)).and_then(|node| node.view.vote_for);
-        settling.keep_needles(|voter| vote(voter).is_some());
+        transitions.retain_vote_arrows(|voter| vote(voter).is_some());
         let mut drawn = Vec::new();
         for node in &frame.nodes {
-            let goal = node.view.vote_for.and_then(|candidate| needle(layout, node.id, candidate));
-            let (Some(goal), Some(place)) = (goal, layout.place(node.id)) else { continue };
-            let axis = settling.needle(node.id, place.at, goal);
-            draw_needle(brush, layout, axis);
-            drawn.push(goal);
+            let target = node.view.vote_for.and_then(|candidate| vote_arrow_axis(layout, node.id, candidate));
+            let (Some(target), Some(placement)) = (target, layout.placement(node.id)) else { continue };
+            let axis = transitions.vote_arrow(node.id, placement.at, target);
+            draw_vote_arrow(brush, layout, axis);
+            drawn.push(target);
         }
         drawn
     }
 
-    /// What nodes have to do with each other, and where it is drawn.
-    fn petals(&self) -> Vec<Segment> {
-        let Picture { brush, layout, frame, .. } = *self;
+    /// Draws the peer status markers and returns their axes, for labels to avoid.
+    fn draw_peer_statuses(&self) -> Vec<Segment> {
+        let Layers { brush, layout, frame, .. } = *self;
         let mut drawn = Vec::new();
-        for node in frame.nodes.iter().filter(|node| node.health == Health::Up && !layout.is_crowd()) {
+        for node in frame.nodes.iter().filter(|node| node.health == Health::Up && !layout.is_large_cluster()) {
             for (other, kind) in &node.view.peers {
-                let Some(axis) = petal(layout, node.id, *other) else { continue };
-                draw_petal(brush, axis, *kind, brush.palette.tint(node.view.epoch));
+                let Some(axis) = peer_status_axis(layout, node.id, *other) else { continue };
+                draw_peer_status(brush, axis, *kind, brush.palette.tint(node.view.epoch));
                 drawn.push(axis);
             }
         }
         drawn
     }
 
-    /// The words about nodes: the boxes they fill, and their lines.
-    fn words(&self, settling: &mut Settling, signs: &[Segment]) -> (Vec<(NodeId, Area)>, Vec<Written>) {
-        let Picture { brush, layout, look, .. } = *self;
+    /// Places and draws the node labels. Returns their areas and their text lines.
+    fn draw_labels(&self, transitions: &mut Transitions, markers: &[Segment]) -> (Vec<(NodeId, Area)>, Vec<LabelLine>) {
+        let Layers { brush, layout, options, .. } = *self;
         let (mut drawn, mut lines) = (Vec::new(), Vec::new());
-        if layout.is_crowd() {
+        if layout.is_large_cluster() {
             return (drawn, lines);
         }
-        let split = settling.split;
-        settling.place(|brief| self.wishes(&self.blocks(brief), split), self.scene(signs));
-        for (index, block) in self.blocks(settling.brief).iter().enumerate() {
-            let Some(block) = block else { continue };
-            if let Some((area, align)) = settling.words(index, block.size) {
-                draw_block(brush, layout, block, area, align);
+        let partition_progress = transitions.partition_progress;
+        transitions.update_labels(
+            |brevity| self.label_requests(&self.labels(brevity), partition_progress),
+            self.obstacles(markers),
+        );
+        for (index, label) in self.labels(transitions.brevity).iter().enumerate() {
+            let Some(label) = label else { continue };
+            if let Some((area, align)) = transitions.labels(index, label.size) {
+                draw_label(brush, layout, label, area, align);
                 drawn.push((NodeId(index as u16), area));
-                lines.extend(written(brush, layout, block, area, align));
+                lines.extend(label_lines(brush, layout, label, area, align));
             }
         }
-        // The last row reads words, not dots.
-        if !look.moving && look.screen != Screen::Projector {
-            mark_terms(brush, &lines, &look.names);
+        // Underlines are not legible on a projector.
+        if !options.is_moving && options.screen != Screen::Projector {
+            underline_terms(brush, &lines, &options.glossary);
         }
         (drawn, lines)
     }
 
-    /// What there is to say about each node, with so much left out.
-    fn blocks(&self, brief: u8) -> Vec<Option<Block<'_>>> {
-        let Picture { brush, layout, frame, look } = *self;
-        let blocks = frame.nodes.iter().map(|node| {
-            let selected = look.selection.is_some_and(|selection| selection.has_node(node.id));
-            let label = LabelLook { selected, rate: look.rate, words: look.words, brief };
-            block(brush, layout, node, frame.at.time, &label)
+    /// Builds each node's label at a given brevity.
+    fn labels(&self, brevity: u8) -> Vec<Option<Label<'_>>> {
+        let Layers { brush, layout, frame, options } = *self;
+        let labels = frame.nodes.iter().map(|node| {
+            let selected = options.selection.is_some_and(|selection| selection.has_node(node.id));
+            let label_options = LabelOptions { selected, rate: options.rate, strings: options.strings, brevity };
+            build_label(brush, layout, node, frame.at.time, &label_options)
         });
-        blocks.collect()
+        labels.collect()
     }
 
-    fn wishes(&self, blocks: &[Option<Block>], split: f64) -> Vec<Option<Wish>> {
-        let Picture { layout, frame, .. } = *self;
-        let (near, far) = (16.0 * layout.scale().max(0.7), layout.territory() + 10.0);
+    fn label_requests(&self, labels: &[Option<Label>], partition_progress: f64) -> Vec<Option<LabelRequest>> {
+        let Layers { layout, frame, .. } = *self;
+        let (near, far) = (16.0 * layout.scale().max(0.7), layout.partition_margin() + 10.0);
         let is_inside = |id: NodeId| frame.node_groups.iter().any(|side| side.members.contains(&id));
-        let wish = |((block, place), id): ((&Option<Block>, &Place), NodeId)| {
-            // Words about a side's servers stand outside of its outline; a client's own keeps close to it.
-            let out = if place.kind != NodeKind::Client && is_inside(id) { far } else { 0.0 };
-            let clear = |half: f64| half + near + (out - half - near).max(0.0) * split;
-            let reach = point(clear(place.half.x), clear(place.half.y));
-            // Words that grow a little do not move.
-            let size = block.as_ref().map(|block| point((block.size.x / 16.0).ceil() * 16.0, block.size.y));
-            size.map(|size| Wish { at: place.at, reach, outward: place.outward, size })
+        let request = |((label, placement), id): ((&Option<Label>, &NodePlacement), NodeId)| {
+            // A server's label goes outside its side's outline; a client's stays close to the client.
+            let out = if placement.kind != NodeKind::Client && is_inside(id) { far } else { 0.0 };
+            let clear = |half: f64| half + near + (out - half - near).max(0.0) * partition_progress;
+            let clearance = point(clear(placement.half_size.x), clear(placement.half_size.y));
+            // The width is rounded up, so that a label does not move when it grows slightly.
+            let size = label.as_ref().map(|label| point((label.size.x / 16.0).ceil() * 16.0, label.size.y));
+            size.map(|size| LabelRequest { at: placement.at, clearance, outward: placement.outward, size })
         };
-        blocks.iter().zip(&layout.places).zip((0..).map(NodeId)).map(wish).collect()
+        labels.iter().zip(&layout.placements).zip((0..).map(NodeId)).map(request).collect()
     }
 
-    /// What words about nodes must not cover.
-    fn scene(&self, signs: &[Segment]) -> Scene {
-        let Picture { layout, frame, look, .. } = *self;
+    /// Returns everything that node labels must avoid.
+    fn obstacles(&self, markers: &[Segment]) -> Obstacles {
+        let Layers { layout, frame, options, .. } = *self;
         let mut areas = Vec::new();
         let rim = 9.0 * layout.scale().max(0.7);
-        for (node, place) in frame.nodes.iter().zip(&layout.places) {
-            areas.push(match place.kind {
-                NodeKind::Client if frame.node_groups.len() > 1 && layout.pattern != Pattern::Columns => {
-                    layout.client_area(place).joined(&territory::tag_area(place))
+        for (node, placement) in frame.nodes.iter().zip(&layout.placements) {
+            areas.push(match placement.kind {
+                NodeKind::Client if frame.node_groups.len() > 1 && layout.pattern != LayoutPattern::Columns => {
+                    layout.client_area(placement).union(&partition::tag_area(placement))
                 }
-                NodeKind::Client => layout.client_area(place),
-                _ => Area::around(place.at, place.half.x + rim, place.half.y + rim),
+                NodeKind::Client => layout.client_area(placement),
+                _ => Area::around(placement.at, placement.half_size.x + rim, placement.half_size.y + rim),
             });
-            areas.extend(inbox_area(layout, place, node));
-            areas.extend(self.ownership(place, node));
+            areas.extend(inbox_area(layout, placement, node));
+            areas.extend(self.ownership_areas(placement, node));
         }
-        if let Some(selection @ Selection::Node(_)) = look.selection.filter(|_| !layout.compact) {
-            let fan = Fan::of(layout, frame, selection, USUAL_ROWS, PITCH);
-            areas.extend(fan.iter().flat_map(Fan::areas));
+        if let Some(selection @ Selection::Node(_)) = options.selection.filter(|_| !layout.is_compact) {
+            let menu = MenuLayout::of(layout, frame, selection, TYPICAL_ROWS, ROW_PITCH_PX);
+            areas.extend(menu.iter().flat_map(MenuLayout::areas));
         }
-        let is_instance = |id: NodeId| layout.place(id).is_some_and(|place| place.kind == NodeKind::Instance);
+        let is_instance =
+            |id: NodeId| layout.placement(id).is_some_and(|placement| placement.kind == NodeKind::Instance);
         let drawn =
             frame.links.iter().filter(|link| is_drawn(frame, link) && !is_instance(link.a) && !is_instance(link.b));
         let mut lines: Vec<Segment> = drawn.filter_map(|link| layout.lane(link.a, link.b)).collect();
-        lines.extend(signs);
-        lines.extend(traffic::ways(layout, frame).into_iter().map(|way| way.line));
-        for territory in &frame.node_groups {
-            lines.extend(territory::sides(layout, territory));
+        lines.extend(markers);
+        lines.extend(traffic::traffic_lines(layout, frame).into_iter().map(|traffic| traffic.line));
+        for side in &frame.node_groups {
+            lines.extend(partition::outline_segments(layout, side));
         }
-        let (furniture, sometimes) = match layout.note() {
-            Some(_) if look.noted => (layout.taken().collect(), Vec::new()),
-            note => (layout.furniture(), note.into_iter().collect()),
+        let (overlays, transient) = match layout.banner_area() {
+            Some(_) if options.has_banner => (layout.overlays_and_banner().collect(), Vec::new()),
+            banner => (layout.overlays(), banner.into_iter().collect()),
         };
-        Scene { furniture, sometimes, areas, lines, width: layout.width, height: layout.height }
+        Obstacles { overlays, transient, areas, lines, width: layout.width, height: layout.height }
     }
 
-    fn flights(&self) {
-        let Picture { brush, layout, frame, look } = *self;
+    fn draw_messages(&self) {
+        let Layers { brush, layout, frame, options } = *self;
         let now = frame.at.time;
         draw_queue_counts(brush, layout, &frame.in_flight);
-        if !layout.is_crowd() {
-            self.ways();
+        if !layout.is_large_cluster() {
+            self.draw_unlinked_paths();
         }
-        let is_selected = |flight: &InFlightMessage| {
-            let is_caused = || look.course.as_ref().is_some_and(|course| course.has(flight));
-            look.selection == Some(Selection::Flight(flight.id)) || is_caused()
+        let is_selected = |message: &InFlightMessage| {
+            let is_caused =
+                || options.operation_trace.as_ref().is_some_and(|operation_trace| operation_trace.caused(message));
+            options.selection == Some(Selection::Message(message.id)) || is_caused()
         };
         let mut hidden = 0;
-        if layout.is_crowd() {
-            let (standing, flying): (Vec<_>, Vec<_>) =
-                frame.in_flight.iter().partition(|flight| flight.stalled_index.is_some());
-            for flight in standing {
-                draw_flight(brush, layout, flight, now, is_selected(flight));
+        if layout.is_large_cluster() {
+            let (stalled, flying): (Vec<_>, Vec<_>) =
+                frame.in_flight.iter().partition(|message| message.stalled_index.is_some());
+            for message in stalled {
+                draw_in_flight(brush, layout, message, now, is_selected(message));
             }
-            let merged = merged(&flying, now);
-            // The routine comes first, and gives way first.
-            let skipped = merged.len().saturating_sub(MOST_GLYPHS);
-            hidden = merged[..skipped].iter().map(|(_, count)| count).sum();
-            for group in &merged[skipped..] {
+            let groups = merge_by_link(&flying, now);
+            // Routine groups are sorted first, so they are dropped first.
+            let skipped = groups.len().saturating_sub(MAX_MESSAGE_GLYPHS);
+            hidden = groups[..skipped].iter().map(|(_, count)| count).sum();
+            for group in &groups[skipped..] {
                 draw_merged(brush, layout, *group, now, is_selected(group.0));
             }
         } else {
-            // The routine lies below what is of interest.
-            let mut room = MOST_GLYPHS;
+            // Other messages get the glyph budget first, and are drawn on top of routine ones.
+            let mut budget = MAX_MESSAGE_GLYPHS;
             let chosen = [false, true].map(|routine| {
-                let of_kind = frame.in_flight.iter().filter(|flight| (flight.view.shape == Shape::Routine) == routine);
-                let of_kind = of_kind.filter(|flight| !is_in_stream(frame, flight));
+                let of_kind =
+                    frame.in_flight.iter().filter(|message| (message.view.shape == Shape::Routine) == routine);
+                let of_kind = of_kind.filter(|message| !is_in_stream(frame, message));
                 let all: Vec<_> = of_kind.collect();
-                let fits = all.len().min(room);
-                room -= fits;
+                let fits = all.len().min(budget);
+                budget -= fits;
                 hidden += all.len() - fits;
                 all[..fits].to_vec()
             });
-            for flight in chosen.into_iter().rev().flatten() {
-                draw_flight(brush, layout, flight, now, is_selected(flight));
+            for message in chosen.into_iter().rev().flatten() {
+                draw_in_flight(brush, layout, message, now, is_selected(message));
             }
         }
         if hidden > 0 {
             let at = point(layout.width / 2.0, layout.height - 12.0);
-            let words = fill(look.words.more_flights, &[&hidden]);
-            brush.text_over(&words, at, brush.palette.sans(400, 12.0), &brush.palette.ink2, Align::Middle);
+            let text = fill(options.strings.more_in_flight, &[&hidden]);
+            brush.outlined_text(&text, at, brush.palette.sans(400, 12.0), &brush.palette.ink2, Align::Centre);
         }
-        if !look.moving && !layout.is_crowd() {
-            draw_bearings(brush, layout, &frame.in_flight, now);
+        if !options.is_moving && !layout.is_large_cluster() {
+            draw_direction_arrows(brush, layout, &frame.in_flight, now);
         }
-        if !look.moving && !layout.compact && !layout.is_crowd() {
+        if !options.is_moving && !layout.is_compact && !layout.is_large_cluster() {
             draw_names(brush, layout, &frame.in_flight, now);
         }
     }
 
-    /// The way of each message between two that no link joins.
-    fn ways(&self) {
-        let Picture { brush, layout, frame, .. } = *self;
-        let is_joined = |flight: &InFlightMessage| {
-            let pair = (flight.from.min(flight.to), flight.from.max(flight.to));
+    /// Draws a dotted path for each non-routine message whose link is not drawn.
+    fn draw_unlinked_paths(&self) {
+        let Layers { brush, layout, frame, .. } = *self;
+        let is_joined = |message: &InFlightMessage| {
+            let pair = (message.from.min(message.to), message.from.max(message.to));
             frame.links.iter().any(|link| (link.a, link.b) == pair && is_drawn(frame, link))
         };
         brush.dash(&[1.5, 4.5]);
-        for flight in frame.in_flight.iter().filter(|flight| flight.view.shape != Shape::Routine && !is_joined(flight))
+        for message in
+            frame.in_flight.iter().filter(|message| message.view.shape != Shape::Routine && !is_joined(message))
         {
-            if let Some(way) = layout.lane(flight.from, flight.to) {
-                brush.line(way, &brush.palette.ink3, 1.2);
+            if let Some(path) = layout.lane(message.from, message.to) {
+                brush.line(path, &brush.palette.ink3, 1.2);
             }
         }
         brush.solid();
     }
 
-    /// What a territory's words must not cover.
-    fn kept_free(&self, words: &[(NodeId, Area)]) -> Vec<Area> {
-        let nodes = self.layout.places.iter().map(|place| self.layout.body(place));
-        let pairs = self.frame.nodes.iter().zip(&self.layout.places);
-        let beside = pairs.flat_map(|(node, place)| holdings(self.layout, place, node));
-        nodes.chain(beside).chain(self.layout.taken()).chain(words.iter().map(|(_, area)| *area)).collect()
+    /// Returns the areas that a side's label must avoid.
+    fn side_label_obstacles(&self, label_boxes: &[(NodeId, Area)]) -> Vec<Area> {
+        let draw_nodes = self.layout.placements.iter().map(|placement| self.layout.padded_area(placement));
+        let pairs = self.frame.nodes.iter().zip(&self.layout.placements);
+        let beside = pairs.flat_map(|(node, placement)| attachment_areas(self.layout, placement, node));
+        draw_nodes
+            .chain(beside)
+            .chain(self.layout.overlays_and_banner())
+            .chain(label_boxes.iter().map(|(_, area)| *area))
+            .collect()
     }
 }

@@ -1,11 +1,11 @@
-//! The style sheet's colours, read once a theme for the canvas.
+//! The style sheet's colours and fonts, read once per theme for the canvas.
 
 use describe::Epoch;
 use web_sys::CssStyleDeclaration;
 
 use super::canvas::intern;
-use super::font::{Family, Font, Fonts};
-use crate::tint::tint;
+use super::font::{Family, Font, FontCache};
+use crate::tint::tint_index;
 
 #[derive(Debug, Default)]
 pub struct Palette {
@@ -25,7 +25,7 @@ pub struct Palette {
     pub bad: String,
     pub bad_on: String,
     pub tints: [Tint; 5],
-    pub fonts: Fonts,
+    pub fonts: FontCache,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -33,27 +33,27 @@ pub struct Tint {
     pub line: String,
     pub text: String,
     pub pale: String,
-    pub on: String,
+    pub on_intent: String,
     pub solid: String,
 }
 
-/// What a canvas is told hundreds of times a frame, besides colours. Texts that are interned need not be decoded each time,
-/// which was a fifth of a frame.
-const OFTEN: [&str; 5] = ["butt", "round", "left", "center", "right"];
+/// Keywords that are passed to the canvas hundreds of times per frame. Interning them and the colours avoids decoding
+/// each string on every call, which took a fifth of each frame.
+const INTERNED_KEYWORDS: [&str; 5] = ["butt", "round", "left", "center", "right"];
 
 impl Palette {
     pub fn read() -> Option<Palette> {
-        for text in OFTEN {
+        for text in INTERNED_KEYWORDS {
             intern(text);
         }
         let window = web_sys::window()?;
         let root = window.document()?.document_element()?;
         let style = window.get_computed_style(&root).ok()??;
-        Some(Palette::by(|name| value(&style, name)))
+        Some(Palette::from_variables(|name| css_variable(&style, name)))
     }
 
-    /// With what each of the style sheet's names stands for.
-    pub fn by(get: impl Fn(&str) -> String) -> Palette {
+    /// Builds a palette from a function that resolves CSS custom properties.
+    pub fn from_variables(get: impl Fn(&str) -> String) -> Palette {
         Palette {
             paper: get("--paper"),
             wash: get("--wash"),
@@ -74,15 +74,15 @@ impl Palette {
                 line: get(&format!("--e{n}")),
                 text: get(&format!("--e{n}t")),
                 pale: get(&format!("--e{n}f")),
-                on: get(&format!("--e{n}on")),
+                on_intent: get(&format!("--e{n}on")),
                 solid: get(&format!("--e{n}s")),
             }),
-            fonts: Fonts::new(get("--sans"), get("--mono")),
+            fonts: FontCache::new(get("--sans"), get("--mono")),
         }
     }
 
     pub fn tint(&self, epoch: Option<Epoch>) -> &Tint {
-        &self.tints[tint(epoch)]
+        &self.tints[tint_index(epoch)]
     }
 
     pub fn sans(&self, weight: u16, size: f64) -> Font {
@@ -94,6 +94,6 @@ impl Palette {
     }
 }
 
-fn value(style: &CssStyleDeclaration, name: &str) -> String {
+fn css_variable(style: &CssStyleDeclaration, name: &str) -> String {
     intern(style.get_property_value(name).unwrap_or_default().trim()).to_string()
 }

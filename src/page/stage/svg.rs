@@ -1,5 +1,5 @@
-//! A canvas that writes down what is drawn on it, with the calls of a browser's that the stage makes; and the picture that a
-//! visitor sees before any program has come.
+//! A native implementation of the canvas calls that the stage uses, which writes SVG. It renders the static picture that
+//! index.html shows while the page loads, and lets tests inspect the stage without a browser.
 
 use std::cell::RefCell;
 use std::f64::consts::{PI, TAU};
@@ -8,61 +8,61 @@ use std::fmt::Write as _;
 use describe::NodeId;
 use worker_api::frame::Frame;
 
-use super::paint::{Look, Painter};
+use super::paint::{Painter, RenderOptions};
 use super::palette::Palette;
-use super::place::geometry::Area;
-use super::place::layout::Screen;
-use crate::words::EN;
+use super::placement::geometry::Area;
+use super::placement::layout::Screen;
+use crate::strings::EN;
 
-/// A colour of the style sheet, or of the system's own as long as nobody has said whether it is to be light or dark.
+/// Returns a reference to a CSS variable, with a system colour as the fallback until the theme is set.
 fn colour(name: &str) -> String {
-    let own = match name {
+    let fallback = match name {
         "--sans" | "--mono" => return format!("var({name})"),
         "--paper" | "--wash" | "--down-fill" | "--on-ink" => "Canvas",
         "--line" | "--line2" | "--lane" | "--ghost" => "GrayText",
         name if name.ends_with(['f', 'n']) => "Canvas",
         _ => "CanvasText",
     };
-    format!("var({name},{own})")
+    format!("var({name},{fallback})")
 }
 
-/// A frame as the stage shows it.
-pub fn picture(frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> String {
+/// Renders a frame as the stage would show it.
+pub fn render_svg(frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> String {
     let canvas = Canvas::default();
-    painted(&canvas, frame, screen, (width, height));
-    let drawn = canvas.pen.borrow();
+    paint_frame(&canvas, frame, screen, (width, height));
+    let drawn = canvas.writer.borrow();
     format!(
         "<svg viewBox=\"0 0 {width} {height}\" fill=\"none\" stroke-linejoin=\"round\" aria-hidden=\"true\">{}</svg>",
-        drawn.text
+        drawn.output
     )
 }
 
-fn painted(canvas: &Canvas, frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> Painter {
-    let mut painter = Painter::on(canvas.clone(), Palette::by(colour));
+fn paint_frame(canvas: &Canvas, frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> Painter {
+    let mut painter = Painter::with_context(canvas.clone(), Palette::from_variables(colour));
     painter.resize(width, height, 1.0);
-    painter.paint(frame, &Look { calm: true, screen, ..Look::new(&EN) }, 0.0);
+    painter.paint(frame, &RenderOptions { reduced_motion: true, screen, ..RenderOptions::new(&EN) }, 0.0);
     painter
 }
 
-/// Where it has words about nodes.
-pub fn words(frame: &Frame, screen: Screen, size: (f64, f64)) -> Vec<(NodeId, Area)> {
-    painted(&Canvas::default(), frame, screen, size).boxes().to_vec()
+/// Returns the area of each node's label.
+pub fn label_boxes(frame: &Frame, screen: Screen, size: (f64, f64)) -> Vec<(NodeId, Area)> {
+    paint_frame(&Canvas::default(), frame, screen, size).label_boxes().to_vec()
 }
 
 #[derive(Clone, Default)]
 pub struct Canvas {
-    pen: std::rc::Rc<RefCell<Pen>>,
+    writer: std::rc::Rc<RefCell<SvgWriter>>,
 }
 
 #[derive(Default)]
-struct Pen {
-    text: String,
+struct SvgWriter {
+    output: String,
     path: String,
     clips: u32,
-    /// The last element, still open, if it fills the present path.
-    filled: Option<String>,
-    now: Style,
-    before: Vec<Style>,
+    /// Set while the last `<path>` is a fill whose tag is still open, so that a stroke can join it. Holds its attributes.
+    open_fill: Option<String>,
+    style: Style,
+    saved_styles: Vec<Style>,
 }
 
 #[derive(Clone)]
@@ -75,7 +75,7 @@ struct Style {
     alpha: f64,
     font: String,
     align: String,
-    moved: String,
+    transform: String,
     clip: Option<u32>,
 }
 
@@ -90,142 +90,149 @@ impl Default for Style {
             alpha: 1.0,
             font: String::new(),
             align: "left".into(),
-            moved: String::new(),
+            transform: String::new(),
             clip: None,
         }
     }
 }
 
-/// A tenth of a pixel is seen by nobody.
-fn short(number: f64) -> String {
+/// Rounds to one decimal, without a trailing `.0` or a negative zero.
+fn format_number(number: f64) -> String {
     let text = format!("{number:.1}");
     let text = text.strip_suffix(".0").unwrap_or(&text);
     if text == "-0" { "0".into() } else { text.into() }
 }
 
-impl Pen {
-    fn step(&mut self, letter: char, numbers: &[f64]) {
+impl SvgWriter {
+    fn push_command(&mut self, letter: char, numbers: &[f64]) {
         self.path.push(letter);
-        for (place, number) in numbers.iter().enumerate() {
-            let text = short(*number);
-            if place > 0 && !text.starts_with('-') {
+        for (index, number) in numbers.iter().enumerate() {
+            let output = format_number(*number);
+            if index > 0 && !output.starts_with('-') {
                 self.path.push(' ');
             }
-            self.path.push_str(&text);
+            self.path.push_str(&output);
         }
     }
 
-    /// What all that is drawn now has in common.
-    fn common(&self) -> String {
-        let mut text = String::new();
-        if self.now.alpha < 1.0 {
-            let _ = write!(text, " opacity=\"{:.2}\"", self.now.alpha);
+    /// Returns the opacity, transform and clip attributes of the current style.
+    fn common_attributes(&self) -> String {
+        let mut output = String::new();
+        if self.style.alpha < 1.0 {
+            let _ = write!(output, " opacity=\"{:.2}\"", self.style.alpha);
         }
-        if !self.now.moved.is_empty() {
-            let _ = write!(text, " transform=\"{}\"", self.now.moved.trim());
+        if !self.style.transform.is_empty() {
+            let _ = write!(output, " transform=\"{}\"", self.style.transform.trim());
         }
-        if let Some(clip) = self.now.clip {
-            let _ = write!(text, " clip-path=\"url(#clip{clip})\"");
+        if let Some(clip) = self.style.clip {
+            let _ = write!(output, " clip-path=\"url(#clip{clip})\"");
         }
-        text
+        output
     }
 
-    fn end(&mut self) {
-        if self.filled.take().is_some() {
-            self.text.push_str("/>");
+    fn close_element(&mut self) {
+        if self.open_fill.take().is_some() {
+            self.output.push_str("/>");
         }
     }
 
-    fn letters(&mut self, words: &str, (x, y): (f64, f64), colour: &str) {
-        self.end();
-        let anchor = match self.now.align.as_str() {
+    fn push_text(&mut self, text: &str, (x, y): (f64, f64), colour: &str) {
+        self.close_element();
+        let anchor = match self.style.align.as_str() {
             "center" => " text-anchor=\"middle\"",
             "right" => " text-anchor=\"end\"",
             _ => "",
         };
-        let words = words.replace('&', "&amp;").replace('<', "&lt;");
-        let (common, font) = (self.common(), &self.now.font);
+        let text = text.replace('&', "&amp;").replace('<', "&lt;");
+        let (common_attributes, font) = (self.common_attributes(), &self.style.font);
         let _ = write!(
-            self.text,
-            "<text x=\"{}\" y=\"{}\" {colour}{anchor}{common} style=\"font:{font}\">{words}</text>",
-            short(x),
-            short(y)
+            self.output,
+            "<text x=\"{}\" y=\"{}\" {colour}{anchor}{common_attributes} style=\"font:{font}\">{text}</text>",
+            format_number(x),
+            format_number(y)
         );
     }
 }
 
-/// How wide a text is.
-pub struct Size(f64);
+pub struct TextMetrics(f64);
 
-impl Size {
+impl TextMetrics {
     pub fn width(&self) -> f64 {
         self.0
     }
 }
 
-type Done = Option<()>;
+type CanvasResult = Option<()>;
 
 impl Canvas {
-    fn with<T>(&self, change: impl FnOnce(&mut Pen) -> T) -> T {
-        change(&mut self.pen.borrow_mut())
+    fn with<T>(&self, change: impl FnOnce(&mut SvgWriter) -> T) -> T {
+        change(&mut self.writer.borrow_mut())
     }
 
     fn style(&self, change: impl FnOnce(&mut Style)) {
-        self.with(|pen| change(&mut pen.now));
+        self.with(|writer| change(&mut writer.style));
     }
 
     pub fn begin_path(&self) {
-        self.with(|pen| {
-            pen.end();
-            pen.path.clear();
+        self.with(|writer| {
+            writer.close_element();
+            writer.path.clear();
         });
     }
 
     pub fn move_to(&self, x: f64, y: f64) {
-        self.with(|pen| pen.step('M', &[x, y]));
+        self.with(|writer| writer.push_command('M', &[x, y]));
     }
 
     pub fn line_to(&self, x: f64, y: f64) {
-        self.with(|pen| pen.step(if pen.path.is_empty() { 'M' } else { 'L' }, &[x, y]));
+        self.with(|writer| writer.push_command(if writer.path.is_empty() { 'M' } else { 'L' }, &[x, y]));
     }
 
     pub fn close_path(&self) {
-        self.with(|pen| pen.path.push('Z'));
+        self.with(|writer| writer.path.push('Z'));
     }
 
     pub fn rect(&self, x: f64, y: f64, w: f64, h: f64) {
-        self.with(|pen| {
-            pen.step('M', &[x, y]);
-            pen.step('h', &[w]);
-            pen.step('v', &[h]);
-            pen.step('h', &[-w]);
-            pen.path.push('Z');
+        self.with(|writer| {
+            writer.push_command('M', &[x, y]);
+            writer.push_command('h', &[w]);
+            writer.push_command('v', &[h]);
+            writer.push_command('h', &[-w]);
+            writer.path.push('Z');
         });
     }
 
-    pub fn round_rect_with_f64(&self, x: f64, y: f64, w: f64, h: f64, r: f64) -> Done {
-        self.with(|pen| {
-            pen.step('M', &[x + r, y]);
+    pub fn round_rect_with_f64(&self, x: f64, y: f64, w: f64, h: f64, r: f64) -> CanvasResult {
+        self.with(|writer| {
+            writer.push_command('M', &[x + r, y]);
             for (letter, side, turn) in [('h', w, [r, r]), ('v', h, [-r, r]), ('h', -w, [-r, -r]), ('v', -h, [r, -r])] {
-                pen.step(letter, &[side - 2.0 * r * side.signum()]);
-                pen.step('a', &[r, r, 0.0, 0.0, 1.0, turn[0], turn[1]]);
+                writer.push_command(letter, &[side - 2.0 * r * side.signum()]);
+                writer.push_command('a', &[r, r, 0.0, 0.0, 1.0, turn[0], turn[1]]);
             }
-            pen.path.push('Z');
+            writer.path.push('Z');
         });
         Some(())
     }
 
-    pub fn arc(&self, x: f64, y: f64, r: f64, from: f64, to: f64) -> Done {
+    pub fn arc(&self, x: f64, y: f64, r: f64, from: f64, to: f64) -> CanvasResult {
         self.ellipse(x, y, r, r, 0.0, from, to)
     }
 
-    pub fn arc_with_anticlockwise(&self, x: f64, y: f64, r: f64, from: f64, to: f64, back: bool) -> Done {
-        self.ellipse_with_anticlockwise(x, y, r, r, 0.0, from, to, back)
+    pub fn arc_with_anticlockwise(
+        &self,
+        x: f64,
+        y: f64,
+        r: f64,
+        from: f64,
+        to: f64,
+        anticlockwise: bool,
+    ) -> CanvasResult {
+        self.ellipse_with_anticlockwise(x, y, r, r, 0.0, from, to, anticlockwise)
     }
 
     #[expect(clippy::too_many_arguments, reason = "a browser's canvas has as many")]
-    pub fn ellipse(&self, x: f64, y: f64, rx: f64, ry: f64, turned: f64, from: f64, to: f64) -> Done {
-        self.ellipse_with_anticlockwise(x, y, rx, ry, turned, from, to, false)
+    pub fn ellipse(&self, x: f64, y: f64, rx: f64, ry: f64, rotation: f64, from: f64, to: f64) -> CanvasResult {
+        self.ellipse_with_anticlockwise(x, y, rx, ry, rotation, from, to, false)
     }
 
     #[expect(clippy::too_many_arguments, reason = "a browser's canvas has as many")]
@@ -235,64 +242,64 @@ impl Canvas {
         y: f64,
         rx: f64,
         ry: f64,
-        _turned: f64,
+        _rotation: f64,
         from: f64,
         to: f64,
-        back: bool,
-    ) -> Done {
-        let way = if back { -1.0 } else { 1.0 };
-        let mut sweep = (to - from) * way;
+        anticlockwise: bool,
+    ) -> CanvasResult {
+        let sign = if anticlockwise { -1.0 } else { 1.0 };
+        let mut sweep = (to - from) * sign;
         if sweep < 0.0 {
             sweep = sweep.rem_euclid(TAU);
         }
         let at = |angle: f64| [x + rx * angle.cos(), y + ry * angle.sin()];
-        self.with(|pen| {
-            pen.step(if pen.path.is_empty() { 'M' } else { 'L' }, &at(from));
-            // One arc cannot go all the way round.
+        self.with(|writer| {
+            writer.push_command(if writer.path.is_empty() { 'M' } else { 'L' }, &at(from));
+            // A single SVG arc cannot be a full ellipse.
             let parts = if sweep >= TAU - 1e-6 { 2 } else { 1 };
             let part = sweep.min(TAU) / f64::from(parts);
             for n in 1..=parts {
-                let [ex, ey] = at(from + way * part * f64::from(n));
-                let (large, clockwise) = (f64::from(part > PI), f64::from(!back));
-                pen.step('A', &[rx, ry, 0.0, large, clockwise, ex, ey]);
+                let [ex, ey] = at(from + sign * part * f64::from(n));
+                let (large, clockwise) = (f64::from(part > PI), f64::from(!anticlockwise));
+                writer.push_command('A', &[rx, ry, 0.0, large, clockwise, ex, ey]);
             }
         });
         Some(())
     }
 
     pub fn fill(&self) {
-        self.with(|pen| {
-            pen.end();
-            let (path, common) = (&pen.path, pen.common());
-            let _ = write!(pen.text, "<path d=\"{path}\" fill=\"{}\"{common}", pen.now.fill);
-            pen.filled = Some(common);
+        self.with(|writer| {
+            writer.close_element();
+            let (path, common_attributes) = (&writer.path, writer.common_attributes());
+            let _ = write!(writer.output, "<path d=\"{path}\" fill=\"{}\"{common_attributes}", writer.style.fill);
+            writer.open_fill = Some(common_attributes);
         });
     }
 
     pub fn stroke(&self) {
-        self.with(|pen| {
-            let common = pen.common();
-            // What was just filled gets its rim.
-            if pen.filled.as_ref() != Some(&common) {
-                pen.end();
-                let _ = write!(pen.text, "<path d=\"{}\"{common}", pen.path);
+        self.with(|writer| {
+            let common_attributes = writer.common_attributes();
+            // Add the stroke to the path that was just filled, if the attributes match.
+            if writer.open_fill.as_ref() != Some(&common_attributes) {
+                writer.close_element();
+                let _ = write!(writer.output, "<path d=\"{}\"{common_attributes}", writer.path);
             }
-            let _ = write!(pen.text, " stroke=\"{}\"", pen.now.stroke);
-            if pen.now.width != 1.0 {
-                let _ = write!(pen.text, " stroke-width=\"{}\"", short(pen.now.width));
+            let _ = write!(writer.output, " stroke=\"{}\"", writer.style.stroke);
+            if writer.style.width != 1.0 {
+                let _ = write!(writer.output, " stroke-width=\"{}\"", format_number(writer.style.width));
             }
-            if pen.now.cap != "butt" {
-                let _ = write!(pen.text, " stroke-linecap=\"{}\"", pen.now.cap);
+            if writer.style.cap != "butt" {
+                let _ = write!(writer.output, " stroke-linecap=\"{}\"", writer.style.cap);
             }
-            if !pen.now.dash.is_empty() {
-                let _ = write!(pen.text, " stroke-dasharray=\"{}\"", pen.now.dash);
+            if !writer.style.dash.is_empty() {
+                let _ = write!(writer.output, " stroke-dasharray=\"{}\"", writer.style.dash);
             }
-            pen.text.push_str("/>");
-            pen.filled = None;
+            writer.output.push_str("/>");
+            writer.open_fill = None;
         });
     }
 
-    /// Nothing runs along a line in a picture.
+    /// Ignored, since the SVG is not animated.
     pub fn set_line_dash_offset(&self, _by: f64) {}
 
     pub fn fill_rect(&self, x: f64, y: f64, w: f64, h: f64) {
@@ -304,74 +311,77 @@ impl Canvas {
     pub fn clear_rect(&self, _x: f64, _y: f64, _w: f64, _h: f64) {}
 
     pub fn clip(&self) {
-        self.with(|pen| {
-            pen.end();
-            pen.clips += 1;
-            let _ = write!(pen.text, "<clipPath id=\"clip{}\"><path d=\"{}\"/></clipPath>", pen.clips, pen.path);
-            pen.now.clip = Some(pen.clips);
+        self.with(|writer| {
+            writer.close_element();
+            writer.clips += 1;
+            let _ =
+                write!(writer.output, "<clipPath id=\"clip{}\"><path d=\"{}\"/></clipPath>", writer.clips, writer.path);
+            writer.style.clip = Some(writer.clips);
         });
     }
 
-    pub fn fill_text(&self, words: &str, x: f64, y: f64) -> Done {
-        self.with(|pen| {
-            let colour = format!("fill=\"{}\"", pen.now.fill);
-            pen.letters(words, (x, y), &colour);
-        });
-        Some(())
-    }
-
-    pub fn stroke_text(&self, words: &str, x: f64, y: f64) -> Done {
-        self.with(|pen| {
-            let colour = format!("stroke=\"{}\" stroke-width=\"{}\"", pen.now.stroke, short(pen.now.width));
-            pen.letters(words, (x, y), &colour);
+    pub fn fill_text(&self, text: &str, x: f64, y: f64) -> CanvasResult {
+        self.with(|writer| {
+            let colour = format!("fill=\"{}\"", writer.style.fill);
+            writer.push_text(text, (x, y), &colour);
         });
         Some(())
     }
 
-    /// About: there are no letters here to measure.
-    pub fn measure_text(&self, words: &str) -> Option<Size> {
-        self.with(|pen| {
-            let size = pen.now.font.split_whitespace().find_map(|word| word.strip_suffix("px")?.parse::<f64>().ok());
-            let each = if pen.now.font.contains("mono") { 0.6 } else { 0.54 };
-            Some(Size(size? * each * words.chars().count() as f64))
+    pub fn stroke_text(&self, text: &str, x: f64, y: f64) -> CanvasResult {
+        self.with(|writer| {
+            let colour =
+                format!("stroke=\"{}\" stroke-width=\"{}\"", writer.style.stroke, format_number(writer.style.width));
+            writer.push_text(text, (x, y), &colour);
+        });
+        Some(())
+    }
+
+    /// Estimates the width from the number of characters, since no font is available.
+    pub fn measure_text(&self, text: &str) -> Option<TextMetrics> {
+        self.with(|writer| {
+            let size =
+                writer.style.font.split_whitespace().find_map(|word| word.strip_suffix("px")?.parse::<f64>().ok());
+            let each = if writer.style.font.contains("mono") { 0.6 } else { 0.54 };
+            Some(TextMetrics(size? * each * text.chars().count() as f64))
         })
     }
 
     pub fn save(&self) {
-        self.with(|pen| pen.before.push(pen.now.clone()));
+        self.with(|writer| writer.saved_styles.push(writer.style.clone()));
     }
 
     pub fn restore(&self) {
-        self.with(|pen| {
-            pen.end();
-            pen.now = pen.before.pop().unwrap_or_default();
+        self.with(|writer| {
+            writer.close_element();
+            writer.style = writer.saved_styles.pop().unwrap_or_default();
         });
     }
 
-    pub fn translate(&self, x: f64, y: f64) -> Done {
+    pub fn translate(&self, x: f64, y: f64) -> CanvasResult {
         self.style(|style| {
-            let _ = write!(style.moved, " translate({} {})", short(x), short(y));
+            let _ = write!(style.transform, " translate({} {})", format_number(x), format_number(y));
         });
         Some(())
     }
 
-    pub fn rotate(&self, angle: f64) -> Done {
+    pub fn rotate(&self, angle: f64) -> CanvasResult {
         self.style(|style| {
-            let _ = write!(style.moved, " rotate({})", short(angle.to_degrees()));
+            let _ = write!(style.transform, " rotate({})", format_number(angle.to_degrees()));
         });
         Some(())
     }
 
-    /// The stage's own scale is the picture's.
-    pub fn set_transform(&self, _a: f64, _b: f64, _c: f64, _d: f64, _e: f64, _f: f64) -> Done {
-        self.style(|style| style.moved.clear());
+    /// Only resets the transform: the SVG uses the stage's own coordinates.
+    pub fn set_transform(&self, _a: f64, _b: f64, _c: f64, _d: f64, _e: f64, _f: f64) -> CanvasResult {
+        self.style(|style| style.transform.clear());
         Some(())
     }
 
     pub fn set_line_join(&self, _join: &str) {}
 
     pub fn set_line_dash(&self, pattern: &[f64]) {
-        let pattern: Vec<String> = pattern.iter().map(|length| short(*length)).collect();
+        let pattern: Vec<String> = pattern.iter().map(|length| format_number(*length)).collect();
         self.style(|style| style.dash = pattern.join(" "));
     }
 
@@ -392,7 +402,7 @@ impl Canvas {
     }
 
     pub fn global_alpha(&self) -> f64 {
-        self.with(|pen| pen.now.alpha)
+        self.with(|writer| writer.style.alpha)
     }
 
     pub fn set_global_alpha(&self, alpha: f64) {
@@ -413,9 +423,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_frame_becomes_a_picture() {
+    fn a_frame_renders_to_well_formed_svg() {
         let frame = Frame::cluster(3, 1);
-        let drawn = picture(&frame, Screen::Desk, (800.0, 500.0));
+        let drawn = render_svg(&frame, Screen::Desktop, (800.0, 500.0));
         assert!(drawn.starts_with("<svg viewBox=\"0 0 800 500\"") && drawn.ends_with("</svg>"));
         for name in ["n1", "n2", "n3", "c1"] {
             assert!(drawn.contains(&format!(">{name}</text>")), "{name} is missing in {drawn}");

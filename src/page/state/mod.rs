@@ -1,11 +1,11 @@
-//! What the chrome knows, and how it changes. The run itself belongs to the worker; this is only what is on screen.
+//! The UI state and its reducer. The run itself lives in the worker.
 
-pub mod asked;
-pub mod group;
-pub mod looping;
-pub mod measure;
-pub mod opening;
-pub mod seen;
+pub mod why;
+pub mod node_set;
+pub mod loop_range;
+pub mod cursors;
+pub mod tour;
+pub mod shared_view;
 pub mod selection;
 
 use std::rc::Rc;
@@ -16,88 +16,86 @@ use worker_api::why::WhatIf;
 use worker_api::{BranchComparison, Diagnostic, ScenarioInfo, SeedOutcomes, SystemInfo};
 use yew::Reducible;
 
-use crate::axis::Scale;
-use crate::driver::playback::Tempo;
-use crate::incident::Plate;
+use crate::axis::TimeScale;
+use crate::driver::playback::PlaybackSpeed;
+use crate::incident_report::Screenshot;
 use crate::intent::Intent;
-use crate::lecture::{Lecture, Place};
-use crate::stage::hand::gesture::Tool;
-use crate::stage::place::arrangement::Arrangement;
-use crate::words::{Words, fill};
-use crate::workers::hunting::{Hunted, Stand};
-use crate::workers::recordings::Exhibit;
-use asked::Asked;
-use looping::LoopSpan;
-use measure::Cursors;
-use opening::{Hint, Opening};
-use seen::Seen;
+use crate::presentation::{Presentation, PresentationStep};
+use crate::stage::input::gesture::Tool;
+use crate::stage::placement::arrangement::Arrangement;
+use crate::strings::{Strings, fill};
+use crate::workers::fuzzer::{FuzzProgress, FuzzStatus};
+use crate::workers::recordings::ImportedHistory;
+use cursors::Cursors;
+use loop_range::LoopRange;
 use selection::Selection;
+use shared_view::SharedView;
+use tour::{Hint, TourStep};
+use why::WhyState;
 
 #[derive(Clone, PartialEq)]
-pub struct State {
-    pub words: &'static Words,
+pub struct AppState {
+    pub strings: &'static Strings,
     pub catalog: Option<Rc<Vec<SystemInfo>>>,
-    pub seen: Option<Seen>,
-    pub playing: bool,
-    pub tempo: Tempo,
+    pub view: Option<SharedView>,
+    pub is_playing: bool,
+    pub speed: PlaybackSpeed,
     pub selection: Option<Selection>,
     pub tool: Tool,
     pub arrangement: Arrangement,
-    /// Which hint of the opening is next.
-    pub opening: Opening,
-    /// On a projector.
-    pub present: bool,
-    pub span: Option<LoopSpan>,
+    /// The next step of the introductory tour.
+    pub tour: TourStep,
+    /// Whether the projector layout is active.
+    pub is_presenting: bool,
+    pub loop_range: Option<LoopRange>,
     pub drawer: Option<DrawerView>,
-    /// The view that was open last.
+    /// The drawer view that was open most recently.
     pub last_drawer: DrawerView,
-    pub scale: Scale,
+    pub scale: TimeScale,
     pub cursors: Option<Cursors>,
-    /// An entry of the trace picked out, by its number.
-    pub event: Option<u32>,
-    /// A fault's bar picked out, by its line's place in the schedule.
-    pub fault: Option<u32>,
+    /// The number of the selected trace entry.
+    pub selected_event: Option<u32>,
+    /// The schedule index of the selected fault.
+    pub selected_fault: Option<u32>,
     pub outcomes: Option<Rc<SeedOutcomes>>,
-    pub comparison: Option<Rc<Compared>>,
-    /// What clients saw.
-    pub hearing: Option<Rc<HistoryView>>,
-    /// A recorded history that is looked at instead.
-    pub exhibit: Option<Rc<Exhibit>>,
-    pub hunted: Option<Rc<Hunted>>,
-    /// Why something is so.
-    pub asked: Option<Rc<Asked>>,
-    /// What the end of each fault would bring.
-    pub prospects: Rc<Vec<WhatIf>>,
+    pub comparison: Option<Rc<ComparisonState>>,
+    /// The run's client history.
+    pub history: Option<Rc<HistoryView>>,
+    /// An imported history, shown instead of the run's own.
+    pub imported_history: Option<Rc<ImportedHistory>>,
+    pub fuzz_progress: Option<Rc<FuzzProgress>>,
+    pub why: Option<Rc<WhyState>>,
+    /// The predicted effect of healing each active fault.
+    pub what_ifs: Rc<Vec<WhatIf>>,
     pub panel: Option<Panel>,
     pub notice: Option<Notice>,
-    /// The branch as the worker last wrote it.
+    /// The current branch's script, as last received from the worker.
     pub script: Rc<str>,
-    /// What was typed over it.
+    /// The user's edit of the script, until it runs or is discarded.
     pub draft: Option<Rc<str>>,
-    /// What was wrong with the script that was last run, if it was not taken.
-    pub script_problem: Option<Diagnostic>,
-    /// What was wrong with the line last typed into a field.
-    pub line_problem: Option<Diagnostic>,
-    pub engine: EngineState,
-    /// The run that this one took the place of was a person's own.
-    pub has_own: bool,
-    /// Something was set since the options were opened.
-    pub has_set: bool,
-    pub lecture: Rc<Lecture>,
-    /// Where it is given.
-    pub lecturing: Option<Place>,
-    /// What the page about an incident is to be called.
-    pub incident: Rc<str>,
-    /// Its pictures, once they were taken.
-    pub album: Option<Rc<Vec<Plate>>>,
+    /// Why the last submitted script was rejected.
+    pub script_error: Option<Diagnostic>,
+    /// Why the last line typed into a field was rejected.
+    pub field_error: Option<Diagnostic>,
+    pub worker_status: WorkerStatus,
+    /// Whether this run replaced one that the user had edited, to which Undo returns.
+    pub has_previous_run: bool,
+    /// Whether a setting has changed since the settings panel was opened.
+    pub has_changed_settings: bool,
+    pub presentation: Rc<Presentation>,
+    /// The current step, while the presentation is being given.
+    pub presentation_step: Option<PresentationStep>,
+    pub incident_title: Rc<str>,
+    /// The incident report's screenshots, between their capture and the download.
+    pub screenshots: Option<Rc<Vec<Screenshot>>>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum EngineState {
+pub enum WorkerStatus {
     Starting,
     Running,
-    /// No engine came.
-    Unreached,
+    /// No worker could be loaded.
+    Unavailable,
     Dead,
 }
 
@@ -106,12 +104,12 @@ pub enum DrawerView {
     Diagram,
     Logs,
     Events,
-    Promises,
+    Properties,
     Charts,
     Script,
     Branches,
     History,
-    Hunt,
+    Fuzzer,
 }
 
 impl DrawerView {
@@ -119,308 +117,318 @@ impl DrawerView {
         DrawerView::Diagram,
         DrawerView::Logs,
         DrawerView::Events,
-        DrawerView::Promises,
+        DrawerView::Properties,
         DrawerView::Charts,
         DrawerView::Script,
         DrawerView::Branches,
         DrawerView::History,
-        DrawerView::Hunt,
+        DrawerView::Fuzzer,
     ];
 
-    /// The key that opens it.
+    /// Returns the view's keyboard shortcut.
     pub fn key(self) -> &'static str {
         ["1", "2", "3", "4", "5", "6", "7", "8", "9"][self as usize]
     }
 
-    /// It shows what is still to come, whatever is veiled.
-    pub fn tells_ahead(self) -> bool {
+    /// Whether the view shows future events even when the trace hides them.
+    pub fn reveals_future(self) -> bool {
         self == DrawerView::Script
     }
 
-    /// It shows the trace, which has to be fetched.
-    pub fn reads_trace(self) -> bool {
+    pub fn needs_trace(self) -> bool {
         matches!(self, DrawerView::Diagram | DrawerView::Events | DrawerView::Charts)
     }
 }
 
-/// Two branches and what differs between them.
+/// A comparison with the numbers of its two branches.
 #[derive(Clone, PartialEq)]
-pub struct Compared {
+pub struct ComparisonState {
     pub left: u32,
     pub right: u32,
     pub comparison: BranchComparison,
 }
 
-/// What lies over the page for a while; one at a time.
+/// A modal panel. At most one is open.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Panel {
     Menu,
-    /// What the run is about.
+    /// The scenario's description.
     About,
     Incident,
-    Lecture,
-    Setup,
-    Keys,
-    /// A link that could not be put into the clipboard.
+    Presentation,
+    Settings,
+    Shortcuts,
+    /// Shows a link that could not be copied to the clipboard.
     Link(String),
-    /// A link to be read by a telephone; empty until it is made.
+    /// Shows a link as a QR code. The URL is empty until the worker has replied.
     Qr(String),
-    /// Text that could not be put into the clipboard.
+    /// Shows text that could not be copied to the clipboard.
     Text(String),
-    Write,
+    ClientRequest,
 }
 
+/// A toast message.
 #[derive(Clone, PartialEq)]
 pub struct Notice {
-    pub words: String,
+    pub text: String,
     pub hint: String,
-    /// What can be done about it, by which name.
-    pub offers: Option<(&'static str, Intent)>,
-    /// Stays until it is closed.
-    pub lasting: bool,
+    /// The label and intent of the notice's button.
+    pub action: Option<(&'static str, Intent)>,
+    /// Whether the notice stays until it is dismissed.
+    pub is_sticky: bool,
 }
 
 impl Notice {
-    pub fn brief(words: impl Into<String>) -> Notice {
-        Notice { words: words.into(), hint: String::new(), offers: None, lasting: false }
+    pub fn transient(text: impl Into<String>) -> Notice {
+        Notice { text: text.into(), hint: String::new(), action: None, is_sticky: false }
     }
 }
 
-pub enum Change {
-    Catalog(Rc<Vec<SystemInfo>>),
-    Engine(EngineState),
-    Seen(Seen),
-    Playing(bool),
-    Tempo(Tempo),
+/// An update of [`AppState`].
+pub enum StateAction {
+    SetCatalog(Rc<Vec<SystemInfo>>),
+    SetWorkerStatus(WorkerStatus),
+    SetView(SharedView),
+    SetPlaying(bool),
+    SetSpeed(PlaybackSpeed),
     Select(Option<Selection>),
-    Tool(Tool),
-    Opening(Opening),
-    Present(bool),
-    Loop(Option<LoopSpan>),
-    /// A link was made, and whether it is in the clipboard.
-    Linked {
-        address: String,
+    SetTool(Tool),
+    SetTourStep(TourStep),
+    SetPresenting(bool),
+    SetLoopRange(Option<LoopRange>),
+    /// A share link is ready; `copied` tells whether it is in the clipboard.
+    LinkCreated {
+        url: String,
         copied: bool,
     },
-    Arrange(Arrangement),
-    Drawer(Option<DrawerView>),
-    Scale(Scale),
-    Measure(Option<Cursors>),
-    Event(Option<u32>),
-    Fault(Option<u32>),
-    Outcomes(Option<Rc<SeedOutcomes>>),
-    Comparison(Rc<Compared>),
-    Hearing(Rc<HistoryView>),
-    Exhibit(Option<Rc<Exhibit>>),
-    Hunted(Rc<Hunted>),
-    Asked(Option<Rc<Asked>>),
-    Prospects(Rc<Vec<WhatIf>>),
-    Panel(Option<Panel>),
-    Notice(Option<Notice>),
-    Script(Rc<str>),
-    Draft(Option<Rc<str>>),
-    ScriptProblem(Option<Diagnostic>),
-    /// A typed line or a verb was refused: shown at its field, or else as a notice.
-    LineProblem(Diagnostic),
-    Words(&'static Words),
-    /// Another run took this one's place.
-    Left {
-        is_own: bool,
+    SetArrangement(Arrangement),
+    SetDrawer(Option<DrawerView>),
+    SetScale(TimeScale),
+    SetCursors(Option<Cursors>),
+    SelectEvent(Option<u32>),
+    SelectFault(Option<u32>),
+    SetOutcomes(Option<Rc<SeedOutcomes>>),
+    SetComparison(Rc<ComparisonState>),
+    SetHistory(Rc<HistoryView>),
+    SetImportedHistory(Option<Rc<ImportedHistory>>),
+    SetFuzzProgress(Rc<FuzzProgress>),
+    SetWhy(Option<Rc<WhyState>>),
+    SetWhatIfs(Rc<Vec<WhatIf>>),
+    SetPanel(Option<Panel>),
+    SetNotice(Option<Notice>),
+    SetScript(Rc<str>),
+    SetDraft(Option<Rc<str>>),
+    SetScriptError(Option<Diagnostic>),
+    /// The worker rejected a command. The error appears at the open input field, or else as a notice.
+    CommandRejected(Diagnostic),
+    SetStrings(&'static Strings),
+    RunReplaced {
+        was_edited: bool,
     },
-    HasSet,
-    Lecture(Rc<Lecture>),
-    Lecturing(Option<Place>),
-    Incident(Rc<str>),
-    Album(Option<Rc<Vec<Plate>>>),
+    SettingsChanged,
+    SetPresentation(Rc<Presentation>),
+    SetPresentationStep(Option<PresentationStep>),
+    SetIncidentTitle(Rc<str>),
+    SetScreenshots(Option<Rc<Vec<Screenshot>>>),
 }
 
-impl State {
-    pub fn new(words: &'static Words) -> State {
-        State {
-            words,
+impl AppState {
+    pub fn new(strings: &'static Strings) -> AppState {
+        AppState {
+            strings,
             catalog: None,
-            seen: None,
-            playing: false,
-            tempo: Tempo::default(),
+            view: None,
+            is_playing: false,
+            speed: PlaybackSpeed::default(),
             selection: None,
             tool: Tool::default(),
             arrangement: Arrangement::default(),
-            opening: Opening::Done,
-            present: false,
-            span: None,
+            tour: TourStep::Inactive,
+            is_presenting: false,
+            loop_range: None,
             drawer: None,
             last_drawer: DrawerView::Diagram,
-            scale: Scale::default(),
+            scale: TimeScale::default(),
             cursors: None,
-            event: None,
-            fault: None,
+            selected_event: None,
+            selected_fault: None,
             outcomes: None,
             comparison: None,
-            hearing: None,
-            exhibit: None,
-            hunted: None,
-            asked: None,
-            prospects: Rc::default(),
+            history: None,
+            imported_history: None,
+            fuzz_progress: None,
+            why: None,
+            what_ifs: Rc::default(),
             panel: None,
             notice: None,
             script: "".into(),
             draft: None,
-            script_problem: None,
-            line_problem: None,
-            engine: EngineState::Starting,
-            has_own: false,
-            has_set: false,
-            lecture: Rc::default(),
-            lecturing: None,
-            incident: "".into(),
-            album: None,
+            script_error: None,
+            field_error: None,
+            worker_status: WorkerStatus::Starting,
+            has_previous_run: false,
+            has_changed_settings: false,
+            presentation: Rc::default(),
+            presentation_step: None,
+            incident_title: "".into(),
+            screenshots: None,
         }
     }
 }
 
-impl State {
-    /// The hint of the opening whose event has come.
+impl AppState {
+    /// Returns the tour hint that applies to the current frame.
     pub fn hint(&self) -> Option<Hint> {
-        self.opening.hint(&self.seen.as_ref()?.frame)
+        self.tour.hint(&self.view.as_ref()?.frame)
     }
 }
 
-/// What the menu says of a run: its system, and its scenario, whose title it keeps whatever became of it.
-pub fn card_of<'a>(catalog: &'a [SystemInfo], seen: &Seen) -> Option<(&'a SystemInfo, Option<&'a ScenarioInfo>)> {
-    let run = &seen.run;
+/// Finds a run's system and scenario in the menu. An edited run has no scenario name, so it is matched by the title in
+/// its caption.
+pub fn find_cards<'a>(
+    catalog: &'a [SystemInfo],
+    view: &SharedView,
+) -> Option<(&'a SystemInfo, Option<&'a ScenarioInfo>)> {
+    let run = &view.run;
     let system = catalog.iter().find(|card| card.name == run.system)?;
     let named = system.scenarios.iter().find(|scenario| scenario.name == run.scenario);
     let titled = system.scenarios.iter().filter(|scenario| run.caption.contains(scenario.title.as_str()));
     Some((system, named.or_else(|| titled.max_by_key(|scenario| scenario.title.len()))))
 }
 
-impl Reducible for State {
-    type Action = Change;
+impl Reducible for AppState {
+    type Action = StateAction;
 
-    fn reduce(self: Rc<Self>, change: Change) -> Rc<Self> {
+    fn reduce(self: Rc<Self>, action: StateAction) -> Rc<Self> {
         let mut next = (*self).clone();
-        match change {
-            Change::Catalog(catalog) => next.catalog = Some(catalog),
-            Change::Engine(engine) => next.engine = engine,
-            Change::Seen(seen) => {
-                next.selection = next.selection.filter(|selection| selection.exists(&seen.frame));
-                let renewed = next.seen.as_ref().is_none_or(|old| old.run.selection != seen.run.selection);
-                if let (true, Some(text)) = (renewed, &seen.run.selection) {
-                    next.selection = Selection::parse(text, &seen.frame);
+        match action {
+            StateAction::SetCatalog(catalog) => next.catalog = Some(catalog),
+            StateAction::SetWorkerStatus(status) => next.worker_status = status,
+            StateAction::SetView(view) => {
+                next.selection = next.selection.filter(|selection| selection.exists(&view.frame));
+                let has_new_selection = next.view.as_ref().is_none_or(|old| old.run.selection != view.run.selection);
+                if let (true, Some(text)) = (has_new_selection, &view.run.selection) {
+                    next.selection = Selection::parse(text, &view.frame);
                 }
-                next.fault =
-                    next.fault.filter(|&entry| next.seen.as_ref().is_some_and(|old| same_fault(old, &seen, entry)));
-                if next.seen.as_ref().is_some_and(|old| !same_run(old, &seen)) {
-                    next.selection = next.selection.filter(|_| seen.run.selection.is_some());
+                next.selected_fault = next
+                    .selected_fault
+                    .filter(|&entry| next.view.as_ref().is_some_and(|old| is_same_fault(old, &view, entry)));
+                if next.view.as_ref().is_some_and(|old| !is_same_run(old, &view)) {
+                    next.selection = next.selection.filter(|_| view.run.selection.is_some());
                     next.arrangement = Arrangement::default();
-                    next.span = None;
+                    next.loop_range = None;
                     next.notice = None;
-                    next.asked = None;
-                    // The hints are about the story that the page opened with.
-                    next.opening = Opening::Done;
+                    next.why = None;
+                    // The tour applies only to the opening scenario.
+                    next.tour = TourStep::Inactive;
                 }
-                let other_past = next.seen.as_ref().is_some_and(|old| old.timeline.revision != seen.timeline.revision);
-                if let (Some(cursors), Some(old)) = (next.cursors, &next.seen) {
-                    next.cursors = Some(cursors.following(old.frame.at.time, seen.frame.at.time));
+                let has_new_revision =
+                    next.view.as_ref().is_some_and(|old| old.timeline.revision != view.timeline.revision);
+                if let (Some(cursors), Some(old)) = (next.cursors, &next.view) {
+                    next.cursors = Some(cursors.follow_playhead(old.frame.at.time, view.frame.at.time));
                 }
-                if other_past {
-                    next.line_problem = None;
-                    (next.event, next.comparison, next.hearing, next.outcomes) = (None, None, None, None);
+                if has_new_revision {
+                    next.field_error = None;
+                    (next.selected_event, next.comparison, next.history, next.outcomes) = (None, None, None, None);
                 }
-                next.engine = EngineState::Running;
-                next.seen = Some(seen);
+                next.worker_status = WorkerStatus::Running;
+                next.view = Some(view);
             }
-            Change::Playing(playing) => next.playing = playing,
-            Change::Tempo(tempo) => next.tempo = tempo,
-            Change::Select(selection) => {
+            StateAction::SetPlaying(is_playing) => next.is_playing = is_playing,
+            StateAction::SetSpeed(speed) => next.speed = speed,
+            StateAction::Select(selection) => {
                 next.selection = selection;
-                next.line_problem = None;
+                next.field_error = None;
             }
-            Change::Tool(tool) => next.tool = tool,
-            Change::Arrange(arrangement) => next.arrangement = arrangement,
-            Change::Opening(opening) => next.opening = opening,
-            Change::Present(present) => {
-                next.present = present;
-                next.lecturing = next.lecturing.filter(|_| present);
-                next.fault = None;
+            StateAction::SetTool(tool) => next.tool = tool,
+            StateAction::SetArrangement(arrangement) => next.arrangement = arrangement,
+            StateAction::SetTourStep(step) => next.tour = step,
+            StateAction::SetPresenting(is_presenting) => {
+                next.is_presenting = is_presenting;
+                next.presentation_step = next.presentation_step.filter(|_| is_presenting);
+                next.selected_fault = None;
                 next.panel = None;
                 next.drawer = None;
-                next.span = None;
+                next.loop_range = None;
             }
-            Change::Loop(span) => next.span = span,
-            Change::Linked { address, copied } => match next.panel {
-                Some(Panel::Qr(_)) => next.panel = Some(Panel::Qr(address)),
-                _ if copied => next.notice = Some(Notice::brief(next.words.link_copied)),
-                _ => next.panel = Some(Panel::Link(address)),
+            StateAction::SetLoopRange(range) => next.loop_range = range,
+            StateAction::LinkCreated { url, copied } => match next.panel {
+                Some(Panel::Qr(_)) => next.panel = Some(Panel::Qr(url)),
+                _ if copied => next.notice = Some(Notice::transient(next.strings.link_copied)),
+                _ => next.panel = Some(Panel::Link(url)),
             },
-            Change::Drawer(drawer) => {
+            StateAction::SetDrawer(drawer) => {
                 next.drawer = drawer;
                 next.last_drawer = drawer.unwrap_or(next.last_drawer);
             }
-            Change::Scale(scale) => next.scale = scale,
-            Change::Measure(cursors) => next.cursors = cursors,
-            Change::Event(event) => next.event = event,
-            Change::Fault(fault) => next.fault = fault,
-            Change::Outcomes(outcomes) => next.outcomes = outcomes,
-            Change::Comparison(comparison) => next.comparison = Some(comparison),
-            Change::Hearing(hearing) => next.hearing = Some(hearing),
-            Change::Exhibit(exhibit) => next.exhibit = exhibit,
-            Change::Hunted(hunted) => {
-                if let (Stand::Found(find), true) = (&hunted.stand, next.drawer != Some(DrawerView::Hunt)) {
-                    let words = fill(next.words.hunt_found, &[&find.description]);
-                    let offers = Some((next.words.hunt_watch, Intent::Watch(find.clone())));
-                    next.notice = Some(Notice { lasting: true, offers, ..Notice::brief(words) });
+            StateAction::SetScale(scale) => next.scale = scale,
+            StateAction::SetCursors(cursors) => next.cursors = cursors,
+            StateAction::SelectEvent(selected_event) => next.selected_event = selected_event,
+            StateAction::SelectFault(selected_fault) => next.selected_fault = selected_fault,
+            StateAction::SetOutcomes(outcomes) => next.outcomes = outcomes,
+            StateAction::SetComparison(comparison) => next.comparison = Some(comparison),
+            StateAction::SetHistory(history) => next.history = Some(history),
+            StateAction::SetImportedHistory(imported_history) => next.imported_history = imported_history,
+            StateAction::SetFuzzProgress(fuzz_progress) => {
+                if let (FuzzStatus::Found(counterexample), true) =
+                    (&fuzz_progress.status, next.drawer != Some(DrawerView::Fuzzer))
+                {
+                    let text = fill(next.strings.fuzz_found, &[&counterexample.description]);
+                    let action = Some((next.strings.fuzz_replay, Intent::OpenCounterexample(counterexample.clone())));
+                    next.notice = Some(Notice { is_sticky: true, action, ..Notice::transient(text) });
                 }
-                next.hunted = Some(hunted);
+                next.fuzz_progress = Some(fuzz_progress);
             }
-            Change::Asked(asked) => next.asked = asked,
-            Change::Prospects(prospects) => next.prospects = prospects,
-            Change::Left { is_own } => next.has_own = is_own,
-            Change::HasSet => next.has_set = true,
-            Change::Lecture(lecture) => next.lecture = lecture,
-            Change::Lecturing(place) => next.lecturing = place,
-            Change::Incident(title) => next.incident = title,
-            Change::Album(album) => next.album = album,
-            Change::Panel(panel) => {
-                next.has_set = false;
+            StateAction::SetWhy(query) => next.why = query,
+            StateAction::SetWhatIfs(what_ifs) => next.what_ifs = what_ifs,
+            StateAction::RunReplaced { was_edited } => next.has_previous_run = was_edited,
+            StateAction::SettingsChanged => next.has_changed_settings = true,
+            StateAction::SetPresentation(presentation) => next.presentation = presentation,
+            StateAction::SetPresentationStep(step) => next.presentation_step = step,
+            StateAction::SetIncidentTitle(title) => next.incident_title = title,
+            StateAction::SetScreenshots(screenshots) => next.screenshots = screenshots,
+            StateAction::SetPanel(panel) => {
+                next.has_changed_settings = false;
                 next.panel = panel;
-                next.line_problem = None;
+                next.field_error = None;
             }
-            Change::Notice(notice) => next.notice = notice,
-            Change::Script(script) => {
+            StateAction::SetNotice(notice) => next.notice = notice,
+            StateAction::SetScript(script) => {
                 next.script = script;
-                // What was typed there is done, and to be seen.
-                next.panel = next.panel.filter(|panel| *panel != Panel::Write);
+                // The request was accepted, so close its panel to show the effect.
+                next.panel = next.panel.filter(|panel| *panel != Panel::ClientRequest);
             }
-            // The mistake was in what stood there before.
-            Change::Draft(draft) => (next.draft, next.script_problem) = (draft, None),
-            Change::ScriptProblem(problem) => next.script_problem = problem,
-            Change::LineProblem(problem) if matches!(next.panel, Some(Panel::Write | Panel::Setup)) => {
-                next.line_problem = Some(problem);
+            // The error referred to the previous text.
+            StateAction::SetDraft(draft) => (next.draft, next.script_error) = (draft, None),
+            StateAction::SetScriptError(error) => next.script_error = error,
+            StateAction::CommandRejected(error)
+                if matches!(next.panel, Some(Panel::ClientRequest | Panel::Settings)) =>
+            {
+                next.field_error = Some(error);
             }
-            Change::LineProblem(problem) => {
-                let words = format!("{}{}{}", next.words.refused, next.words.colon, problem.message);
-                next.notice = Some(Notice { hint: problem.hint.to_string(), ..Notice::brief(words) });
+            StateAction::CommandRejected(error) => {
+                let text = format!("{}{}{}", next.strings.not_applied, next.strings.colon, error.message);
+                next.notice = Some(Notice { hint: error.hint.to_string(), ..Notice::transient(text) });
             }
-            Change::Words(words) => next.words = words,
+            StateAction::SetStrings(text) => next.strings = text,
         }
         Rc::new(next)
     }
 }
 
-/// A fault is the same where the same line stands in the same place of the schedule.
-fn same_fault(one: &Seen, other: &Seen, entry: u32) -> bool {
-    fn line(seen: &Seen, entry: u32) -> Option<(&str, Time)> {
-        let bar = seen.timeline.faults.iter().find(|bar| bar.entry == entry)?;
+/// Whether both views have the same command and start time at schedule index `entry`.
+fn is_same_fault(one: &SharedView, other: &SharedView, entry: u32) -> bool {
+    fn line(view: &SharedView, entry: u32) -> Option<(&str, Time)> {
+        let bar = view.timeline.faults.iter().find(|bar| bar.entry == entry)?;
         Some((&bar.line, bar.from))
     }
-    same_run(one, other) && line(one, entry) == line(other, entry)
+    is_same_run(one, other) && line(one, entry) == line(other, entry)
 }
 
-/// What a person moved stays while the run is open, whatever its branch and its language.
-fn same_run(one: &Seen, other: &Seen) -> bool {
-    let same_past = one.timeline.revision == other.timeline.revision;
-    same_past
+/// Whether both views belong to one run, possibly on different branches or in different languages.
+fn is_same_run(one: &SharedView, other: &SharedView) -> bool {
+    let is_same_revision = one.timeline.revision == other.timeline.revision;
+    is_same_revision
         || (&one.run.system, &one.run.scenario, &one.run.caption)
             == (&other.run.system, &other.run.scenario, &other.run.caption)
 }

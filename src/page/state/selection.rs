@@ -1,48 +1,48 @@
-//! What the person has picked out, and its name in a link.
+//! The user's selection, and its text form in links.
 
 use describe::{NodeId, OperationId};
 use worker_api::frame::Frame;
 
-use super::group::Group;
+use super::node_set::NodeSet;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selection {
     Node(NodeId),
-    /// The roster's earlier node first.
+    /// The lower id comes first.
     Link(NodeId, NodeId),
-    /// By its number, which is the same in every replay.
-    Flight(u64),
+    /// A message in flight, by its number, which is stable across replays.
+    Message(u64),
     Operation(OperationId),
     /// Two nodes or more.
-    Group(Group),
+    Group(NodeSet),
 }
 
 impl Selection {
-    /// `n3`, `n1 n3`, `#412`, `c1@7`, `n1+n2+n3`
-    pub fn text(&self, frame: &Frame) -> String {
+    /// Formats the selection as `n3`, `n1 n3`, `#412`, `c1@7` or `n1+n2+n3`.
+    pub fn to_text(&self, frame: &Frame) -> String {
         match *self {
-            Selection::Node(id) => name(frame, id).to_string(),
-            Selection::Link(a, b) => format!("{} {}", name(frame, a), name(frame, b)),
-            Selection::Flight(number) => format!("#{number}"),
-            Selection::Operation(OperationId { client, number }) => format!("{}@{number}", name(frame, client)),
-            Selection::Group(group) => group.iter().map(|id| name(frame, id)).collect::<Vec<_>>().join("+"),
+            Selection::Node(id) => node_name(frame, id).to_string(),
+            Selection::Link(a, b) => format!("{} {}", node_name(frame, a), node_name(frame, b)),
+            Selection::Message(number) => format!("#{number}"),
+            Selection::Operation(OperationId { client, number }) => format!("{}@{number}", node_name(frame, client)),
+            Selection::Group(group) => group.iter().map(|id| node_name(frame, id)).collect::<Vec<_>>().join("+"),
         }
     }
 
-    pub fn parse(text: &str, frame: &Frame) -> Option<Selection> {
+    pub fn parse(to_text: &str, frame: &Frame) -> Option<Selection> {
         let find = |name: &str| frame.nodes.iter().find(|node| node.name == name).map(|node| node.id);
-        if let Some(number) = text.strip_prefix('#') {
-            return number.parse().ok().map(Selection::Flight);
+        if let Some(number) = to_text.strip_prefix('#') {
+            return number.parse().ok().map(Selection::Message);
         }
-        if let Some((client, number)) = text.split_once('@') {
+        if let Some((client, number)) = to_text.split_once('@') {
             let (client, number) = (find(client)?, number.parse().ok()?);
             return Some(Selection::Operation(OperationId { client, number }));
         }
-        if text.contains('+') {
-            return text.split('+').map(find).collect::<Option<Group>>().and_then(Selection::of);
+        if to_text.contains('+') {
+            return to_text.split('+').map(find).collect::<Option<NodeSet>>().and_then(Selection::from_nodes);
         }
-        match text.split_once(' ') {
-            None => find(text).map(Selection::Node),
+        match to_text.split_once(' ') {
+            None => find(to_text).map(Selection::Node),
             Some((a, b)) => {
                 let (a, b) = (find(a)?, find(b)?);
                 Some(Selection::Link(a.min(b), a.max(b)))
@@ -50,20 +50,20 @@ impl Selection {
         }
     }
 
-    /// A node of another run is not there to be selected. What has landed or was answered may still be asked about.
+    /// Whether all selected nodes exist in `frame`. A delivered message or completed operation stays selectable.
     pub fn exists(&self, frame: &Frame) -> bool {
-        let there = |id: NodeId| usize::from(id.0) < frame.nodes.len();
+        let is_present = |id: NodeId| usize::from(id.0) < frame.nodes.len();
         match *self {
-            Selection::Node(id) => there(id),
-            Selection::Link(a, b) => there(a) && there(b),
-            Selection::Flight(_) => true,
-            Selection::Operation(operation) => there(operation.client),
-            Selection::Group(group) => group.iter().all(there),
+            Selection::Node(id) => is_present(id),
+            Selection::Link(a, b) => is_present(a) && is_present(b),
+            Selection::Message(_) => true,
+            Selection::Operation(operation) => is_present(operation.client),
+            Selection::Group(group) => group.iter().all(is_present),
         }
     }
 
-    /// One node is itself, several are a group.
-    pub fn of(group: Group) -> Option<Selection> {
+    /// Returns no selection, a node or a group, depending on the size of the set.
+    pub fn from_nodes(group: NodeSet) -> Option<Selection> {
         match group.len() {
             0 => None,
             1 => group.iter().next().map(Selection::Node),
@@ -71,33 +71,34 @@ impl Selection {
         }
     }
 
-    /// With that node as well, or without it if it was there.
+    /// Adds a node to the selection, or removes it if it is selected.
     pub fn toggled(selection: Option<Selection>, id: NodeId) -> Option<Selection> {
         let mut group = match selection {
             Some(Selection::Node(node)) => [node].into_iter().collect(),
             Some(Selection::Group(group)) => group,
-            _ => Group::default(),
+            _ => NodeSet::default(),
         };
         group.toggle(id);
-        Selection::of(group)
+        Selection::from_nodes(group)
     }
 
     pub fn has_node(self, id: NodeId) -> bool {
         match self {
             Selection::Node(node) => node == id,
             Selection::Group(group) => group.contains(id),
-            Selection::Link(..) | Selection::Flight(_) | Selection::Operation(_) => false,
+            Selection::Link(..) | Selection::Message(_) | Selection::Operation(_) => false,
         }
     }
 }
 
-pub fn name(frame: &Frame, id: NodeId) -> &str {
+/// Returns `?` for an unknown id.
+pub fn node_name(frame: &Frame, id: NodeId) -> &str {
     frame.nodes.get(usize::from(id.0)).map_or("?", |node| node.name.as_str())
 }
 
-/// `n1 n2 and c1` without the "and": names in the roster's order.
-pub fn names(frame: &Frame, ids: &[NodeId]) -> String {
-    ids.iter().map(|&id| name(frame, id)).collect::<Vec<_>>().join(" ")
+/// Joins the nodes' names with spaces.
+pub fn node_names(frame: &Frame, ids: &[NodeId]) -> String {
+    ids.iter().map(|&id| node_name(frame, id)).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
@@ -105,15 +106,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn selections_read_back_as_written() {
+    fn selections_round_trip_through_text() {
         let frame = Frame::cluster(3, 0);
-        for selection in [Selection::Node(NodeId(1)), Selection::Link(NodeId(0), NodeId(2)), Selection::Flight(412)] {
-            assert_eq!(Selection::parse(&selection.text(&frame), &frame), Some(selection));
+        for selection in [Selection::Node(NodeId(1)), Selection::Link(NodeId(0), NodeId(2)), Selection::Message(412)] {
+            assert_eq!(Selection::parse(&selection.to_text(&frame), &frame), Some(selection));
         }
         let pair = Selection::Group([NodeId(0), NodeId(2)].into_iter().collect());
-        assert_eq!(Selection::parse(&pair.text(&frame), &frame), Some(pair));
+        assert_eq!(Selection::parse(&pair.to_text(&frame), &frame), Some(pair));
         let operation = Selection::Operation(OperationId { client: NodeId(2), number: 7 });
-        assert_eq!(operation.text(&frame), "n3@7");
+        assert_eq!(operation.to_text(&frame), "n3@7");
         assert_eq!(Selection::parse("n3@7", &frame), Some(operation));
         assert_eq!(Selection::parse("n9@7", &frame), None);
         assert_eq!(Selection::parse("n3@x", &frame), None);

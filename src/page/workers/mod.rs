@@ -1,14 +1,15 @@
-//! The page's workers as the page sees them.
+//! The page's side of its Web Workers.
 //!
-//! `thread` is a worker of the browser, `engine` the conversation with it, with its `queue`; `hunting` is what several do for a
-//! hunt, `recordings` what one does for a file, `inquirer` what one does to find a cause, `listener` when the one that runs is asked for a verdict again, `beside`
-//! asks others one question.
+//! `web_worker` wraps the browser's API, and `client` adds the request protocol with its `queue`. On top of `client`,
+//! `fuzzer` fuzzes on several workers, `recordings` checks imported histories, and `why_runner` answers "Why?".
+//! `on_demand` starts a worker for comparisons and single requests. `history_poller` paces the fetching of a run's
+//! history.
 
-pub mod beside;
-pub mod engine;
-pub mod hunting;
-pub mod inquirer;
-pub mod listener;
+pub mod on_demand;
+pub mod client;
+pub mod fuzzer;
+pub mod why_runner;
+pub mod history_poller;
 mod queue;
 pub mod recordings;
-mod thread;
+mod web_worker;

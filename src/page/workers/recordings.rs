@@ -1,5 +1,4 @@
-//! Histories from outside: a file is read, held to a model by an engine, and shown. Another file, or giving up, ends
-//! that engine.
+//! Imported files: decides whether a file is a script, a `zoo.cfg` or a history, and checks histories in a worker.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -13,101 +12,101 @@ use worker_api::decode_utf16;
 use worker_api::history::{CheckOptions, CheckedRecording, HistoryView, Recording};
 use worker_api::{Diagnostic, MAX_SCRIPT_BYTES, Reply, Request};
 
-use super::engine::Engine;
-use crate::browser::translation::Language;
+use super::client::WorkerClient;
+use crate::browser::translation::Translator;
 use crate::state::DrawerView;
 
-/// Larger files are refused, and said to be: they would not fit into a tab many times over.
-const BYTES_AT_MOST: f64 = 128.0 * 1_048_576.0;
+/// Larger files are rejected, because checking needs several times the file's size in memory.
+const MAX_FILE_BYTES: f64 = 128.0 * 1_048_576.0;
 
-/// A file, and how far it has come.
+/// An imported history file and the status of its check.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Exhibit {
+pub struct ImportedHistory {
     pub file: File,
-    pub terms: CheckOptions,
-    pub step: Step,
-    /// What there was to see of the same file before.
-    pub last: Option<Verdict>,
-    /// What lay beside the stage before it was opened.
-    pub before: Option<DrawerView>,
+    pub options: CheckOptions,
+    pub status: CheckStatus,
+    /// The previous result for the same file, under other options.
+    pub previous_result: Option<RecordingResult>,
+    /// The drawer view to restore when the history is closed.
+    pub previous_drawer: Option<DrawerView>,
 }
 
-impl Exhibit {
-    /// What there is to see: under other terms as well, until these came to something.
-    pub fn verdict(&self) -> Option<&Verdict> {
-        match &self.step {
-            Step::Judged(verdict) => Some(verdict),
-            _ => self.last.as_ref(),
+impl ImportedHistory {
+    /// Returns the result to show: the current one or, until there is one, the previous.
+    pub fn result(&self) -> Option<&RecordingResult> {
+        match &self.status {
+            CheckStatus::Checked(result) => Some(result),
+            _ => self.previous_result.as_ref(),
         }
     }
 
-    /// The same, judged no further.
-    pub fn stopped(&self) -> Exhibit {
-        let step = Step::Wrong(Diagnostic::new(
+    /// Returns a copy that reports the check as stopped by the user.
+    pub fn stopped(&self) -> ImportedHistory {
+        let status = CheckStatus::Failed(Diagnostic::new(
             "stopped before a verdict was reached",
             "choose a model to check it again, or check a part of it with `netsplit check`",
         ));
-        Exhibit { step, ..self.clone() }
+        ImportedHistory { status, ..self.clone() }
     }
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct Verdict {
-    pub hearing: Rc<HistoryView>,
+pub struct RecordingResult {
+    pub history: Rc<HistoryView>,
     pub format: String,
-    /// What there is at the start if nobody says so.
+    /// The initial value that the checker uses if none is given.
     pub initial: String,
-    /// What is to be said beside it.
+    /// Remarks to show with the verdict.
     pub notes: Vec<Text>,
     pub micros: u64,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub enum Step {
+pub enum CheckStatus {
     Reading,
-    Judging { operations: u32, explored: u64, micros: u64 },
-    Judged(Verdict),
-    Wrong(Diagnostic),
+    Checking { operations: u32, explored: u64, micros: u64 },
+    Checked(RecordingResult),
+    Failed(Diagnostic),
 }
 
-impl Step {
-    pub fn translate(&mut self, language: &Language) {
+impl CheckStatus {
+    pub fn translate(&mut self, language: &Translator) {
         match self {
-            Step::Wrong(problem) => language.translate(problem),
-            Step::Judged(verdict) => {
-                language.translate(&mut verdict.notes);
-                language.translate(Rc::make_mut(&mut verdict.hearing));
+            CheckStatus::Failed(diagnostic) => language.translate(diagnostic),
+            CheckStatus::Checked(result) => {
+                language.translate(&mut result.notes);
+                language.translate(Rc::make_mut(&mut result.history));
             }
-            Step::Reading | Step::Judging { .. } => {}
+            CheckStatus::Reading | CheckStatus::Checking { .. } => {}
         }
     }
 }
 
-pub async fn read(file: &File) -> Option<Vec<u8>> {
+pub async fn read_file(file: &File) -> Option<Vec<u8>> {
     let bytes = JsFuture::from(file.array_buffer()).await.ok()?;
     Some(Uint8Array::new(&bytes).to_vec())
 }
 
 pub async fn is_script(file: &File) -> bool {
-    matches!(script_in(file).await, Some(Ok(_)))
+    matches!(read_script(file).await, Some(Ok(_)))
 }
 
-/// Like [`script`]; also `None` if the file cannot be read.
-pub async fn script_in(file: &File) -> Option<Result<String, Diagnostic>> {
-    script(&read(file).await?)
+/// Reads a file as a script, or converts it if it is a `zoo.cfg`. Returns `None` for any other or unreadable file.
+pub async fn read_script(file: &File) -> Option<Result<String, Diagnostic>> {
+    as_script(&read_file(file).await?)
 }
 
 /// The script that a file contains, or that is generated from it if it is a `zoo.cfg`. `None` for any other file.
-fn script(bytes: &[u8]) -> Option<Result<String, Diagnostic>> {
-    let text = decode(bytes);
+fn as_script(bytes: &[u8]) -> Option<Result<String, Diagnostic>> {
+    let text = decode_text(bytes);
     match ZooCfg::parse(&text) {
         Some(config) => Some(config.cluster(None).map(|cluster| cluster.script).map_err(|error| error.diagnostic)),
-        None => names_system(&text).then_some(Ok(text)),
+        None => starts_with_system(&text).then_some(Ok(text)),
     }
 }
 
 /// Decodes UTF-8 or UTF-16 and turns every line end into LF. Of a long file, it keeps enough to exceed a script's limit.
-fn decode(bytes: &[u8]) -> String {
+fn decode_text(bytes: &[u8]) -> String {
     let bytes = &bytes[..bytes.len().min(8 * MAX_SCRIPT_BYTES)];
     let text = decode_utf16(bytes).unwrap_or_else(|| String::from_utf8_lossy(bytes).into_owned());
     text.replace("\r\n", "\n").replace('\r', "\n")
@@ -119,10 +118,12 @@ fn decode(bytes: &[u8]) -> String {
 /// case it is the first file.
 pub async fn file_to_open(files: &[File]) -> Option<File> {
     for file in files.iter().filter(|file| files.len() > 1 && file.size() <= MAX_SCRIPT_BYTES as f64) {
-        let Some(config) = read(file).await.and_then(|bytes| ZooCfg::parse(&decode(&bytes))) else { continue };
+        let Some(config) = read_file(file).await.and_then(|bytes| ZooCfg::parse(&decode_text(&bytes))) else {
+            continue;
+        };
         let Some(name) = config.dynamic_file().map(|dynamic| dynamic.name()) else { continue };
         let Some(dynamic) = files.iter().find(|other| other.name() == name) else { return Some(file.clone()) };
-        let dynamic_text = read(dynamic).await.map(|bytes| decode(&bytes));
+        let dynamic_text = read_file(dynamic).await.map(|bytes| decode_text(&bytes));
         return match config.cluster(dynamic_text.as_deref()) {
             Ok(cluster) => File::new_with_str_sequence(&Array::of1(&cluster.script.into()), &file.name()).ok(),
             Err(error) => Some(if error.file == ConfigFile::Dynamic { dynamic } else { file }.clone()),
@@ -131,124 +132,137 @@ pub async fn file_to_open(files: &[File]) -> Option<File> {
     files.first().cloned()
 }
 
-/// Its first line that is no prose names a system.
-fn names_system(text: &str) -> bool {
+/// Returns whether the first line that is neither blank nor a comment is a `system` line.
+fn starts_with_system(text: &str) -> bool {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
     lines.next().is_some_and(|line| line.starts_with("system "))
 }
 
-/// The program that judges them, whatever they were recorded of.
-const JUDGE: &str = "recordings";
+/// The worker that checks imported histories, for any system.
+const CHECKER_WORKER: &str = "recordings";
 
-type Say = Rc<dyn Fn(Step)>;
+type OnStatus = Rc<dyn Fn(CheckStatus)>;
 
-/// Judges one recording at a time.
+/// Checks one imported history at a time. Starting another check or stopping terminates the worker.
 #[derive(Default)]
-pub struct Judge {
-    work: RefCell<Option<(Engine, Say)>>,
-    /// Counts what was begun: an answer to something earlier is nobody's.
-    turn: Cell<u32>,
+pub struct RecordingChecker {
+    job: RefCell<Option<(WorkerClient, OnStatus)>>,
+    /// Incremented by each start and stop. Callbacks of an earlier generation are ignored.
+    generation: Cell<u32>,
 }
 
-impl Judge {
+impl RecordingChecker {
     pub fn stop(&self) {
-        self.turn.set(self.turn.get() + 1);
-        *self.work.borrow_mut() = None;
+        self.generation.set(self.generation.get() + 1);
+        *self.job.borrow_mut() = None;
     }
 
-    /// Called each animation frame: of an engine that died it is said so.
-    pub fn look_after(&self, milliseconds: f64) {
-        let is_dead = self.work.borrow_mut().as_mut().is_some_and(|(engine, _)| engine.is_dead(milliseconds));
-        if is_dead && let Some((_, say)) = self.work.take() {
-            say(Step::Wrong(Diagnostic::new("the checker crashed", "the history may be too large for a browser")));
+    /// Called on each animation frame. Fails the current check if the worker has died.
+    pub fn poll(&self, elapsed_ms: f64) {
+        let is_dead = self.job.borrow_mut().as_mut().is_some_and(|(client, _)| client.poll_failed(elapsed_ms));
+        if is_dead && let Some((_, on_status)) = self.job.take() {
+            on_status(CheckStatus::Failed(Diagnostic::new(
+                "the checker crashed",
+                "the history may be too large for a browser",
+            )));
         }
     }
 
-    /// A file may be a script instead: then it is given to `run`.
-    pub fn begin(
+    /// Reads and checks `file`, reporting to `on_status`. If it is a script or a `zoo.cfg`, calls `on_script` instead.
+    pub fn start(
         self: &Rc<Self>,
         file: File,
-        terms: CheckOptions,
-        run: impl Fn(String) + 'static,
-        say: impl Fn(Step) + 'static,
+        options: CheckOptions,
+        on_script: impl Fn(String) + 'static,
+        on_status: impl Fn(CheckStatus) + 'static,
     ) {
         self.stop();
-        let (me, turn, say) = (self.clone(), self.turn.get(), Rc::new(say));
-        if file.size() > BYTES_AT_MOST {
-            say(Step::Wrong(Diagnostic::new(
+        let (this, generation, on_status) = (self.clone(), self.generation.get(), Rc::new(on_status));
+        if file.size() > MAX_FILE_BYTES {
+            on_status(CheckStatus::Failed(Diagnostic::new(
                 "the file is too large to check in a browser",
                 "check a part of it, or use `netsplit check`",
             )));
             return;
         }
-        say(Step::Reading);
+        on_status(CheckStatus::Reading);
         spawn_local(async move {
-            let bytes = read(&file).await;
-            if me.turn.get() != turn {
+            let bytes = read_file(&file).await;
+            if this.generation.get() != generation {
                 return;
             }
             match bytes {
-                Some(bytes) => match script(&bytes) {
-                    Some(Ok(text)) => run(text),
-                    Some(Err(problem)) => say(Step::Wrong(problem)),
-                    None => me.ask(Recording { bytes, options: terms }, say),
+                Some(bytes) => match as_script(&bytes) {
+                    Some(Ok(text)) => on_script(text),
+                    Some(Err(diagnostic)) => on_status(CheckStatus::Failed(diagnostic)),
+                    None => this.send(Recording { bytes, options }, on_status),
                 },
-                None => {
-                    say(Step::Wrong(Diagnostic::new("the file cannot be read", "it may have been moved or deleted")))
-                }
+                None => on_status(CheckStatus::Failed(Diagnostic::new(
+                    "the file cannot be read",
+                    "it may have been moved or deleted",
+                ))),
             }
         });
     }
 
-    fn ask(self: &Rc<Self>, recording: Recording, say: Say) {
-        let (me, turn, hear) = (Rc::downgrade(self), self.turn.get(), say.clone());
-        let engine = Engine::start(JUDGE, move |bytes| {
-            let Some(judge) = me.upgrade().filter(|judge| judge.turn.get() == turn) else { return };
-            let reply = judge.work.borrow_mut().as_mut().and_then(|(engine, _)| engine.take(&bytes));
+    fn send(self: &Rc<Self>, recording: Recording, on_status: OnStatus) {
+        let (this, generation, notify) = (Rc::downgrade(self), self.generation.get(), on_status.clone());
+        let client = WorkerClient::start(CHECKER_WORKER, move |bytes| {
+            let Some(checker) = this.upgrade().filter(|checker| checker.generation.get() == generation) else { return };
+            let reply = checker.job.borrow_mut().as_mut().and_then(|(client, _)| client.receive(&bytes));
             let Some((_, reply)) = reply else { return };
             let is_last = reply.is_final();
             match reply {
                 Reply::CheckProgress { operations, explored, micros } => {
-                    hear(Step::Judging { operations, explored, micros })
+                    notify(CheckStatus::Checking { operations, explored, micros })
                 }
-                Reply::CheckedRecording(judged) => {
-                    let CheckedRecording { history: hearing, format, initial, notes, micros } = *judged;
-                    hear(Step::Judged(Verdict { hearing: Rc::new(hearing), format, initial, notes, micros }));
+                Reply::CheckedRecording(checked) => {
+                    let CheckedRecording { history, format, initial, notes, micros } = *checked;
+                    notify(CheckStatus::Checked(RecordingResult {
+                        history: Rc::new(history),
+                        format,
+                        initial,
+                        notes,
+                        micros,
+                    }));
                 }
-                Reply::Error(problem) => hear(Step::Wrong(problem)),
+                Reply::Error(diagnostic) => notify(CheckStatus::Failed(diagnostic)),
                 _ => {}
             }
             if is_last {
-                // Not from within its own voice.
+                // Deferred, because the worker must not be dropped inside its own message handler.
                 spawn_local(async move {
-                    if judge.turn.get() == turn {
-                        judge.stop();
+                    if checker.generation.get() == generation {
+                        checker.stop();
                     }
                 });
             }
         });
-        match engine {
-            Some(mut engine) => {
-                engine.ask(Request::CheckRecording { recording });
-                *self.work.borrow_mut() = Some((engine, say));
+        match client {
+            Some(mut client) => {
+                client.send(Request::CheckRecording { recording });
+                *self.job.borrow_mut() = Some((client, on_status));
             }
-            None => say(Step::Wrong(Diagnostic::new("the checker did not start", "reload the page"))),
+            None => on_status(CheckStatus::Failed(Diagnostic::new("the checker did not start", "reload the page"))),
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::script;
+    use super::as_script;
 
     #[test]
     fn a_dropped_file_is_a_script_a_configuration_or_a_history() {
-        assert_eq!(script(b"# Title\rsystem any\rrun 1s\r"), Some(Ok("# Title\nsystem any\nrun 1s\n".to_owned())));
-        let cluster = script(b"# Z\xfcrich\rserver.1=a:1:2\rserver.2=b:1:2\r");
+        assert_eq!(as_script(b"# Title\rsystem any\rrun 1s\r"), Some(Ok("# Title\nsystem any\nrun 1s\n".to_owned())));
+        let cluster = as_script(b"# Z\xfcrich\rserver.1=a:1:2\rserver.2=b:1:2\r");
         assert!(matches!(&cluster, Some(Ok(script)) if script.contains("option voters 2\n")), "{cluster:?}");
-        let problem = script(b"dynamicConfigFile=/etc/zk/servers.cfg").and_then(Result::err).expect("it is missing");
-        assert!(problem.message.contains("/etc/zk/servers.cfg") && problem.hint.contains("servers.cfg on the page"));
-        assert_eq!(script(b"{:process 0, :type :invoke, :f :read}\r"), None);
+        let diagnostic =
+            as_script(b"dynamicConfigFile=/etc/zk/servers.cfg").and_then(Result::err).expect("it is missing");
+        assert!(
+            diagnostic.message.contains("/etc/zk/servers.cfg") && diagnostic.hint.contains("servers.cfg on the page")
+        );
+        assert_eq!(as_script(b"{:process 0, :type :invoke, :f :read}\r"), None);
     }
 }

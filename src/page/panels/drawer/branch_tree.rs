@@ -1,105 +1,132 @@
-//! All branches as a tree, and what differs between the present one and another.
+//! The Branches view: all branches as a tree, and a comparison of the current branch with another.
 
 use worker_api::{BranchSummary, BranchView, TraceLine};
 use yew::{Callback, Html, html};
 
-use super::branch_name::BranchName;
+use super::branch_name_editor::BranchNameEditor;
 use crate::intent::Intent;
 use crate::panels::figures::figure_text;
-use crate::panels::tracks::{letter, name as branch_name};
-use crate::state::Compared;
-use crate::state::seen::Seen;
-use crate::state::selection::name;
-use crate::words::digits;
-use crate::words::{Words, fill};
+use crate::panels::tracks::{branch_letter, branch_name};
+use crate::state::ComparisonState;
+use crate::state::selection::node_name;
+use crate::state::shared_view::SharedView;
+use crate::strings::format;
+use crate::strings::{Strings, fill};
 
-pub fn branch_tree(words: &'static Words, seen: &Seen, compared: Option<&Compared>, on: &Callback<Intent>) -> Html {
-    let branches = &seen.timeline.branches;
+pub fn branch_tree(
+    strings: &'static Strings,
+    view: &SharedView,
+    compared: Option<&ComparisonState>,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let branches = &view.timeline.branches;
     let roots = branches.iter().filter(|branch| branch.parent.is_none());
     html! {
         <div class="branch-tree scroll">
-            <ul>{ for roots.map(|root| node(root, branches, words, seen, on)) }</ul>
+            <ul>{ for roots.map(|root| branch_item(root, branches, strings, view, on_intent)) }</ul>
             <div class="drawer-row">
-                <button class="outlined" onclick={Intent::Undo.on_click(on)}>{ words.undo_last }</button>
+                <button class="outlined" onclick={Intent::Undo.on_click(on_intent)}>{ strings.undo_last }</button>
             </div>
-            if branches.len() < 2 { <p class="dim">{ words.one_branch }</p> }
-            if let Some(compared) = compared { { differences(words, seen, compared, on) } }
+            if branches.len() < 2 { <p class="dim">{ strings.one_branch }</p> }
+            if let Some(compared) = compared { { comparison_table(strings, view, compared, on_intent) } }
         </div>
     }
 }
 
-fn node(branch: &BranchView, all: &[BranchView], words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
-    let (id, present) = (branch.id, seen.timeline.branch);
-    let place = all.iter().position(|other| other.id == id).unwrap_or_default();
+fn branch_item(
+    branch: &BranchView,
+    all: &[BranchView],
+    strings: &'static Strings,
+    view: &SharedView,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let (id, current) = (branch.id, view.timeline.branch);
+    let index = all.iter().position(|other| other.id == id).unwrap_or_default();
     let children: Vec<&BranchView> = all.iter().filter(|other| other.parent == Some(id)).collect();
-    let here = id == present;
+    let is_current = id == current;
     html! {
         <li key={id}>
-            <div class={if here { "row present" } else { "row" }}>
-                <button class="go" aria-pressed={if here { "true" } else { "false" }} onclick={Intent::Switch(id).on_click(on)}>
-                    <b>{ letter(place) }</b><span>{ branch_name(branch, words) }</span>
+            <div class={if is_current { "row present" } else { "row" }}>
+                <button class="go" aria-pressed={if is_current { "true" } else { "false" }} onclick={Intent::SwitchBranch(id).on_click(on_intent)}>
+                    <b>{ branch_letter(index) }</b><span>{ branch_name(branch, strings) }</span>
                 </button>
-                <span class="dim mono">{ format!("{} – {} s", digits::thousandths(branch.at), digits::thousandths(branch.end)) }</span>
-                <BranchName branch={branch.clone()} letter={letter(place)} {words} on={on.clone()} />
-                if !here {
-                    <button class="plain" onclick={Intent::Compare(present, id).on_click(on)}>{ words.what_differs }</button>
+                <span class="dim mono">{ format!("{} – {} s", format::seconds_millis(branch.at), format::seconds_millis(branch.end)) }</span>
+                <BranchNameEditor branch={branch.clone()} letter={branch_letter(index)} {strings} on_intent={on_intent.clone()} />
+                if !is_current {
+                    <button class="plain" onclick={Intent::CompareBranches(current, id).on_click(on_intent)}>{ strings.differences }</button>
                 }
             </div>
-            if !children.is_empty() { <ul>{ for children.into_iter().map(|child| node(child, all, words, seen, on)) }</ul> }
+            if !children.is_empty() { <ul>{ for children.into_iter().map(|child| branch_item(child, all, strings, view, on_intent)) }</ul> }
         </li>
     }
 }
 
-fn differences(words: &'static Words, seen: &Seen, compared: &Compared, on: &Callback<Intent>) -> Html {
-    let place = |id: u32| seen.timeline.branches.iter().position(|branch| branch.id == id).unwrap_or_default();
-    let letters = [letter(place(compared.left)), letter(place(compared.right))];
+fn comparison_table(
+    strings: &'static Strings,
+    view: &SharedView,
+    compared: &ComparisonState,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let index_of = |id: u32| view.timeline.branches.iter().position(|branch| branch.id == id).unwrap_or_default();
+    let letters = [branch_letter(index_of(compared.left)), branch_letter(index_of(compared.right))];
     let comparison = &compared.comparison;
-    let brief = |side: &Option<TraceLine>| match side {
+    let describe_entry = |side: &Option<TraceLine>| match side {
         Some(entry) => {
-            let what = format!("{} {}", words.code(entry.kind), entry.text);
-            format!("{} s · {} {}", digits::thousandths(entry.at.time), name(&seen.frame, entry.node), what.trim_end())
+            let event = format!("{} {}", strings.event_name(entry.kind), entry.text);
+            format!(
+                "{} s · {} {}",
+                format::seconds_millis(entry.at.time),
+                node_name(&view.frame, entry.node),
+                event.trim_end()
+            )
         }
-        None => words.nothing_more.to_owned(),
+        None => strings.no_further_events.to_owned(),
     };
     let [left, right] = &comparison.summaries;
-    type Value = fn(&BranchSummary, &Words) -> String;
-    let common: [(&str, Value); 7] = [
-        (words.leader_now, |of, words| of.leader.clone().unwrap_or_else(|| words.nobody_leads.to_owned())),
-        (words.without_leader, |of, _| of.leaderless.map_or("–".into(), digits::span_text)),
-        (words.answered, |of, _| of.ok.to_string()),
-        (words.refused_count, |of, _| of.failed.to_string()),
-        (words.unknown_count, |of, _| of.indeterminate.to_string()),
-        (words.ledger_short, |of, words| fill(words.kept_lost, &[&of.kept_writes, &of.lost_writes])),
-        (
-            words.broken,
-            |of, words| if of.violated.is_empty() { words.none.to_owned() } else { of.violated.join(words.listed) },
-        ),
+    type Formatter = fn(&BranchSummary, &Strings) -> String;
+    let common: [(&str, Formatter); 7] = [
+        (strings.leader_now, |summary, strings| {
+            summary.leader.clone().unwrap_or_else(|| strings.leader_none.to_owned())
+        }),
+        (strings.leaderless_for, |summary, _| summary.leaderless.map_or("–".into(), format::duration)),
+        (strings.ok_count, |summary, _| summary.ok.to_string()),
+        (strings.failed_count, |summary, _| summary.failed.to_string()),
+        (strings.indeterminate_count, |summary, _| summary.indeterminate.to_string()),
+        (strings.writes, |summary, strings| fill(strings.kept_lost, &[&summary.kept_writes, &summary.lost_writes])),
+        (strings.property_violated, |summary, strings| {
+            if summary.violated.is_empty() {
+                strings.none.to_owned()
+            } else {
+                summary.violated.join(strings.list_separator)
+            }
+        }),
     ];
-    let common = common.into_iter().map(|(label, value)| (label, [value(left, words), value(right, words)]));
-    // Both branches are of one system, whose figures are always the same lines.
-    let own = left.metrics.iter().zip(&right.metrics);
-    let own = own.map(|(a, b)| (a.label.as_str(), [figure_text(&a.value), figure_text(&b.value)]));
+    let common = common.into_iter().map(|(label, value)| (label, [value(left, strings), value(right, strings)]));
+    // Both branches run the same system, so their metrics are in the same order.
+    let system_figures = left.metrics.iter().zip(&right.metrics);
+    let system_figures =
+        system_figures.map(|(a, b)| (a.label.as_str(), [figure_text(&a.value), figure_text(&b.value)]));
     html! {
         <div class="differences">
-            <h3>{ fill(words.differs_by, &[&letters[0], &letters[1], &digits::thousandths(comparison.until)]) }</h3>
-            if let Some(parted) = &comparison.first_divergence {
-                <p class="dim">{ words.first_difference }</p>
+            <h3>{ fill(strings.comparison_title, &[&letters[0], &letters[1], &format::seconds_millis(comparison.until)]) }</h3>
+            if let Some(divergence) = &comparison.first_divergence {
+                <p class="dim">{ strings.first_difference }</p>
                 <dl class="rows">
-                    { for letters.iter().zip(parted).map(|(letter, side)| html! { <><dt>{ letter }</dt><dd>{ brief(side) }</dd></> }) }
+                    { for letters.iter().zip(divergence).map(|(letter, side)| html! { <><dt>{ letter }</dt><dd>{ describe_entry(side) }</dd></> }) }
                 </dl>
             } else {
-                <p>{ words.no_difference }</p>
+                <p>{ strings.no_difference }</p>
             }
             <table>
                 <thead><tr><th></th><th>{ &letters[0] }</th><th>{ &letters[1] }</th></tr></thead>
                 <tbody>
-                    { for own.chain(common).map(|(label, [a, b])| {
+                    { for system_figures.chain(common).map(|(label, [a, b])| {
                         html! { <tr class={(a != b).then_some("unlike")}><th scope="row">{ label }</th><td>{ a }</td><td>{ b }</td></tr> }
                     }) }
                 </tbody>
             </table>
-            <button class="outlined" onclick={Intent::Beside.on_click(on)}>{ words.side_by_side }</button>
-            if !comparison.is_complete { <p class="dim">{ words.compared_partly }</p> }
+            <button class="outlined" onclick={Intent::OpenSideBySide.on_click(on_intent)}>{ strings.side_by_side }</button>
+            if !comparison.is_complete { <p class="dim">{ strings.compared_partly }</p> }
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! What canvases of the drawer have in common.
+//! Sizing, painting and input handling shared by the drawer's canvases.
 
 use std::rc::Rc;
 
@@ -11,51 +11,52 @@ use yew::{Callback, NodeRef, hook, use_effect_with, use_mut_ref};
 use crate::driver::Driver;
 use crate::stage::canvas::{self, Canvas};
 
-/// A press that moves less is a click.
-const STILL: f64 = 4.0;
+/// A press that moves at most this far is a click, not a drag.
+const CLICK_TOLERANCE_PX: f64 = 4.0;
 
-/// A canvas as sharp as the screen, to be drawn on in CSS pixels; on a projector it is enlarged.
-pub fn sheet(canvas: &HtmlCanvasElement, width: f64, height: f64) -> Option<Canvas> {
-    let enlarged = canvas.get_bounding_client_rect().width() / width.max(1.0);
-    let ratio = web_sys::window().map_or(1.0, |window| window.device_pixel_ratio()) * enlarged.clamp(1.0, 3.0);
-    let (across, down) = ((width * ratio) as u32, (height * ratio) as u32);
-    if (canvas.width(), canvas.height()) != (across, down) {
-        canvas.set_width(across);
-        canvas.set_height(down);
+/// Sizes the canvas for the device's pixel ratio and any CSS scaling (presentation mode), and returns a context that
+/// draws in CSS pixels.
+pub fn prepare_canvas(canvas: &HtmlCanvasElement, width: f64, height: f64) -> Option<Canvas> {
+    let css_scale = canvas.get_bounding_client_rect().width() / width.max(1.0);
+    let ratio = web_sys::window().map_or(1.0, |window| window.device_pixel_ratio()) * css_scale.clamp(1.0, 3.0);
+    let (pixel_width, pixel_height) = ((width * ratio) as u32, (height * ratio) as u32);
+    if (canvas.width(), canvas.height()) != (pixel_width, pixel_height) {
+        canvas.set_width(pixel_width);
+        canvas.set_height(pixel_height);
     }
-    let on = canvas::of(canvas)?;
-    let _ = on.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0);
-    Some(on)
+    let context = canvas::context_of(canvas)?;
+    let _ = context.set_transform(ratio, 0.0, 0.0, ratio, 0.0, 0.0);
+    Some(context)
 }
 
-/// Has the driver draw with every frame of the run, for the instant on the screen, while this is open.
+/// While the component is mounted, the driver calls `draw` with the displayed position on each repaint.
 #[hook]
-pub fn use_drawn(driver: &Rc<Driver>, draw: impl Fn(Position) + 'static) {
+pub fn use_frame_painter(driver: &Rc<Driver>, draw: impl Fn(Position) + 'static) {
     let driver = driver.clone();
     use_effect_with((), move |()| {
-        *driver.picture.drawn.borrow_mut() = Some(Rc::new(draw));
-        move || *driver.picture.drawn.borrow_mut() = None
+        *driver.renderer.draw_drawer.borrow_mut() = Some(Rc::new(draw));
+        move || *driver.renderer.draw_drawer.borrow_mut() = None
     });
 }
 
-/// Gives a canvas the wheel; the page behind stays where it is.
+/// Handles wheel events on a canvas and keeps them from scrolling the page.
 #[hook]
-pub fn use_wheel(canvas: &NodeRef, turn: impl Fn(&WheelEvent) + 'static) {
+pub fn use_wheel(canvas: &NodeRef, on_wheel: impl Fn(&WheelEvent) + 'static) {
     use_effect_with(canvas.clone(), move |canvas| {
         let options = EventListenerOptions::enable_prevent_default();
         let listener = canvas.cast::<Element>().map(|canvas| {
             EventListener::new_with_options(&canvas, "wheel", options, move |event| {
                 let Some(wheel) = event.dyn_ref::<WheelEvent>() else { return };
                 wheel.prevent_default();
-                turn(wheel);
+                on_wheel(wheel);
             })
         });
         move || drop(listener)
     });
 }
 
-/// What a canvas listens to.
-pub struct Pointer {
+/// The pointer event handlers to attach to a canvas.
+pub struct PointerHandlers {
     pub on_down: Callback<PointerEvent>,
     pub on_move: Callback<PointerEvent>,
     pub on_up: Callback<PointerEvent>,
@@ -63,60 +64,66 @@ pub struct Pointer {
     pub on_leave: Callback<PointerEvent>,
 }
 
-struct Press<H> {
-    held: H,
-    from: (i32, i32),
-    moved: bool,
+struct Drag<H> {
+    start_state: H,
+    origin: (i32, i32),
+    has_moved: bool,
 }
 
-/// A pointer looks at what is on a canvas (at nothing once it leaves), picks it with a click, and carries all of it: by
-/// how far since what was held.
+/// Turns pointer events into drags, clicks and hovering.
+///
+/// - `on_drag_start` captures the state at the press; `None` ignores the press.
+/// - `on_drag` gets that state and the offset in pixels since the press.
+/// - `on_click` is called on release if the pointer did not move.
+/// - `on_hover` is called for moves without a press, and with `None` when the pointer leaves.
 #[hook]
 pub fn use_pointer<H: 'static>(
-    hold: impl Fn() -> Option<H> + 'static,
-    carry: impl Fn(&H, f64, f64) + 'static,
-    pick: impl Fn(&PointerEvent) + 'static,
-    look: impl Fn(Option<&PointerEvent>) + 'static,
-) -> Pointer {
-    let pressed = use_mut_ref(|| None::<Press<H>>);
-    let look = Rc::new(look);
+    on_drag_start: impl Fn() -> Option<H> + 'static,
+    on_drag: impl Fn(&H, f64, f64) + 'static,
+    on_click: impl Fn(&PointerEvent) + 'static,
+    on_hover: impl Fn(Option<&PointerEvent>) + 'static,
+) -> PointerHandlers {
+    let drag = use_mut_ref(|| None::<Drag<H>>);
+    let on_hover = Rc::new(on_hover);
     let on_down = {
-        let pressed = pressed.clone();
+        let drag = drag.clone();
         Callback::from(move |event: PointerEvent| {
             if event.button() == 0 {
-                let from = (event.client_x(), event.client_y());
-                *pressed.borrow_mut() = hold().map(|held| Press { held, from, moved: false });
-                capture(&event);
+                let origin = (event.client_x(), event.client_y());
+                *drag.borrow_mut() = on_drag_start().map(|start_state| Drag { start_state, origin, has_moved: false });
+                capture_pointer(&event);
             }
         })
     };
     let on_move = {
-        let (pressed, look) = (pressed.clone(), look.clone());
+        let (drag, on_hover) = (drag.clone(), on_hover.clone());
         Callback::from(move |event: PointerEvent| {
-            let Some(Press { held, from, moved }) = &mut *pressed.borrow_mut() else { return look(Some(&event)) };
-            let (across, down) = (f64::from(event.client_x() - from.0), f64::from(event.client_y() - from.1));
-            *moved |= across.hypot(down) > STILL;
-            if *moved {
-                carry(held, across, down);
+            let Some(Drag { start_state, origin, has_moved }) = &mut *drag.borrow_mut() else {
+                return on_hover(Some(&event));
+            };
+            let (dx, dy) = (f64::from(event.client_x() - origin.0), f64::from(event.client_y() - origin.1));
+            *has_moved |= dx.hypot(dy) > CLICK_TOLERANCE_PX;
+            if *has_moved {
+                on_drag(start_state, dx, dy);
             }
         })
     };
     let on_up = {
-        let pressed = pressed.clone();
+        let drag = drag.clone();
         Callback::from(move |event: PointerEvent| {
-            let press = pressed.borrow_mut().take();
-            if press.is_some_and(|press| !press.moved) {
-                pick(&event);
+            let ended = drag.borrow_mut().take();
+            if ended.is_some_and(|ended| !ended.has_moved) {
+                on_click(&event);
             }
         })
     };
-    let on_cancel = Callback::from(move |_| *pressed.borrow_mut() = None);
-    let on_leave = Callback::from(move |_| look(None));
-    Pointer { on_down, on_move, on_up, on_cancel, on_leave }
+    let on_cancel = Callback::from(move |_| *drag.borrow_mut() = None);
+    let on_leave = Callback::from(move |_| on_hover(None));
+    PointerHandlers { on_down, on_move, on_up, on_cancel, on_leave }
 }
 
-/// Keeps the pointer, so that a drag may leave the canvas.
-fn capture(event: &PointerEvent) {
+/// Captures the pointer, so that a drag continues outside the canvas.
+fn capture_pointer(event: &PointerEvent) {
     if let Some(element) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) {
         let _ = element.set_pointer_capture(event.pointer_id());
     }

@@ -1,4 +1,4 @@
-//! The run in numbers, on the timeline's own axis; and whether it always comes to the same.
+//! The Charts view: operations, messages and leaderless periods over time, and a sweep over 100 seeds.
 
 use std::rc::Rc;
 
@@ -6,224 +6,239 @@ use describe::Time;
 use worker_api::{SampledOutcome, SeedOutcomes};
 use yew::{Callback, Html, html};
 
-use super::courses::{course, tables};
-use crate::axis::{Axis, Scale};
+use super::system_metrics::{metric_tables, time_series_chart};
+use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
 use crate::intent::Intent;
-use crate::panels::tenure_rows::truths;
-use crate::panels::tracks::has_leader;
-use crate::state::seen::Seen;
-use crate::trail::tally::{Bar, bars, seconds};
-use crate::words::digits;
-use crate::words::{Words, fill};
+use crate::panels::interval_rows::actual_rows;
+use crate::panels::tracks::has_leader_track;
+use crate::state::shared_view::SharedView;
+use crate::strings::format;
+use crate::strings::{Strings, fill};
+use crate::trace_cache::histogram::{Bucket, bucket_seconds, buckets};
 
-pub const BARS: usize = 80;
-pub const HIGH: f64 = 60.0;
-/// Bars lie this far apart; the picture is as wide as there are bars.
-pub const PITCH: f64 = 5.0;
+pub const BAR_COUNT: usize = 80;
+pub const CHART_HEIGHT: f64 = 60.0;
+/// The distance between bars, in SVG units. A chart is `BAR_COUNT * BAR_PITCH` wide.
+pub const BAR_PITCH: f64 = 5.0;
 
-/// What is counted, and how it is drawn.
-type Part = (&'static str, fn(&Bar) -> u32);
+/// A series' CSS class, and the function that reads its count.
+type Series = (&'static str, fn(&Bucket) -> u32);
 
 pub fn charts(
-    words: &'static Words,
+    strings: &'static Strings,
     driver: &Rc<Driver>,
-    seen: &Seen,
-    scale: Scale,
+    view: &SharedView,
+    scale: TimeScale,
     outcomes: Option<&SeedOutcomes>,
-    on: &Callback<Intent>,
+    on_intent: &Callback<Intent>,
 ) -> Html {
-    let now = seen.frame.at.time;
-    let axis = Axis::new(scale, &seen.timeline, now);
-    let trail = driver.trail();
-    let bars = bars(&trail, &axis, BARS);
-    let playhead = axis.at(now) * BARS as f64 * PITCH;
-    let total = |part: fn(&Bar) -> u32| bars.iter().map(part).sum::<u32>();
-    let operations: [Part; 3] =
-        [("answered", |bar| bar.answered), ("refused", |bar| bar.refused), ("unknown", |bar| bar.unknown)];
-    let (answered, refused, unknown) = (total(operations[0].1), total(operations[1].1), total(operations[2].1));
-    let counted =
-        format!("{answered} {}, {refused} {}, {unknown} {}", words.answered, words.refused_count, words.unknown_count);
-    let counted = fill(words.in_all, &[&counted]);
-    let rate = |index: usize, part: fn(&Bar) -> u32| f64::from(part(&bars[index])) / seconds(&axis, index, BARS);
-    let of_interest: Vec<f64> = (0..BARS).map(|index| rate(index, |bar| bar.messages)).collect();
-    let routine: Vec<f64> = (0..BARS).map(|index| rate(index, |bar| bar.routine)).collect();
-    let sent = format!("{} · {} {}", total(|bar| bar.messages), total(|bar| bar.routine), words.routine);
-    let sent = fill(words.in_all, &[&sent]);
+    let now = view.frame.at.time;
+    let axis = TimeAxis::new(scale, &view.timeline, now);
+    let trace = driver.trace();
+    let bars = buckets(&trace, &axis, BAR_COUNT);
+    let playhead = axis.fraction_at(now) * BAR_COUNT as f64 * BAR_PITCH;
+    let total = |series: fn(&Bucket) -> u32| bars.iter().map(series).sum::<u32>();
+    let operations: [Series; 3] =
+        [("answered", |bar| bar.ok), ("refused", |bar| bar.failed), ("unknown", |bar| bar.indeterminate)];
+    let (ok, failed, indeterminate) = (total(operations[0].1), total(operations[1].1), total(operations[2].1));
+    let operation_totals = format!(
+        "{ok} {}, {failed} {}, {indeterminate} {}",
+        strings.ok_count, strings.failed_count, strings.indeterminate_count
+    );
+    let operation_totals = fill(strings.in_total, &[&operation_totals]);
+    let rate = |index: usize, series: fn(&Bucket) -> u32| {
+        f64::from(series(&bars[index])) / bucket_seconds(&axis, index, BAR_COUNT)
+    };
+    let notable: Vec<f64> = (0..BAR_COUNT).map(|index| rate(index, |bar| bar.messages)).collect();
+    let periodic: Vec<f64> = (0..BAR_COUNT).map(|index| rate(index, |bar| bar.routine)).collect();
+    let message_totals = format!("{} · {} {}", total(|bar| bar.messages), total(|bar| bar.routine), strings.periodic);
+    let message_totals = fill(strings.in_total, &[&message_totals]);
     html! {
         <div class="charts scroll">
-            { for seen.frame.time_series.iter().map(|counted| course(counted, &axis, playhead)) }
+            { for view.frame.time_series.iter().map(|operation_totals| time_series_chart(operation_totals, &axis, playhead)) }
             <figure>
-                <figcaption class="line-head"><span>{ words.operations }</span><span class="right">{ counted.clone() }</span></figcaption>
-                { stacked(&bars, &operations, playhead, &counted) }
+                <figcaption class="line-head"><span>{ strings.operations }</span><span class="right">{ operation_totals.clone() }</span></figcaption>
+                { stacked_bar_chart(&bars, &operations, playhead, &operation_totals) }
             </figure>
-            if !seen.frame.links.is_empty() {
+            if !view.frame.links.is_empty() {
                 <figure>
-                    <figcaption class="line-head"><span>{ words.messages_a_second }</span><span class="right">{ sent.clone() }</span></figcaption>
-                    { rates(&of_interest, &routine, playhead, &sent) }
-                    <p class="caption">{ words.logarithmic }</p>
+                    <figcaption class="line-head"><span>{ strings.messages_per_second }</span><span class="right">{ message_totals.clone() }</span></figcaption>
+                    { message_rate_chart(&notable, &periodic, playhead, &message_totals) }
+                    <p class="caption">{ strings.logarithmic }</p>
                 </figure>
             }
-            if let Some(span) = seen.frame.stats.leaderless.filter(|_| has_leader(seen, &truths(&seen.timeline, seen.frame.at.time))) {
+            if let Some(span) = view.frame.stats.leaderless.filter(|_| has_leader_track(view, &actual_rows(&view.timeline, view.frame.at.time))) {
                 <figure>
-                    <figcaption class="line-head"><span>{ words.without_leader }</span><span class="right">{ digits::span_text(span) }</span></figcaption>
-                    { leaderless(seen, &axis, playhead, words) }
+                    <figcaption class="line-head"><span>{ strings.leaderless_for }</span><span class="right">{ format::duration(span) }</span></figcaption>
+                    { leaderless_chart(view, &axis, playhead, strings) }
                 </figure>
             }
             <p class="caption ends"><span>{ "0 s" }</span>
-                if axis.at(now) > 0.1 { <span class="now" style={within(&axis, now)}>{ format!("{} s", digits::stamp(now)) }</span> }
+                if axis.fraction_at(now) > 0.1 { <span class="now" style={axis_label_style(&axis, now)}>{ format!("{} s", format::timestamp(now)) }</span> }
             </p>
-            { tables(&seen.frame, false) }
-            { always(words, seen, outcomes, on) }
+            { metric_tables(&view.frame, false) }
+            { seed_sweep(strings, view, outcomes, on_intent) }
         </div>
     }
 }
 
-/// A label that stands at its time and inside the axis: at the left end it begins there, at the right end it ends there.
-fn within(axis: &Axis, time: Time) -> String {
-    format!("{};transform:translateX(-{:.1}%)", axis.left(time), axis.at(time) * 100.0)
+/// Positions a label at `time`, shifted so that it does not overflow either end of the axis.
+fn axis_label_style(axis: &TimeAxis, time: Time) -> String {
+    format!("{};transform:translateX(-{:.1}%)", axis.left_style(time), axis.fraction_at(time) * 100.0)
 }
 
-/// `peak` is what the full height stands for.
+/// The frame of a chart. `peak` labels the value at full height.
 pub fn chart(label: &str, peak: String, content: Html) -> Html {
     html! {
         <div class="plot">
-            <svg class="chart" viewBox={format!("0 0 {} {HIGH}", BARS as f64 * PITCH)} preserveAspectRatio="none" role="img" aria-label={label.to_owned()}>{ content }</svg>
+            <svg class="chart" viewBox={format!("0 0 {} {CHART_HEIGHT}", BAR_COUNT as f64 * BAR_PITCH)} preserveAspectRatio="none" role="img" aria-label={label.to_owned()}>{ content }</svg>
             <span class="peak">{ peak }</span>
         </div>
     }
 }
 
-pub fn line_at(x: f64) -> Html {
-    html! { <path class="now" d={format!("M{x:.1} 0V{HIGH}")} /> }
+pub fn playhead_line(x: f64) -> Html {
+    html! { <path class="now" d={format!("M{x:.1} 0V{CHART_HEIGHT}")} /> }
 }
 
-/// Operations upon each other: a path for each kind of ending.
-fn stacked(bars: &[Bar], parts: &[Part; 3], playhead: f64, label: &str) -> Html {
-    let all = |bar: &Bar| parts.iter().map(|(_, part)| part(bar)).sum::<u32>();
-    let most = f64::from(bars.iter().map(all).max().unwrap_or(0).max(1));
+/// Operations as stacked bars, with one path per outcome.
+fn stacked_bar_chart(bars: &[Bucket], series_list: &[Series; 3], playhead: f64, label: &str) -> Html {
+    let all = |bar: &Bucket| series_list.iter().map(|(_, series)| series(bar)).sum::<u32>();
+    let max = f64::from(bars.iter().map(all).max().unwrap_or(0).max(1));
     let mut base = vec![0.0; bars.len()];
-    let paths = parts.iter().map(|(class, part)| {
+    let paths = series_list.iter().map(|(class, series)| {
         let mut path = String::new();
         for (i, bar) in bars.iter().enumerate() {
-            let high = f64::from(part(bar)) / most * (HIGH - 4.0);
-            if high > 0.0 {
+            let height = f64::from(series(bar)) / max * (CHART_HEIGHT - 4.0);
+            if height > 0.0 {
                 path.push_str(&format!(
-                    "M{:.1} {:.1}v-{high:.1}h{}v{high:.1}z",
-                    i as f64 * PITCH,
-                    HIGH - base[i],
-                    PITCH - 1.0
+                    "M{:.1} {:.1}v-{height:.1}h{}v{height:.1}z",
+                    i as f64 * BAR_PITCH,
+                    CHART_HEIGHT - base[i],
+                    BAR_PITCH - 1.0
                 ));
-                base[i] += high;
+                base[i] += height;
             }
         }
         html! { <path class={*class} d={path} /> }
     });
     let paths: Vec<Html> = paths.collect();
-    chart(label, format!("{most}"), html! { <>{ for paths }{ line_at(playhead) }</> })
+    chart(label, format!("{max}"), html! { <>{ for paths }{ playhead_line(playhead) }</> })
 }
 
-/// Messages a second, from 1 to the most on a logarithmic scale.
-fn rates(of_interest: &[f64], routine: &[f64], playhead: f64, label: &str) -> Html {
-    let peak = of_interest.iter().chain(routine).copied().fold(10.0, f64::max);
-    let most = peak.log10();
-    let path = |rates: &[f64], shift: f64| -> String {
+/// Messages per second, on a logarithmic scale from 1 to the peak.
+fn message_rate_chart(notable: &[f64], periodic: &[f64], playhead: f64, label: &str) -> Html {
+    let peak = notable.iter().chain(periodic).copied().fold(10.0, f64::max);
+    let max = peak.log10();
+    let path = |values: &[f64], shift: f64| -> String {
         let bar = |(i, rate): (usize, &f64)| {
-            let high = (rate.max(1.0).log10() / most * (HIGH - 4.0)).max(0.0);
-            (high > 0.3).then(|| format!("M{:.1} {HIGH}v-{high:.1}h2v{high:.1}z", i as f64 * PITCH + shift))
+            let height = (rate.max(1.0).log10() / max * (CHART_HEIGHT - 4.0)).max(0.0);
+            (height > 0.3)
+                .then(|| format!("M{:.1} {CHART_HEIGHT}v-{height:.1}h2v{height:.1}z", i as f64 * BAR_PITCH + shift))
         };
-        rates.iter().enumerate().filter_map(bar).collect()
+        values.iter().enumerate().filter_map(bar).collect()
     };
     chart(
         label,
         format!("{peak:.0}/s"),
-        html! { <><path class="routine" d={path(routine, 2.0)} /><path class="answered" d={path(of_interest, 0.0)} />{ line_at(playhead) }</> },
+        html! { <><path class="routine" d={path(periodic, 2.0)} /><path class="answered" d={path(notable, 0.0)} />{ playhead_line(playhead) }</> },
     )
 }
 
-fn leaderless(seen: &Seen, axis: &Axis, playhead: f64, words: &Words) -> Html {
-    let place = |share: f64| share * BARS as f64 * PITCH;
-    let known = seen.timeline.pacing.last().map_or(seen.frame.at.time, |last| last.until);
-    // From the end of one reign to the beginning of the next.
-    let reigns = seen.timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed);
-    let begins = reigns.clone().map(|bar| bar.from).chain([known]);
-    let ends = std::iter::once(Time::ZERO).chain(reigns.map(|bar| bar.to.unwrap_or(known)));
-    let without = ends.zip(begins).filter(|(from, to)| from < to).map(|(from, to)| {
-        let (from, to) = (place(axis.at(from)), place(axis.at(to)));
+fn leaderless_chart(view: &SharedView, axis: &TimeAxis, playhead: f64, strings: &Strings) -> Html {
+    let x_of = |fraction: f64| fraction * BAR_COUNT as f64 * BAR_PITCH;
+    let known_until = view.timeline.pacing.last().map_or(view.frame.at.time, |last| last.until);
+    // A gap lasts from the end of one leader's term to the start of the next.
+    let terms = view.timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed);
+    let begins = terms.clone().map(|bar| bar.from).chain([known_until]);
+    let ends = std::iter::once(Time::ZERO).chain(terms.map(|bar| bar.to.unwrap_or(known_until)));
+    let gaps = ends.zip(begins).filter(|(from, to)| from < to).map(|(from, to)| {
+        let (from, to) = (x_of(axis.fraction_at(from)), x_of(axis.fraction_at(to)));
         html! { <path class="answered" d={format!("M{from:.1} 22h{:.1}v16h-{:.1}z", to - from, to - from)} /> }
     });
-    let without: Vec<Html> = without.collect();
+    let gaps: Vec<Html> = gaps.collect();
     chart(
-        words.without_leader,
+        strings.leaderless_for,
         String::new(),
-        html! { <><path class="base" d={format!("M0 30H{}", BARS as f64 * PITCH)} />{ for without }{ line_at(playhead) }</> },
+        html! { <><path class="base" d={format!("M0 30H{}", BAR_COUNT as f64 * BAR_PITCH)} />{ for gaps }{ playhead_line(playhead) }</> },
     )
 }
 
-/// The same schedule under a hundred seeds.
-fn always(words: &'static Words, seen: &Seen, outcomes: Option<&SeedOutcomes>, on: &Callback<Intent>) -> Html {
-    let until = digits::thousandths(seen.frame.at.time);
+/// Replays the same schedule with 100 seeds and shows the distribution of outcomes.
+fn seed_sweep(
+    strings: &'static Strings,
+    view: &SharedView,
+    outcomes: Option<&SeedOutcomes>,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let until = format::seconds_millis(view.frame.at.time);
     html! {
         <section class="always">
-            <h3>{ words.always_so }</h3>
-            <p class="dim">{ fill(words.always_note, &[&until]) }</p>
+            <h3>{ strings.sweep_title }</h3>
+            <p class="dim">{ fill(strings.sweep_note, &[&until]) }</p>
             { match outcomes {
                 Some(outcomes) if outcomes.completed < outcomes.total => html! {
                     <div class="drawer-row">
-                        <progress max={outcomes.total.to_string()} value={outcomes.completed.to_string()} aria-label={words.always_so}></progress>
+                        <progress max={outcomes.total.to_string()} value={outcomes.completed.to_string()} aria-label={strings.sweep_title}></progress>
                         <span class="mono">{ format!("{} / {}", outcomes.completed, outcomes.total) }</span>
-                        <button class="outlined" onclick={Intent::StopSample.on_click(on)}>{ words.stop }</button>
+                        <button class="outlined" onclick={Intent::StopSampling.on_click(on_intent)}>{ strings.stop }</button>
                     </div>
                 },
-                _ => html! { <button class="outlined" onclick={Intent::Sample.on_click(on)}>{ words.run_hundred }</button> },
+                _ => html! { <button class="outlined" onclick={Intent::StartSampling.on_click(on_intent)}>{ strings.sweep_start }</button> },
             } }
-            if let Some(outcomes) = outcomes { { distribution(words, outcomes, on) } }
+            if let Some(outcomes) = outcomes { { outcome_distribution(strings, outcomes, on_intent) } }
         </section>
     }
 }
 
-fn distribution(words: &'static Words, outcomes: &SeedOutcomes, on: &Callback<Intent>) -> Html {
-    let whole = f64::from(outcomes.completed.max(1));
+fn outcome_distribution(strings: &'static Strings, outcomes: &SeedOutcomes, on_intent: &Callback<Intent>) -> Html {
+    let total = f64::from(outcomes.completed.max(1));
     let quantile =
-        |share: usize| outcomes.leaderless.get((outcomes.leaderless.len().max(1) - 1) * share / 100).copied();
+        |percentile: usize| outcomes.leaderless.get((outcomes.leaderless.len().max(1) - 1) * percentile / 100).copied();
     html! {
         <>
             <ul class="outcomes">
                 { for outcomes.outcomes.iter().map(|outcome| {
                     let seed = outcome.seed;
-                    let bad = !outcome.violated.is_empty() || outcome.has_lost_write;
+                    let is_bad = !outcome.violated.is_empty() || outcome.has_lost_write;
                     html! {
-                        <li class={bad.then_some("bad")}>
-                            <span class="share" style={format!("width:{:.1}%", f64::from(outcome.count) / whole * 100.0)} aria-hidden="true"></span>
-                            <b>{ outcome.count }</b><span>{ says(words, outcome) }</span>
-                            <button class="plain" onclick={Intent::Set(format!("option jitter on\nseed {seed}")).on_click(on)}>{ fill(words.show_seed, &[&seed]) }</button>
+                        <li class={is_bad.then_some("bad")}>
+                            <span class="share" style={format!("width:{:.1}%", f64::from(outcome.count) / total * 100.0)} aria-hidden="true"></span>
+                            <b>{ outcome.count }</b><span>{ describe_outcome(strings, outcome) }</span>
+                            <button class="plain" onclick={Intent::ChangeSetting(format!("option jitter on\nseed {seed}")).on_click(on_intent)}>{ fill(strings.show_seed, &[&seed]) }</button>
                         </li>
                     }
                 }) }
             </ul>
-            if let (Some(least), Some(middle), Some(most)) = (quantile(0), quantile(50), quantile(100)) {
-                <p class="dim">{ fill(words.leaderless_spread, &[&digits::span_text(least), &digits::span_text(middle), &digits::span_text(most)]) }</p>
+            if let (Some(min), Some(median), Some(max)) = (quantile(0), quantile(50), quantile(100)) {
+                <p class="dim">{ fill(strings.leaderless_spread, &[&format::duration(min), &format::duration(median), &format::duration(max)]) }</p>
             }
         </>
     }
 }
 
-/// `claims hold, n5 leads, somebody waits`
-fn says(words: &Words, outcome: &SampledOutcome) -> String {
+/// Describes an outcome, such as `no violation, n5 leads, still waiting`.
+fn describe_outcome(strings: &Strings, outcome: &SampledOutcome) -> String {
     let mut parts = Vec::new();
     if outcome.violated.is_empty() {
-        parts.push(words.all_hold.to_owned());
+        parts.push(strings.no_violation.to_owned());
     } else {
-        parts.push(format!("{}{}{}", words.broken, words.colon, outcome.violated.join(words.listed)));
+        parts.push(format!(
+            "{}{}{}",
+            strings.property_violated,
+            strings.colon,
+            outcome.violated.join(strings.list_separator)
+        ));
     }
     if outcome.has_lost_write {
-        parts.push(words.writes_lost.to_owned());
+        parts.push(strings.writes_lost.to_owned());
     }
     if let Some(leader) = &outcome.leader {
-        parts.push(fill(words.leads, &[leader]));
+        parts.push(fill(strings.leads, &[leader]));
     }
     if outcome.has_waiter {
-        parts.push(words.somebody_waits.to_owned());
+        parts.push(strings.still_waiting.to_owned());
     }
-    parts.join(words.comma)
+    parts.join(strings.comma)
 }

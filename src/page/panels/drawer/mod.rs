@@ -1,16 +1,16 @@
-//! The drawer: one view at a time, beside the stage.
+//! The drawer next to the stage. It shows one view at a time.
 
-mod branch_name;
+mod branch_name_editor;
 mod branch_tree;
 mod canvas;
 mod charts;
-pub mod courses;
+pub mod system_metrics;
 mod diagram;
 mod events;
 pub mod history;
-mod hunt;
+mod fuzz;
 mod logs;
-mod promises;
+mod properties;
 mod script;
 
 use std::rc::Rc;
@@ -21,97 +21,97 @@ use worker_api::history::HistoryView;
 use yew::{Callback, Html, html};
 
 use super::icon;
-use super::transport::{view_name, views};
+use super::playback_controls::{drawer_tabs, drawer_view_name};
 use crate::driver::Driver;
 use crate::intent::Intent;
-use crate::present::unanswered;
-use crate::state::seen::Seen;
-use crate::state::{DrawerView, State};
+use crate::projector::history_at;
+use crate::state::shared_view::SharedView;
+use crate::state::{AppState, DrawerView};
 use branch_tree::branch_tree;
 use charts::charts;
 use diagram::Diagram;
 use events::Events;
-use history::{History, exhibit, opener};
-use hunt::Hunt;
+use fuzz::FuzzPanel;
+use history::{HistoryPanel, imported_history_view, open_history_button};
 use logs::logs;
-use promises::promises;
-use script::Script;
+use properties::property_list;
+use script::ScriptEditor;
 
 pub fn drawer(
     driver: &Rc<Driver>,
-    state: &State,
-    seen: Option<&Seen>,
-    view: DrawerView,
-    on: &Callback<Intent>,
+    state: &AppState,
+    view: Option<&SharedView>,
+    drawer_view: DrawerView,
+    on_intent: &Callback<Intent>,
 ) -> Html {
-    let words = state.words;
-    // What is fetched part by part is drawn anew with each part.
-    let version = driver.trail().version();
+    let strings = state.strings;
+    // The trace loads in chunks, and each chunk renders its views again.
+    let version = driver.trace().version();
     html! {
-        <section class="drawer" tabindex="-1" aria-label={view_name(view, words)}>
+        <section class="drawer" tabindex="-1" aria-label={drawer_view_name(drawer_view, strings)}>
             <div class="drawer-head">
-                { views(words, Some(view), on) }<span class="spread"></span>
-                <button class="plain" aria-label={words.close} title="Esc" onclick={Intent::CloseDrawer.on_click(on)}>{ icon("cross") }</button>
+                { drawer_tabs(strings, Some(drawer_view), on_intent) }<span class="spread"></span>
+                <button class="plain" aria-label={strings.close} title="Esc" onclick={Intent::CloseDrawer.on_click(on_intent)}>{ icon("cross") }</button>
             </div>
-            { match (view, seen) {
-                (DrawerView::Script, seen) => html! {
-                    <Script {words} script={state.script.clone()} draft={state.draft.clone()} problem={state.script_problem.clone()} catalog={state.catalog.clone()} seen={seen.cloned()} on={on.clone()} />
+            { match (drawer_view, view) {
+                (DrawerView::Script, view) => html! {
+                    <ScriptEditor {strings} script={state.script.clone()} draft={state.draft.clone()} diagnostic={state.script_error.clone()} catalog={state.catalog.clone()} view={view.cloned()} on_intent={on_intent.clone()} />
                 },
-                // A recording waits for no run.
+                // An imported history can be shown before a run has loaded.
                 (DrawerView::History, None) => {
-                    state.exhibit.as_ref().map(|shown| exhibit(driver, state, shown, on)).unwrap_or_default()
+                    state.imported_history.as_ref().map(|imported| imported_history_view(driver, state, imported, on_intent)).unwrap_or_default()
                 }
                 (_, None) => Html::default(),
-                (DrawerView::Promises, Some(seen)) => promises(words, seen, on),
-                (DrawerView::Logs, Some(seen)) => logs(words, seen, on),
-                (DrawerView::Diagram, Some(seen)) => html! {
-                    <Diagram {words} driver={driver.clone()} seen={seen.clone()} scale={state.scale} event={state.event} {version}
-                        course={driver.course()} on={on.clone()} />
+                (DrawerView::Properties, Some(view)) => property_list(strings, view, on_intent),
+                (DrawerView::Logs, Some(view)) => logs(strings, view, on_intent),
+                (DrawerView::Diagram, Some(view)) => html! {
+                    <Diagram {strings} driver={driver.clone()} view={view.clone()} scale={state.scale} event={state.selected_event} {version}
+                        operation_trace={driver.operation_trace()} on_intent={on_intent.clone()} />
                 },
-                (DrawerView::Events, Some(seen)) => html! {
-                    <Events {words} driver={driver.clone()} seen={seen.clone()} event={state.event} {version} on={on.clone()} />
+                (DrawerView::Events, Some(view)) => html! {
+                    <Events {strings} driver={driver.clone()} view={view.clone()} event={state.selected_event} {version} on_intent={on_intent.clone()} />
                 },
-                (DrawerView::Charts, Some(seen)) => charts(words, driver, seen, state.scale, state.outcomes.as_deref(), on),
-                (DrawerView::Hunt, Some(seen)) => html! {
-                    <Hunt {words} seen={seen.clone()} catalog={state.catalog.clone()} hunted={state.hunted.clone()} on={on.clone()} />
+                (DrawerView::Charts, Some(view)) => charts(strings, driver, view, state.scale, state.outcomes.as_deref(), on_intent),
+                (DrawerView::Fuzzer, Some(view)) => html! {
+                    <FuzzPanel {strings} view={view.clone()} catalog={state.catalog.clone()} progress={state.fuzz_progress.clone()} on_intent={on_intent.clone()} />
                 },
-                (DrawerView::Branches, Some(seen)) => branch_tree(words, seen, state.comparison.as_deref(), on),
-                (DrawerView::History, Some(seen)) => history(driver, state, seen, on),
+                (DrawerView::Branches, Some(view)) => branch_tree(strings, view, state.comparison.as_deref(), on_intent),
+                (DrawerView::History, Some(view)) => history_tab(driver, state, view, on_intent),
             } }
         </section>
     }
 }
 
-/// The run's own, or the recorded one that was opened.
-fn history(driver: &Rc<Driver>, state: &State, seen: &Seen, on: &Callback<Intent>) -> Html {
-    let words = state.words;
+/// Shows the imported history if there is one, and otherwise the run's.
+fn history_tab(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_intent: &Callback<Intent>) -> Html {
+    let strings = state.strings;
     html! {
         <>
-            { match (&state.exhibit, &state.hearing) {
-                (Some(shown), _) => exhibit(driver, state, shown, on),
-                (None, Some(hearing)) => html! {
-                    <History {words} driver={driver.clone()} seen={seen.clone()} hearing={heard(hearing, state, seen)} is_run=true
-                        followed={driver.course().map(|course| (course.id, course.asked.at))}
-                        scale={state.scale} hides={state.present} on={on.clone()} />
+            { match (&state.imported_history, &state.history) {
+                (Some(imported), _) => imported_history_view(driver, state, imported, on_intent),
+                (None, Some(history)) => html! {
+                    <HistoryPanel {strings} driver={driver.clone()} view={view.clone()} history={visible_history(history, state, view)} is_run=true
+                        selected_operation={driver.operation_trace().map(|operation| (operation.id, operation.invocation.at))}
+                        scale={state.scale} hides_future={state.is_presenting} on_intent={on_intent.clone()} />
                 },
-                (None, None) => html! { <p class="dim pad" role="status">{ words.still_reading }</p> },
+                (None, None) => html! { <p class="dim pad" role="status">{ strings.loading }</p> },
             } }
-            if !state.present { { opener(words, on) } }
+            if !state.is_presenting { { open_history_button(strings, on_intent) } }
         </>
     }
 }
 
-fn heard(hearing: &Rc<HistoryView>, state: &State, seen: &Seen) -> Rc<HistoryView> {
-    if state.present { Rc::new(unanswered(hearing, seen.frame.at)) } else { hearing.clone() }
+fn visible_history(history: &Rc<HistoryView>, state: &AppState, view: &SharedView) -> Rc<HistoryView> {
+    if state.is_presenting { Rc::new(history_at(history, view.frame.at)) } else { history.clone() }
 }
 
-/// Where the names of the views have no room beside each other, the open one is scrolled to.
-pub fn show_open_view() {
+/// Centers the open view's tab, for screens too narrow for all tabs.
+pub fn scroll_to_open_tab() {
     let open = gloo::utils::document().query_selector(".drawer-head [aria-pressed='true']").ok().flatten();
     let Some(open) = open.and_then(|open| open.dyn_into::<HtmlElement>().ok()) else { return };
-    if let Some(views) = open.parent_element() {
-        let first = views.first_element_child().and_then(|first| first.dyn_into::<HtmlElement>().ok());
+    if let Some(tabs) = open.parent_element() {
+        let first = tabs.first_element_child().and_then(|first| first.dyn_into::<HtmlElement>().ok());
         let before = open.offset_left() - first.map_or(0, |first| first.offset_left());
-        views.set_scroll_left(before + open.offset_width() / 2 - views.client_width() / 2);
+        tabs.set_scroll_left(before + open.offset_width() / 2 - tabs.client_width() / 2);
     }
 }

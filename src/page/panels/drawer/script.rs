@@ -1,4 +1,4 @@
-//! The branch as a script, to read and to edit. A mistake is shown at its place, and the text is kept.
+//! The Script view: an editor for the current branch's script. An error is marked at its location and keeps the draft.
 
 use std::rc::Rc;
 
@@ -8,49 +8,49 @@ use web_sys::{Element, HtmlTextAreaElement};
 use worker_api::{Diagnostic, SystemInfo, Vocabulary};
 use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
-use crate::browser::fragment::text_address;
+use crate::browser::fragment::text_data_url;
 use crate::intent::Intent;
+use crate::panels::diagnostic::diagnostic_view;
 use crate::panels::icon;
-use crate::panels::trouble::trouble;
-use crate::state::seen::Seen;
-use crate::words::Words;
-use crate::words::digits;
+use crate::state::shared_view::SharedView;
+use crate::strings::Strings;
+use crate::strings::format;
 
 #[derive(Properties, PartialEq)]
-pub struct ScriptProps {
-    pub words: &'static Words,
+pub struct ScriptEditorProps {
+    pub strings: &'static Strings,
     pub script: Rc<str>,
     pub draft: Option<Rc<str>>,
-    pub problem: Option<Diagnostic>,
+    pub diagnostic: Option<Diagnostic>,
     pub catalog: Option<Rc<Vec<SystemInfo>>>,
-    pub seen: Option<Seen>,
-    pub on: Callback<Intent>,
+    pub view: Option<SharedView>,
+    pub on_intent: Callback<Intent>,
 }
 
 #[component]
-pub fn Script(props: &ScriptProps) -> Html {
-    let ScriptProps { words, script, draft, problem, catalog, seen, on } = props;
+pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
+    let ScriptEditorProps { strings, script, draft, diagnostic, catalog, view, on_intent } = props;
     let text = draft.as_deref().unwrap_or(script).to_string();
-    let edit = on.reform(|event: InputEvent| {
-        Intent::Draft(Some(event.target_unchecked_into::<HtmlTextAreaElement>().value().into()))
+    let edit = on_intent.reform(|event: InputEvent| {
+        Intent::SetDraft(Some(event.target_unchecked_into::<HtmlTextAreaElement>().value().into()))
     });
     let run = {
         let text = text.clone();
-        Intent::RunScript(text.clone()).on_click(on)
+        Intent::RunScript(text.clone()).on_click(on_intent)
     };
     let editor = use_node_ref();
     {
         let editor = editor.clone();
-        use_effect_with(problem.as_ref().map(|problem| problem.line), move |line| {
+        use_effect_with(diagnostic.as_ref().map(|diagnostic| diagnostic.line), move |line| {
             if let (Some(line), Some(editor)) = (line, editor.cast::<Element>()) {
-                show_line(&editor, *line);
+                scroll_to_line(&editor, *line);
             }
         });
     }
     let lines = text.lines().count().max(1) + usize::from(text.ends_with('\n'));
-    let wrong = problem.as_ref().filter(|problem| problem.line > 0);
-    let spot = wrong.map(|problem| {
-        let (line, column) = (problem.line - 1, problem.column.max(1) - 1);
+    let located = diagnostic.as_ref().filter(|diagnostic| diagnostic.line > 0);
+    let error_marker = located.map(|diagnostic| {
+        let (line, column) = (diagnostic.line - 1, diagnostic.column.max(1) - 1);
         html! {
             <>
                 <i class="wrong-line" style={format!("top:calc({line} * var(--row))")}></i>
@@ -60,58 +60,59 @@ pub fn Script(props: &ScriptProps) -> Html {
     });
     html! {
         <div class="script">
-            <p class="note">{ words.script_note }</p>
+            <p class="note">{ strings.script_note }</p>
             <div class="editor" ref={editor}>
                 <pre class="numbers" aria-hidden="true">{ (1..=lines).map(|n| format!("{n}\n")).collect::<String>() }</pre>
                 <div class="text">
-                    { spot }
-                    <textarea aria-label={words.script_label} rows={(lines + 1).to_string()} spellcheck="false" autocapitalize="off" autocomplete="off"
-                        wrap="off" value={text} oninput={edit} aria-invalid={if problem.is_some() { "true" } else { "false" }} />
+                    { error_marker }
+                    <textarea aria-label={strings.script_label} rows={(lines + 1).to_string()} spellcheck="false" autocapitalize="off" autocomplete="off"
+                        wrap="off" value={text} oninput={edit} aria-invalid={if diagnostic.is_some() { "true" } else { "false" }} />
                 </div>
             </div>
-            if let Some(problem) = problem { { trouble(words, problem) } }
-            { without_effect(seen.as_ref()) }
-            { seen.as_ref().zip(catalog.as_ref()).map(|(seen, catalog)| vocabulary(words, &seen.run.system, catalog)) }
+            if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }
+            { no_effect_list(view.as_ref()) }
+            { view.as_ref().zip(catalog.as_ref()).map(|(view, catalog)| script_reference(strings, &view.run.system, catalog)) }
             <div class="drawer-foot">
-                <button class="primary" onclick={run}>{ words.run }</button>
-                if draft.is_some() { <button class="outlined" onclick={Intent::Draft(None).on_click(on)}>{ words.revert }</button> }
+                <button class="primary" onclick={run}>{ strings.run }</button>
+                if draft.is_some() { <button class="outlined" onclick={Intent::SetDraft(None).on_click(on_intent)}>{ strings.revert }</button> }
                 <span class="spread"></span>
-                <a class="plain" download="script.txt" href={text_address(script)}>{ icon("download") }{ words.download_script }</a>
-                <button class="plain" onclick={Intent::Transcript.on_click(on)}>{ icon("download") }{ words.download_transcript }</button>
+                <a class="plain" download="script.txt" href={text_data_url(script)}>{ icon("download") }{ strings.download_script }</a>
+                <button class="plain" onclick={Intent::DownloadTranscript.on_click(on_intent)}>{ icon("download") }{ strings.download_transcript }</button>
             </div>
         </div>
     }
 }
 
-/// Scrolls a line into sight, to the middle where it is out of it.
-fn show_line(editor: &Element, line: u32) {
-    let rows = editor.scroll_height() / editor.query_selector("textarea").ok().flatten().map_or(1, rows_of).max(1);
-    let (top, high) = (rows * line.saturating_sub(1) as i32, editor.client_height());
-    if top < editor.scroll_top() || top + 2 * rows > editor.scroll_top() + high {
-        editor.set_scroll_top(top - high / 2);
+/// Centers `line` in the editor, unless it is already visible.
+fn scroll_to_line(editor: &Element, line: u32) {
+    let row_height =
+        editor.scroll_height() / editor.query_selector("textarea").ok().flatten().map_or(1, row_count).max(1);
+    let (top, height) = (row_height * line.saturating_sub(1) as i32, editor.client_height());
+    if top < editor.scroll_top() || top + 2 * row_height > editor.scroll_top() + height {
+        editor.set_scroll_top(top - height / 2);
     }
 }
 
-fn rows_of(text: Element) -> i32 {
+fn row_count(text: Element) -> i32 {
     text.unchecked_into::<HtmlTextAreaElement>().rows() as i32
 }
 
 /// The client commands, milestones, invariants and options of a system, each as an example line.
-fn vocabulary(words: &Words, system: &str, catalog: &[SystemInfo]) -> Html {
+fn script_reference(strings: &Strings, system: &str, catalog: &[SystemInfo]) -> Html {
     let Some(card) = catalog.iter().find(|card| card.name == system) else { return Html::default() };
-    let Vocabulary { commands, milestones, properties: claims, options, .. } = &card.vocabulary;
-    let said =
-        [("", commands, ""), ("until ", milestones, ""), ("expect ", claims, " holds"), ("option ", options, "")];
-    let row = |before: &str, (word, means): &(String, Text), after: &str| {
-        html! { <li><code>{ format!("{before}{word}{after}") }</code><span>{ means.as_str() }</span></li> }
+    let Vocabulary { commands, milestones, properties, options, .. } = &card.vocabulary;
+    let sections =
+        [("", commands, ""), ("until ", milestones, ""), ("expect ", properties, " holds"), ("option ", options, "")];
+    let row = |before: &str, (name, meaning): &(String, Text), after: &str| {
+        html! { <li><code>{ format!("{before}{name}{after}") }</code><span>{ meaning.as_str() }</span></li> }
     };
-    let rows = said.into_iter().flat_map(|(before, all, after)| all.iter().map(move |one| row(before, one, after)));
-    html! { <details class="vocabulary"><summary>{ words.vocabulary }</summary><ul>{ for rows }</ul></details> }
+    let rows = sections.into_iter().flat_map(|(before, all, after)| all.iter().map(move |one| row(before, one, after)));
+    html! { <details class="vocabulary"><summary>{ strings.script_reference }</summary><ul>{ for rows }</ul></details> }
 }
 
-/// Lines that changed nothing stay in the script, and say why.
-fn without_effect(seen: Option<&Seen>) -> Html {
-    let entries = seen.map(|seen| seen.schedule.iter().filter(|entry| entry.no_effect.is_some()).collect::<Vec<_>>());
+/// Lists the last commands that had no effect, with the reasons. They stay in the script.
+fn no_effect_list(view: Option<&SharedView>) -> Html {
+    let entries = view.map(|view| view.schedule.iter().filter(|entry| entry.no_effect.is_some()).collect::<Vec<_>>());
     let entries = entries.unwrap_or_default();
     if entries.is_empty() {
         return Html::default();
@@ -119,7 +120,7 @@ fn without_effect(seen: Option<&Seen>) -> Html {
     html! {
         <ul class="no-effect">
             { for entries.iter().rev().take(4).map(|entry| html! {
-                <li><code>{ format!("{}  {}", digits::stamp(entry.at.time), entry.line) }</code><span>{ entry.no_effect.as_deref() }</span></li>
+                <li><code>{ format!("{}  {}", format::timestamp(entry.at.time), entry.line) }</code><span>{ entry.no_effect.as_deref() }</span></li>
             }) }
         </ul>
     }

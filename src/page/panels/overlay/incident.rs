@@ -1,4 +1,4 @@
-//! A page about an incident in the making: its title and what is noted at which instant.
+//! The editor for an incident report: its title, and notes at chosen times.
 
 use std::rc::Rc;
 
@@ -8,53 +8,53 @@ use yew::{AttrValue, Callback, Html, Properties, TargetCast, component, html, us
 
 use crate::intent::Intent;
 use crate::panels::field::Field;
-use crate::state::seen::Seen;
-use crate::words::{Words, digits};
+use crate::state::shared_view::SharedView;
+use crate::strings::{Strings, format};
 
 #[derive(Properties, PartialEq)]
-pub struct IncidentsProps {
-    pub words: &'static Words,
-    pub seen: Seen,
-    /// As it is called; without a name, as the run.
+pub struct IncidentEditorProps {
+    pub strings: &'static Strings,
+    pub view: SharedView,
+    /// If empty, the run's title is used.
     pub title: Rc<str>,
-    pub on: Callback<Intent>,
+    pub on_intent: Callback<Intent>,
 }
 
 #[component]
-pub fn Incidents(props: &IncidentsProps) -> Html {
-    let IncidentsProps { words, seen, title, on } = props;
+pub fn IncidentEditor(props: &IncidentEditorProps) -> Html {
+    let IncidentEditorProps { strings, view, title, on_intent } = props;
     let note = use_state_eq(String::new);
     let add = {
-        let (on, note) = (on.clone(), note.clone());
+        let (on_intent, note) = (on_intent.clone(), note.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            // A line of script ends a text by the quotation mark.
+            // A straight quotation mark would end the script's string.
             let text = note.trim().replace('"', "\u{201d}");
             if !text.is_empty() {
-                on.emit(Intent::Act(format!("say \"{text}\"")));
+                on_intent.emit(Intent::RunCommand(format!("say \"{text}\"")));
                 note.set(String::new());
             }
         })
     };
-    let typed = {
+    let on_input = {
         let note = note.setter();
         Callback::from(move |event: InputEvent| note.set(event.target_unchecked_into::<HtmlInputElement>().value()))
     };
-    let name = on.reform(Intent::NameIncident);
-    let called = if title.is_empty() { seen.run.caption.to_string() } else { title.to_string() };
-    let noted = seen.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Caption);
+    let rename = on_intent.reform(Intent::SetIncidentTitle);
+    let shown_title = if title.is_empty() { view.run.caption.to_string() } else { title.to_string() };
+    let notes = view.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Caption);
     html! {
         <>
-            <p class="dim">{ words.incident_note }</p>
-            <label class="option"><span>{ words.incident_title }</span><Field value={AttrValue::from(called)} on={name} /></label>
+            <p class="dim">{ strings.incident_note }</p>
+            <label class="option"><span>{ strings.incident_title }</span><Field value={AttrValue::from(shown_title)} on_submit={rename} /></label>
             <form onsubmit={add}>
-                <label for="incident-note">{ words.note_here }</label>
-                <div class="line"><input id="incident-note" value={(*note).clone()} oninput={typed} autocomplete="off" /><button class="outlined">{ words.add_note }</button></div>
+                <label for="incident-note">{ strings.note_here }</label>
+                <div class="line"><input id="incident-note" value={(*note).clone()} oninput={on_input} autocomplete="off" /><button class="outlined">{ strings.add_note }</button></div>
             </form>
-            <ol class="stops">{ for noted.map(|mark| html! {
-                <li><button class="go" onclick={Intent::Seek(mark.at).on_click(on)}><code>{ format!("{} s", digits::stamp(mark.at.time)) }</code><span>{ mark.text.replace('`', "") }</span></button></li>
+            <ol class="stops">{ for notes.map(|mark| html! {
+                <li><button class="go" onclick={Intent::Seek(mark.at).on_click(on_intent)}><code>{ format!("{} s", format::timestamp(mark.at.time)) }</code><span>{ mark.text.replace('`', "") }</span></button></li>
             }) }</ol>
-            <div class="panel-actions"><button class="primary" onclick={Intent::SaveIncident.on_click(on)}>{ words.save_page }</button></div>
+            <div class="panel-actions"><button class="primary" onclick={Intent::SaveIncident.on_click(on_intent)}>{ strings.save_report }</button></div>
         </>
     }
 }

@@ -1,92 +1,92 @@
-//! What the bar's first button opens: the scenarios, and on a phone whatever has no room elsewhere.
+//! The main menu: the scenarios and, on a phone, the controls that do not fit elsewhere.
 
 use std::rc::Rc;
 
 use worker_api::SystemInfo;
 use yew::{AttrValue, Callback, Html, html};
 
-use super::scenarios::Scenarios;
-use crate::axis::Scale;
+use super::scenarios::ScenarioMenu;
+use crate::axis::TimeScale;
 use crate::browser::fragment;
-use crate::driver::playback::Tempo;
+use crate::driver::playback::PlaybackSpeed;
 use crate::intent::Intent;
 use crate::panels::icon;
-use crate::panels::transport::{RunUntil, axis, measuring, pace, views};
-use crate::state::measure::Cursors;
-use crate::state::seen::Seen;
+use crate::panels::playback_controls::{RunUntil, drawer_tabs, measure_button, playback_mode_selector, scale_selector};
+use crate::state::cursors::Cursors;
+use crate::state::shared_view::SharedView;
 use crate::state::{DrawerView, Panel};
-use crate::words::Words;
+use crate::strings::Strings;
 
-/// How time goes by and how it is drawn.
+/// The playback and timeline settings that the phone's menu shows.
 #[derive(Clone, Copy, PartialEq)]
-pub struct Timing {
-    pub tempo: Tempo,
-    pub scale: Scale,
+pub struct TimeControls {
+    pub speed: PlaybackSpeed,
+    pub scale: TimeScale,
     pub cursors: Option<Cursors>,
 }
 
-/// The system and the scenario that are open.
-fn present(seen: &Seen) -> (AttrValue, AttrValue) {
-    (seen.run.system.clone().into(), seen.run.scenario.clone().into())
+/// Returns the names of the open system and scenario.
+fn open_scenario(view: &SharedView) -> (AttrValue, AttrValue) {
+    (view.run.system.clone().into(), view.run.scenario.clone().into())
 }
 
-/// What one of two runs can be.
-pub fn paired_menu(
-    words: &'static Words,
+/// The menu of one side-by-side pane, which has only the scenarios.
+pub fn side_by_side_menu(
+    strings: &'static Strings,
     catalog: Option<&Rc<Vec<SystemInfo>>>,
-    seen: Option<&Seen>,
-    on: &Callback<Intent>,
+    view: Option<&SharedView>,
+    on_intent: &Callback<Intent>,
 ) -> Html {
     let scenarios = catalog.map(|catalog| {
-        html! { <Scenarios {words} catalog={catalog.clone()} present={seen.map(present)} closed=false on={on.clone()} /> }
+        html! { <ScenarioMenu {strings} catalog={catalog.clone()} current={view.map(open_scenario)} is_collapsed=false on_intent={on_intent.clone()} /> }
     });
     scenarios.unwrap_or_default()
 }
 
 pub fn menu(
-    words: &'static Words,
+    strings: &'static Strings,
     catalog: Option<&Rc<Vec<SystemInfo>>>,
-    seen: Option<&Seen>,
-    Timing { tempo, scale, cursors }: Timing,
+    view: Option<&SharedView>,
+    TimeControls { speed, scale, cursors }: TimeControls,
     drawer: Option<DrawerView>,
-    narrow: bool,
-    on: &Callback<Intent>,
+    is_narrow: bool,
+    on_intent: &Callback<Intent>,
 ) -> Html {
-    // What shows on the timeline is to be seen.
-    let leave = {
-        let on = on.clone();
+    // Controls that affect the timeline close the menu, which would hide their effect.
+    let emit_and_close = {
+        let on_intent = on_intent.clone();
         Callback::from(move |intent| {
-            on.emit(intent);
-            on.emit(Intent::ClosePanel);
+            on_intent.emit(intent);
+            on_intent.emit(Intent::ClosePanel);
         })
     };
     html! {
         <>
             if let Some(catalog) = catalog {
-                <Scenarios {words} catalog={catalog.clone()} present={seen.map(present)} closed={narrow} on={on.clone()} />
+                <ScenarioMenu {strings} catalog={catalog.clone()} current={view.map(open_scenario)} is_collapsed={is_narrow} on_intent={on_intent.clone()} />
             }
-            if narrow {
+            if is_narrow {
                 <div class="menu-foot">
-                    { views(words, drawer, on) }
-                    { pace(words, tempo, on) }
+                    { drawer_tabs(strings, drawer, on_intent) }
+                    { playback_mode_selector(strings, speed, on_intent) }
                 </div>
                 <div class="menu-foot">
-                    { axis(words, scale, &leave) }
-                    { measuring(words, seen, cursors, html! { { words.measure } }, &leave) }
-                    if let Some(seen) = seen { <RunUntil {words} seen={seen.clone()} on={leave.clone()} /> }
+                    { scale_selector(strings, scale, &emit_and_close) }
+                    { measure_button(strings, view, cursors, html! { { strings.measure } }, &emit_and_close) }
+                    if let Some(view) = view { <RunUntil {strings} view={view.clone()} on_intent={emit_and_close.clone()} /> }
                 </div>
             }
             <div class="menu-foot">
-                if narrow {
-                    <button class="outlined" onclick={Intent::Open(Panel::Setup).on_click(on)}>{ icon("sliders") }{ words.setup }</button>
-                    <button class="outlined" onclick={leave.reform(|_| Intent::Present)}>{ icon("present") }{ words.present }</button>
+                if is_narrow {
+                    <button class="outlined" onclick={Intent::TogglePanel(Panel::Settings).on_click(on_intent)}>{ icon("sliders") }{ strings.options }</button>
+                    <button class="outlined" onclick={emit_and_close.reform(|_| Intent::TogglePresenting)}>{ icon("present") }{ strings.present }</button>
                 }
-                <a class="outlined" href={fragment::bare() + "#both"}>{ words.side_by_side }</a>
-                <button class="outlined" onclick={Intent::Open(Panel::Lecture).on_click(on)}>{ words.lecture }</button>
-                <button class="outlined" onclick={Intent::Open(Panel::Incident).on_click(on)}>{ words.incident }</button>
-                <button class="outlined" lang={words.other().language_tag} onclick={Intent::Language.on_click(on)}>{ words.other_language }</button>
-                <button class="outlined" onclick={Intent::Theme.on_click(on)}>{ icon("theme") }{ words.theme }</button>
-                <button class="outlined" onclick={Intent::Open(Panel::Keys).on_click(on)}>{ words.keys }</button>
+                <a class="outlined" href={fragment::path() + "#both"}>{ strings.side_by_side }</a>
+                <button class="outlined" onclick={Intent::TogglePanel(Panel::Presentation).on_click(on_intent)}>{ strings.presentation }</button>
+                <button class="outlined" onclick={Intent::TogglePanel(Panel::Incident).on_click(on_intent)}>{ strings.incident }</button>
+                <button class="outlined" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
+                <button class="outlined" onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }{ strings.theme }</button>
+                <button class="outlined" onclick={Intent::TogglePanel(Panel::Shortcuts).on_click(on_intent)}>{ strings.keys }</button>
             </div>
         </>
     }

@@ -1,13 +1,13 @@
-//! What lies over the page for a while: the menu, the options, the keys, a line to type. One at a time; Esc closes it.
+//! Modal dialogs: the menu, the options, the help and others. At most one is open, and Escape closes it.
 
 mod incident;
-mod keys;
-mod lecture;
+mod help;
+mod presentation_editor;
 mod menu;
 mod scenarios;
-mod setup;
+mod options;
 mod workload;
-mod write;
+mod command;
 
 use std::rc::Rc;
 
@@ -17,57 +17,68 @@ use worker_api::recording_link::is_recording_link;
 use worker_api::{Diagnostic, SystemInfo};
 use yew::{Callback, Html, Properties, component, html, use_effect_with, use_node_ref};
 
-use super::about::about;
+use super::about::about_panel;
 use super::icon;
-use crate::hooks::{use_focus_back, use_media};
+use crate::hooks::{use_focus_restore, use_media_query};
 use crate::intent::Intent;
-use crate::lecture::Lecture;
-use crate::present::Qr;
-use crate::state::seen::Seen;
+use crate::presentation::Presentation;
+use crate::projector::QrCode;
+use crate::state::shared_view::SharedView;
 use crate::state::{DrawerView, Panel};
-use crate::words::Words;
-use incident::Incidents;
-use keys::Keys;
-use lecture::Lectures;
-pub use menu::Timing;
-use menu::{menu, paired_menu};
-use setup::setup;
-use write::Write;
+use crate::strings::Strings;
+use command::CommandForm;
+use help::Help;
+use incident::IncidentEditor;
+pub use menu::TimeControls;
+use menu::{menu, side_by_side_menu};
+use options::options_panel;
+use presentation_editor::PresentationEditor;
 
 #[derive(Properties, PartialEq)]
 pub struct OverlayProps {
-    pub words: &'static Words,
+    pub strings: &'static Strings,
     pub panel: Option<Panel>,
     pub catalog: Option<Rc<Vec<SystemInfo>>>,
-    pub seen: Option<Seen>,
-    pub problem: Option<Diagnostic>,
-    pub lecture: Rc<Lecture>,
-    /// What the page about an incident is called.
-    pub incident: Rc<str>,
-    pub timing: Timing,
+    pub view: Option<SharedView>,
+    pub diagnostic: Option<Diagnostic>,
+    pub presentation: Rc<Presentation>,
+    /// The title of the incident report.
+    pub incident_title: Rc<str>,
+    pub time_controls: TimeControls,
     pub drawer: Option<DrawerView>,
-    pub narrow: bool,
-    /// There is another run beside this one.
+    pub is_narrow: bool,
     #[prop_or_default]
-    pub paired: bool,
-    pub on: Callback<Intent>,
+    pub is_side_by_side: bool,
+    pub on_intent: Callback<Intent>,
 }
 
 #[component]
 pub fn Overlay(props: &OverlayProps) -> Html {
-    let OverlayProps { words, panel, catalog, seen, problem, lecture, incident, timing, drawer, narrow, paired, on } =
-        props;
+    let OverlayProps {
+        strings,
+        panel,
+        catalog,
+        view,
+        diagnostic,
+        presentation,
+        incident_title,
+        time_controls,
+        drawer,
+        is_narrow,
+        is_side_by_side,
+        on_intent,
+    } = props;
     let dialog = use_node_ref();
-    use_focus_back(panel.is_some());
-    let coarse = use_media("(pointer: coarse)");
+    use_focus_restore(panel.is_some());
+    let is_touch = use_media_query("(pointer: coarse)");
     {
         let dialog = dialog.clone();
-        let is_list = coarse && *panel == Some(Panel::Menu);
+        let is_list = is_touch && *panel == Some(Panel::Menu);
         use_effect_with(panel.as_ref().map(std::mem::discriminant), move |_| {
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
                 let _ = dialog.show_modal();
-                // The first field; of a list that is read from its top none, nor on a touch screen of one that its keyboard
-                // would hide.
+                // Focus the first field, except in the menu on a touch screen, where the keyboard would hide the
+                // list. Without a field, the dialog itself gets the focus.
                 let first = dialog.query_selector("input:not([type='range'])").ok().flatten().filter(|_| !is_list);
                 let target = first.and_then(|first| first.dyn_into::<HtmlElement>().ok()).unwrap_or(dialog.into());
                 let _ = target.focus();
@@ -75,68 +86,70 @@ pub fn Overlay(props: &OverlayProps) -> Html {
         });
     }
     let Some(panel) = panel else { return Html::default() };
-    // A list of keys has nothing to focus, and is scrolled by keyboard all the same.
-    let scrolls = (*panel == Panel::Keys).then_some("0");
-    let close = Intent::ClosePanel.on_click(on);
+    // The help has no fields, so its body is focusable to allow scrolling by keyboard.
+    let body_tabindex = (*panel == Panel::Shortcuts).then_some("0");
+    let close = Intent::ClosePanel.on_click(on_intent);
     let (class, title, body) = match panel {
         Panel::Menu => (
             "menu",
-            words.scenarios.to_owned(),
-            if *paired {
-                paired_menu(words, catalog.as_ref(), seen.as_ref(), on)
+            strings.scenarios.to_owned(),
+            if *is_side_by_side {
+                side_by_side_menu(strings, catalog.as_ref(), view.as_ref(), on_intent)
             } else {
-                menu(words, catalog.as_ref(), seen.as_ref(), *timing, *drawer, *narrow, on)
+                menu(strings, catalog.as_ref(), view.as_ref(), *time_controls, *drawer, *is_narrow, on_intent)
             },
         ),
         Panel::About => {
-            let title = seen.as_ref().map(|seen| seen.run.caption.to_string()).filter(|title| !title.is_empty());
+            let title = view.as_ref().map(|view| view.run.caption.to_string()).filter(|title| !title.is_empty());
             (
                 "about-panel",
-                title.unwrap_or_else(|| words.about.to_owned()),
-                about(words, catalog.as_ref(), seen.as_ref()),
+                title.unwrap_or_else(|| strings.about.to_owned()),
+                about_panel(strings, catalog.as_ref(), view.as_ref()),
             )
         }
-        Panel::Lecture => (
+        Panel::Presentation => (
             "lecture",
-            words.lecture.to_owned(),
-            html! { <Lectures {words} lecture={lecture.clone()} on={on.clone()} /> },
+            strings.presentation.to_owned(),
+            html! { <PresentationEditor {strings} presentation={presentation.clone()} on_intent={on_intent.clone()} /> },
         ),
         Panel::Incident => {
-            let incidents = seen.as_ref().map(|seen| {
-                html! { <Incidents {words} seen={seen.clone()} title={incident.clone()} on={on.clone()} /> }
+            let editor = view.as_ref().map(|view| {
+                html! { <IncidentEditor {strings} view={view.clone()} title={incident_title.clone()} on_intent={on_intent.clone()} /> }
             });
-            ("incident", words.incident.to_owned(), incidents.unwrap_or_default())
+            ("incident", strings.incident.to_owned(), editor.unwrap_or_default())
         }
-        Panel::Setup => {
-            ("setup", words.setup.to_owned(), html! { { setup(words, seen.as_ref(), problem.as_ref(), on) } })
-        }
-        Panel::Keys => ("keys", words.keys.to_owned(), html! { <Keys {words} /> }),
-        Panel::Write => (
+        Panel::Settings => (
+            "setup",
+            strings.options.to_owned(),
+            html! { { options_panel(strings, view.as_ref(), diagnostic.as_ref(), on_intent) } },
+        ),
+        Panel::Shortcuts => ("keys", strings.keys.to_owned(), html! { <Help {strings} /> }),
+        Panel::ClientRequest => (
             "write",
-            words.command.to_owned(),
-            html! { <Write {words} seen={seen.clone()} problem={problem.clone()} on={on.clone()} /> },
+            strings.command.to_owned(),
+            html! { <CommandForm {strings} view={view.clone()} diagnostic={diagnostic.clone()} on_intent={on_intent.clone()} /> },
         ),
         Panel::Link(address) => (
             "link",
-            link_title(words, address).to_owned(),
+            link_title(strings, address).to_owned(),
             html! {
-                <><p>{ words.copy_by_hand }</p><input readonly=true value={address.clone()} aria-label={link_title(words, address)} /><Qr address={address.clone()} {words} /></>
+                <><p>{ strings.copy_by_hand }</p><input readonly=true value={address.clone()} aria-label={link_title(strings, address)} /><QrCode address={address.clone()} {strings} /></>
             },
         ),
-        Panel::Qr(address) if address.is_empty() => ("link qr-panel", words.share_title.to_owned(), Html::default()),
+        Panel::Qr(address) if address.is_empty() => ("link qr-panel", strings.share_title.to_owned(), Html::default()),
         Panel::Qr(address) => {
-            ("link qr-panel", words.share_title.to_owned(), html! { <Qr address={address.clone()} {words} /> })
+            ("link qr-panel", strings.share_title.to_owned(), html! { <QrCode address={address.clone()} {strings} /> })
         }
         Panel::Text(text) => (
             "link",
-            words.copy_state.to_owned(),
+            strings.copy_state.to_owned(),
             html! {
-                <><p>{ words.copy_text_by_hand }</p><textarea readonly=true rows="12" value={text.clone()} aria-label={words.copy_state} /></>
+                <><p>{ strings.copy_text_by_hand }</p><textarea readonly=true rows="12" value={text.clone()} aria-label={strings.copy_state} /></>
             },
         ),
     };
-    // A click on the dialog itself, and on nothing in it, is one beside it.
-    let beside = {
+    // A click on the backdrop has the dialog itself as its target.
+    let on_backdrop_click = {
         let (close, dialog) = (close.clone(), dialog.clone());
         Callback::from(move |event: MouseEvent| {
             if event.target() == dialog.cast::<HtmlElement>().map(Into::into) {
@@ -144,22 +157,22 @@ pub fn Overlay(props: &OverlayProps) -> Html {
             }
         })
     };
-    // What else closes a dialog, as a phone's way back, is an intent, too.
-    let cancel = on.reform(|event: Event| {
+    // The browser can also close a dialog, such as on a phone's back gesture. That must update the state too.
+    let cancel = on_intent.reform(|event: Event| {
         event.prevent_default();
         Intent::ClosePanel
     });
     html! {
-        <dialog class={format!("panel {class}")} aria-label={title.clone()} tabindex="-1" ref={dialog} onclick={beside} oncancel={cancel}>
+        <dialog class={format!("panel {class}")} aria-label={title.clone()} tabindex="-1" ref={dialog} onclick={on_backdrop_click} oncancel={cancel}>
             <div class="panel-head"><h2>{ title }</h2><span class="spread"></span>
-                <button class="plain" aria-label={words.close} title="Esc" onclick={close}>{ icon("cross") }</button></div>
-            <div class="panel-body" tabindex={scrolls}>{ body }</div>
+                <button class="plain" aria-label={strings.close} title="Esc" onclick={close}>{ icon("cross") }</button></div>
+            <div class="panel-body" tabindex={body_tabindex}>{ body }</div>
         </dialog>
     }
 }
 
-/// What a link opens.
-fn link_title(words: &'static Words, address: &str) -> &'static str {
+/// Returns the title for a link to a run or to an imported history.
+fn link_title(strings: &'static Strings, address: &str) -> &'static str {
     let is_recording = address.split_once('#').is_some_and(|(_, fragment)| is_recording_link(fragment));
-    if is_recording { words.recording_link } else { words.share_title }
+    if is_recording { strings.recording_link } else { strings.share_title }
 }

@@ -1,4 +1,4 @@
-//! What the clients ask for by themselves: its kind, and how often.
+//! The editor for the clients' workload: the kind of operations and their interval.
 
 use describe::NodeKind;
 use web_sys::HtmlSelectElement;
@@ -7,28 +7,28 @@ use worker_api::frame::Position;
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_state_eq};
 
 use crate::intent::Intent;
-use crate::state::seen::Seen;
-use crate::words::Words;
+use crate::state::shared_view::SharedView;
+use crate::strings::Strings;
 
 #[derive(Properties, PartialEq)]
-pub struct WorkloadProps {
-    pub words: &'static Words,
-    pub seen: Seen,
-    pub on: Callback<Intent>,
+pub struct WorkloadEditorProps {
+    pub strings: &'static Strings,
+    pub view: SharedView,
+    pub on_intent: Callback<Intent>,
 }
 
-/// The rates that a person can choose: the time between two operations of a client.
-const RATES: [&str; 7] = ["10s", "5s", "2s", "1s", "500ms", "100ms", "10ms"];
+/// The selectable intervals between two operations of a client.
+const INTERVALS: [&str; 7] = ["10s", "5s", "2s", "1s", "500ms", "100ms", "10ms"];
 
 #[component]
-pub fn Workload(props: &WorkloadProps) -> Html {
-    let WorkloadProps { words, seen, on } = props;
+pub fn WorkloadEditor(props: &WorkloadEditorProps) -> Html {
+    let WorkloadEditorProps { strings, view, on_intent } = props;
     let clients: Vec<String> =
-        seen.frame.nodes.iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.name.clone()).collect();
-    let present = present(&seen.schedule, seen.frame.at);
-    let kind = use_state_eq(|| present.as_ref().map(|(kind, _)| kind.clone()).unwrap_or_default());
-    let every = use_state_eq(|| present.map_or_else(|| "2s".to_string(), |(_, every)| every));
-    if clients.is_empty() || seen.run.workloads.is_empty() {
+        view.frame.nodes.iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.name.clone()).collect();
+    let current = current_workload(&view.schedule, view.frame.at);
+    let kind = use_state_eq(|| current.as_ref().map(|(kind, _)| kind.clone()).unwrap_or_default());
+    let interval = use_state_eq(|| current.map_or_else(|| "2s".to_string(), |(_, interval)| interval));
+    if clients.is_empty() || view.run.workloads.is_empty() {
         return Html::default();
     }
     let choose = {
@@ -36,54 +36,57 @@ pub fn Workload(props: &WorkloadProps) -> Html {
         Callback::from(move |event: Event| kind.set(event.target_unchecked_into::<HtmlSelectElement>().value()))
     };
     let rate = {
-        let every = every.setter();
-        Callback::from(move |event: Event| every.set(event.target_unchecked_into::<HtmlSelectElement>().value()))
+        let interval = interval.setter();
+        Callback::from(move |event: Event| interval.set(event.target_unchecked_into::<HtmlSelectElement>().value()))
     };
     let apply = {
-        let lines = lines(&clients, &kind, &every);
-        Intent::Act(lines.clone()).on_click(on)
+        let commands = workload_commands(&clients, &kind, &interval);
+        Intent::RunCommand(commands.clone()).on_click(on_intent)
     };
-    let about = seen.run.workloads.iter().find(|(name, _)| *name == *kind).map(|(_, about)| about.clone());
-    let own_rate = (!RATES.contains(&every.as_str())).then(|| (*every).clone());
+    let description =
+        view.run.workloads.iter().find(|(name, _)| *name == *kind).map(|(_, description)| description.clone());
+    let custom_interval = (!INTERVALS.contains(&interval.as_str())).then(|| (*interval).clone());
     html! {
         <>
-            <h3>{ words.workload }</h3>
-            <label class="option"><span>{ words.workload_kind }<small>{ about.as_deref() }</small></span>
+            <h3>{ strings.workload }</h3>
+            <label class="option"><span>{ strings.workload_kind }<small>{ description.as_deref() }</small></span>
                 <select onchange={choose}>
-                    <option value="" selected={kind.is_empty()}>{ words.workload_none }</option>
-                    { for seen.run.workloads.iter().map(|(name, _)| html! { <option value={name.clone()} selected={*name == *kind}>{ name }</option> }) }
+                    <option value="" selected={kind.is_empty()}>{ strings.workload_none }</option>
+                    { for view.run.workloads.iter().map(|(name, _)| html! { <option value={name.clone()} selected={*name == *kind}>{ name }</option> }) }
                 </select>
             </label>
-            <label class="option"><span>{ words.workload_every }</span>
+            <label class="option"><span>{ strings.workload_every }</span>
                 <select onchange={rate}>
-                    { for own_rate.iter().map(|own| html! { <option selected=true>{ own }</option> }) }
-                    { for RATES.iter().map(|rate| html! { <option selected={*every == *rate}>{ *rate }</option> }) }
+                    { for custom_interval.iter().map(|own| html! { <option selected=true>{ own }</option> }) }
+                    { for INTERVALS.iter().map(|rate| html! { <option selected={*interval == *rate}>{ *rate }</option> }) }
                 </select>
             </label>
-            <div class="panel-actions"><button class="outlined" onclick={apply}>{ words.workload_apply }</button></div>
+            <div class="panel-actions"><button class="outlined" onclick={apply}>{ strings.workload_apply }</button></div>
         </>
     }
 }
 
-/// The kind and the rate that a client follows at an instant, as the schedule says.
-fn present(schedule: &[ScheduleEntryView], now: Position) -> Option<(String, String)> {
-    let mut present = None;
+/// Returns the kind and interval of the last `workload` command at or before `now`, unless it is `off`.
+fn current_workload(schedule: &[ScheduleEntryView], now: Position) -> Option<(String, String)> {
+    let mut current = None;
     for entry in schedule.iter().filter(|entry| entry.at <= now) {
         let words: Vec<&str> = entry.line.split(' ').collect();
         match words.as_slice() {
-            ["workload", _, kind, "every", every, ..] => present = Some(((*kind).to_string(), (*every).to_string())),
-            ["workload", _, "off"] => present = None,
+            ["workload", _, kind, "every", interval, ..] => {
+                current = Some(((*kind).to_string(), (*interval).to_string()))
+            }
+            ["workload", _, "off"] => current = None,
             _ => {}
         }
     }
-    present
+    current
 }
 
-/// A line for each client.
-fn lines(clients: &[String], kind: &str, every: &str) -> String {
+/// Returns one script line per client. An empty `kind` turns the workload off.
+fn workload_commands(clients: &[String], kind: &str, interval: &str) -> String {
     let line = |client: &String| match kind {
         "" => format!("workload {client} off"),
-        kind => format!("workload {client} {kind} every {every}"),
+        kind => format!("workload {client} {kind} every {interval}"),
     };
     clients.iter().map(line).collect::<Vec<_>>().join("\n")
 }
@@ -95,19 +98,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_schedule_says_what_clients_do() {
+    fn the_current_workload_is_read_from_the_schedule() {
         let at = |time: u64| Position::at(Time(time));
         let entry = |time: u64, line: &str| ScheduleEntryView { at: at(time), line: line.into(), no_effect: None };
         let schedule = [entry(1, "workload c1 writes every 2s"), entry(5, "crash n1"), entry(9, "workload c1 off")];
-        assert_eq!(present(&schedule, at(0)), None);
-        assert_eq!(present(&schedule, at(5)), Some(("writes".into(), "2s".into())));
-        assert_eq!(present(&schedule, at(9)), None);
+        assert_eq!(current_workload(&schedule, at(0)), None);
+        assert_eq!(current_workload(&schedule, at(5)), Some(("writes".into(), "2s".into())));
+        assert_eq!(current_workload(&schedule, at(9)), None);
     }
 
     #[test]
-    fn every_client_gets_its_lines() {
+    fn every_client_gets_a_workload_command() {
         let clients = ["c1".to_string(), "c2".to_string()];
-        assert_eq!(lines(&clients, "", "1s"), "workload c1 off\nworkload c2 off");
-        assert_eq!(lines(&clients, "reads", "1s"), "workload c1 reads every 1s\nworkload c2 reads every 1s");
+        assert_eq!(workload_commands(&clients, "", "1s"), "workload c1 off\nworkload c2 off");
+        assert_eq!(
+            workload_commands(&clients, "reads", "1s"),
+            "workload c1 reads every 1s\nworkload c2 reads every 1s"
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! What is selected, in full.
+//! The inspector: details of the selected node, link, group, operation or message.
 
 use describe::{BelievedLock, Certainty, Gauge, LockQueueView, RoleStyle, Row, Tally, Vote};
 use describe::{Span, Time};
@@ -8,108 +8,113 @@ use worker_api::frame::{
 };
 use yew::{Callback, Html, html};
 
-use super::operation::{operation_body, operation_row, operation_title, told};
-use super::programs::programs;
-use super::waiting::unblocking;
+use super::operation::{find_operation, operation_body, operation_row, operation_title};
+use super::threads::thread_list;
+use super::wait_graph::unblock_hints;
 use crate::intent::Intent;
-use crate::panels::cells::{Cells, lost};
-use crate::panels::glyphs::glyph;
+use crate::panels::glyphs::message_glyph;
 use crate::panels::icon;
-use crate::stage::{clock_words, role_words, vote_order};
-use crate::state::group::Group;
-use crate::state::seen::Seen;
-use crate::state::selection::{Selection, name, names};
-use crate::tint::{chip, tint};
-use crate::trail::course::Course;
-use crate::words::digits::{span_text, stamp};
-use crate::words::terms::Terms;
-use crate::words::{Words, fill};
+use crate::panels::log_cells::{LogCells, lost_writes};
+use crate::stage::{clock_skew_text, role_text, vote_order};
+use crate::state::node_set::NodeSet;
+use crate::state::selection::{Selection, node_name, node_names};
+use crate::state::shared_view::SharedView;
+use crate::strings::format::{duration, timestamp};
+use crate::strings::glossary::GlossaryText;
+use crate::strings::{Strings, fill};
+use crate::tint::{epoch_label, tint_index};
+use crate::trace_cache::operation::OperationTrace;
 
 pub fn inspector(
-    words: &'static Words,
-    seen: &Seen,
+    strings: &'static Strings,
+    view: &SharedView,
     selection: Selection,
-    course: Option<&Course>,
-    headless: bool,
-    on: &Callback<Intent>,
+    operation_trace: Option<&OperationTrace>,
+    omits_headline: bool,
+    on_intent: &Callback<Intent>,
 ) -> Html {
-    let frame = &seen.frame;
+    let frame = &view.frame;
     let body = match selection {
-        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node_body(frame, node, words, on)),
-        Selection::Link(a, b) => {
-            frame.links.iter().find(|link| (link.a, link.b) == (a, b)).map(|link| link_body(frame, link, words))
+        Selection::Node(id) => {
+            frame.nodes.get(usize::from(id.0)).map(|node| node_body(frame, node, strings, on_intent))
         }
-        Selection::Group(group) => Some(group_body(frame, group, words)),
-        Selection::Operation(id) => Some(told(frame, course, id).map_or_else(
-            || html! { <p class="dim">{ words.not_there }</p> },
-            |operation| operation_body(frame, &operation, course, words, on),
+        Selection::Link(a, b) => {
+            frame.links.iter().find(|link| (link.a, link.b) == (a, b)).map(|link| link_body(frame, link, strings))
+        }
+        Selection::Group(group) => Some(group_body(frame, group, strings)),
+        Selection::Operation(id) => Some(find_operation(frame, operation_trace, id).map_or_else(
+            || html! { <p class="dim">{ strings.does_not_exist }</p> },
+            |operation| operation_body(frame, &operation, operation_trace, strings, on_intent),
         )),
-        Selection::Flight(number) => {
-            let flight = frame.in_flight.iter().find(|flight| flight.id == number);
-            Some(flight.map_or_else(
-                || html! { <p class="dim">{ words.landed }</p> },
-                |flight| message_body(flight, words, on),
+        Selection::Message(number) => {
+            let message = frame.in_flight.iter().find(|message| message.id == number);
+            Some(message.map_or_else(
+                || html! { <p class="dim">{ strings.delivered }</p> },
+                |message| message_body(message, strings, on_intent),
             ))
         }
     };
     html! {
-        <section class="inspector" aria-label={selection.text(frame)}>
-            if !headless { { headline(words, seen, selection, course, on) } }
+        <section class="inspector" aria-label={selection.to_text(frame)}>
+            if !omits_headline { { headline(strings, view, selection, operation_trace, on_intent) } }
             { body }
         </section>
     }
 }
 
-/// What is selected, in a line.
+/// The selection's title line and its buttons.
 pub fn headline(
-    words: &'static Words,
-    seen: &Seen,
+    strings: &'static Strings,
+    view: &SharedView,
     selection: Selection,
-    course: Option<&Course>,
-    on: &Callback<Intent>,
+    operation_trace: Option<&OperationTrace>,
+    on_intent: &Callback<Intent>,
 ) -> Html {
-    let frame = &seen.frame;
+    let frame = &view.frame;
     let title = match selection {
-        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node_title(node, words)),
+        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node_title(node, strings)),
         Selection::Link(a, b) => Some(
-            html! { <><strong>{ format!("{} – {}", name(frame, a), name(frame, b)) }</strong><span class="dim">{ words.link }</span></> },
+            html! { <><strong>{ format!("{} – {}", node_name(frame, a), node_name(frame, b)) }</strong><span class="dim">{ strings.link }</span></> },
         ),
         Selection::Group(group) => Some(html! {
-            <><strong>{ fill(words.nodes_together, &[&group.len()]) }</strong><span class="dim">{ names(frame, &group.iter().collect::<Vec<_>>()) }</span></>
+            <><strong>{ fill(strings.node_count, &[&group.len()]) }</strong><span class="dim">{ node_names(frame, &group.iter().collect::<Vec<_>>()) }</span></>
         }),
-        Selection::Operation(id) => told(frame, course, id).map(|operation| operation_title(frame, &operation, words)),
-        Selection::Flight(number) => {
-            frame.in_flight.iter().find(|flight| flight.id == number).map(|flight| message_title(frame, flight, words))
+        Selection::Operation(id) => {
+            find_operation(frame, operation_trace, id).map(|operation| operation_title(frame, &operation, strings))
         }
+        Selection::Message(number) => frame
+            .in_flight
+            .iter()
+            .find(|message| message.id == number)
+            .map(|message| message_title(frame, message, strings)),
     };
     let positions = match selection {
-        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(positions),
+        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(log_positions),
         _ => None,
     };
-    html! { <div class="inspector-head">{ title }<span class="spread"></span>{ positions }{ ask(words, selection, on) }{ copy(words, selection, on) }<span class="caption">{ words.selected }</span><kbd>{ "Esc" }</kbd></div> }
+    html! { <div class="inspector-head">{ title }<span class="spread"></span>{ positions }{ why_button(strings, selection, on_intent) }{ copy_button(strings, selection, on_intent) }<span class="caption">{ strings.selected }</span><kbd>{ "Esc" }</kbd></div> }
 }
 
-/// Why it is as it is.
-fn ask(words: &'static Words, selection: Selection, on: &Callback<Intent>) -> Html {
+fn why_button(strings: &'static Strings, selection: Selection, on_intent: &Callback<Intent>) -> Html {
     if !matches!(selection, Selection::Node(_) | Selection::Operation(_)) {
         return Html::default();
     }
     html! {
-        <button class="plain" aria-label={words.key_why} title={words.key_why} onclick={Intent::Ask(None).on_click(on)}>{ icon("why") }</button>
+        <button class="plain" aria-label={strings.key_why} title={strings.key_why} onclick={Intent::AskWhy(None).on_click(on_intent)}>{ icon("why") }</button>
     }
 }
 
-/// A node's state as text.
-fn copy(words: &'static Words, selection: Selection, on: &Callback<Intent>) -> Html {
+/// Copies the selected node's state as text.
+fn copy_button(strings: &'static Strings, selection: Selection, on_intent: &Callback<Intent>) -> Html {
     let Selection::Node(id) = selection else { return Html::default() };
     html! {
-        <button class="plain" aria-label={words.copy_state} title={words.copy_state} onclick={Intent::Copy(id).on_click(on)}>{ icon("copy") }</button>
+        <button class="plain" aria-label={strings.copy_state} title={strings.copy_state} onclick={Intent::CopyNodeState(id).on_click(on_intent)}>{ icon("copy") }</button>
     }
 }
 
-/// The last and the committed position, which a phone's stage leaves out.
-fn positions(node: &NodeFrame) -> Html {
-    let tint = format!("positions t{}", tint(node.view.epoch));
+/// The last and the committed log position, which a phone's stage omits.
+fn log_positions(node: &NodeFrame) -> Html {
+    let tint = format!("positions t{}", tint_index(node.view.epoch));
     html! {
         <span class={tint}>
             if let Some(last) = &node.view.last { <i></i>{ last } }
@@ -118,129 +123,132 @@ fn positions(node: &NodeFrame) -> Html {
     }
 }
 
-fn node_title(node: &NodeFrame, words: &Words) -> Html {
+fn node_title(node: &NodeFrame, strings: &Strings) -> Html {
     let view = &node.view;
     let crown = match view.role_style {
-        RoleStyle::Leader => html! { <span class={format!("crown x{}", tint(view.epoch))}>{ icon("crown") }</span> },
+        RoleStyle::Leader => {
+            html! { <span class={format!("crown x{}", tint_index(view.epoch))}>{ icon("crown") }</span> }
+        }
         RoleStyle::UnconfirmedLeader => {
-            html! { <span class={format!("crown x{}", tint(view.epoch))}>{ icon("crown-hollow") }</span> }
+            html! { <span class={format!("crown x{}", tint_index(view.epoch))}>{ icon("crown-hollow") }</span> }
         }
         _ => Html::default(),
     };
     html! {
         <>
             { crown }<strong>{ &node.name }</strong>
-            <span class="dim"><Terms text={with_detail(node, words)} /></span>
+            <span class="dim"><GlossaryText text={role_with_detail(node, strings)} /></span>
             if let Some(epoch) = view.epoch {
-                <span class={format!("chip t{}", tint(Some(epoch)))}>{ chip(epoch) }if view.has_stale_epoch { { " ▼" } }</span>
+                <span class={format!("chip t{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }if view.has_stale_epoch { { " ▼" } }</span>
             }
         </>
     }
 }
 
-/// `following n5, SNAP 40 %`
-fn with_detail(node: &NodeFrame, words: &Words) -> String {
-    let role = role_words(node, words);
+/// Returns a status such as `following n5, SNAP 40 %`.
+fn role_with_detail(node: &NodeFrame, strings: &Strings) -> String {
+    let role = role_text(node, strings);
     match node.view.detail.as_str() {
         detail if !detail.is_empty() && node.health == Health::Up => format!("{role}, {detail}"),
         _ => role,
     }
 }
 
-fn node_body(frame: &Frame, node: &NodeFrame, words: &'static Words, on: &Callback<Intent>) -> Html {
+fn node_body(frame: &Frame, node: &NodeFrame, strings: &'static Strings, on_intent: &Callback<Intent>) -> Html {
     let view = &node.view;
     let operations: Vec<&OperationFrame> =
         frame.operations.iter().filter(|operation| operation.id.client == node.id).collect();
     html! {
         <>
-            if let Some(lane) = &view.log { <Cells key={node.name.clone()} {words} lane={lane.clone()} lost={lost(frame)} most={6} at={frame.at} /> }
-            { unblocking(frame, node.id, None, words) }
-            { for view.queues.iter().map(|queue| queue_row(queue, frame.at.time, words)) }
-            { for view.beliefs.iter().map(|belief| belief_row(belief, frame.at.time, words)) }
-            { programs(&view.threads, words) }
-            { for view.tallies.iter().map(|tally| tally_row(frame, tally, words)) }
-            if !view.gauges.is_empty() { <ul class="gauges">{ for view.gauges.iter().map(|gauge| gauge_row(gauge, frame.at.time, words)) }</ul> }
-            if !operations.is_empty() { <ul class="operations">{ for operations.iter().rev().take(6).map(|operation| operation_row(operation, on)) }</ul> }
-            { rows(view.rows.iter().cloned().chain(world_rows(node, words))) }
+            if let Some(log) = &view.log { <LogCells key={node.name.clone()} {strings} log={log.clone()} lost_writes={lost_writes(frame)} max_cells={6} at={frame.at} /> }
+            { unblock_hints(frame, node.id, None, strings) }
+            { for view.queues.iter().map(|queue| queue_row(queue, frame.at.time, strings)) }
+            { for view.beliefs.iter().map(|belief| belief_row(belief, frame.at.time, strings)) }
+            { thread_list(&view.threads, strings) }
+            { for view.tallies.iter().map(|tally| tally_row(frame, tally, strings)) }
+            if !view.gauges.is_empty() { <ul class="gauges">{ for view.gauges.iter().map(|gauge| gauge_row(gauge, frame.at.time, strings)) }</ul> }
+            if !operations.is_empty() { <ul class="operations">{ for operations.iter().rev().take(6).map(|operation| operation_row(operation, on_intent)) }</ul> }
+            { definition_list(view.rows.iter().cloned().chain(host_rows(node, strings))) }
         </>
     }
 }
 
-/// One line a member: who it is, and how it stands.
-fn group_body(frame: &Frame, group: Group, words: &Words) -> Html {
+/// One row per member, with its role and epoch.
+fn group_body(frame: &Frame, group: NodeSet, strings: &Strings) -> Html {
     let members = group.iter().filter_map(|id| frame.nodes.get(usize::from(id.0)));
-    rows(members.map(|node| {
-        let epoch = node.view.epoch.map(|epoch| format!(", {}", chip(epoch))).unwrap_or_default();
-        Row::new(node.name.clone(), format!("{}{epoch}", role_words(node, words)))
+    definition_list(members.map(|node| {
+        let epoch = node.view.epoch.map(|epoch| format!(", {}", epoch_label(epoch))).unwrap_or_default();
+        Row::new(node.name.clone(), format!("{}{epoch}", role_text(node, strings)))
     }))
 }
 
-/// A resource in a line: who has it and until when, then who waits.
-fn queue_row(queue: &LockQueueView, now: Time, words: &Words) -> Html {
-    let lasts = |gauge: &Option<Gauge>| Some(fill(words.time_left, &[&span_text(gauge.as_ref()?.ends_at.since(now))]));
+/// A lock's holders with their remaining time, and its wait queue.
+fn queue_row(queue: &LockQueueView, now: Time, strings: &Strings) -> Html {
+    let time_left =
+        |gauge: &Option<Gauge>| Some(fill(strings.time_left, &[&duration(gauge.as_ref()?.ends_at.since(now))]));
     let holders = queue.holders.iter().map(|holder| {
-        let by = if holder.certainty == Certainty::Waiting { words.offered_to } else { words.held_by };
+        let relation = if holder.certainty == Certainty::Waiting { strings.offered_to } else { strings.held_by };
         let token = holder.token.as_deref().unwrap_or_default();
-        let left = lasts(&holder.gauge).map(|left| format!(", {left}")).unwrap_or_default();
-        format!("{by} {} {token}{left}", holder.name)
+        let left = time_left(&holder.gauge).map(|left| format!(", {left}")).unwrap_or_default();
+        format!("{relation} {} {token}{left}", holder.name)
     });
     let holders: Vec<String> = holders.collect();
     html! {
-        <section class="queue" aria-label={fill(words.lock_of, &[&queue.resource])}>
-            <p><b>{ fill(words.lock_of, &[&queue.resource]) }</b>{ " " }{ if holders.is_empty() { words.lock_free.to_string() } else { holders.join("; ") } }</p>
+        <section class="queue" aria-label={fill(strings.lock_of, &[&queue.resource])}>
+            <p><b>{ fill(strings.lock_of, &[&queue.resource]) }</b>{ " " }{ if holders.is_empty() { strings.lock_free.to_string() } else { holders.join("; ") } }</p>
             if !queue.waiters.is_empty() {
-                <ol>{ for queue.waiters.iter().map(|ticket| html! {
-                    <li>{ &ticket.name }if let Some(left) = lasts(&ticket.gauge) { <small>{ left }</small> }</li>
+                <ol>{ for queue.waiters.iter().map(|waiter| html! {
+                    <li>{ &waiter.name }if let Some(left) = time_left(&waiter.gauge) { <small>{ left }</small> }</li>
                 }) }</ol>
             }
         </section>
     }
 }
 
-fn belief_row(belief: &BelievedLock, now: Time, words: &Words) -> Html {
-    let says = match belief.certainty {
-        Certainty::Settled => words.holds,
-        Certainty::Waiting => words.is_offered,
-        _ => words.believes,
+fn belief_row(belief: &BelievedLock, now: Time, strings: &Strings) -> Html {
+    let verb = match belief.certainty {
+        Certainty::Settled => strings.holds,
+        Certainty::Waiting => strings.grant_pending,
+        _ => strings.believes,
     };
-    let until = belief.gauge.as_ref().map(|gauge| span_text(gauge.ends_at.since(now)));
+    let until = belief.gauge.as_ref().map(|gauge| duration(gauge.ends_at.since(now)));
     html! {
-        <p class="belief"><b>{ says }</b>{ format!(" {} {}", belief.resource, belief.token.as_deref().unwrap_or_default()) }
+        <p class="belief"><b>{ verb }</b>{ format!(" {} {}", belief.resource, belief.token.as_deref().unwrap_or_default()) }
             if let Some(until) = until { <small>{ until }</small> }</p>
     }
 }
 
-/// What the world knows of a node, whatever its protocol: its clock, its disk, its inbox.
-fn world_rows(node: &NodeFrame, words: &Words) -> Vec<Row> {
+/// Returns the rows that do not depend on the protocol: clock skew, unsynced writes and the receive queue.
+fn host_rows(node: &NodeFrame, strings: &Strings) -> Vec<Row> {
     let mut rows = Vec::new();
-    rows.extend(clock_words(node).map(|off| Row::new(words.clock_row, off)));
+    rows.extend(clock_skew_text(node).map(|skew| Row::new(strings.clock_row, skew)));
     if node.unsynced_records > 0 {
-        rows.push(Row::new(words.disk_row, fill(words.unsynced, &[&node.unsynced_records])));
+        rows.push(Row::new(strings.disk_row, fill(strings.unsynced, &[&node.unsynced_records])));
     }
     if node.inbox_len > 0 {
-        rows.push(Row::new(words.inbox_row, fill(words.inbox_waiting, &[&node.inbox_len])));
+        rows.push(Row::new(strings.inbox_row, fill(strings.inbox_waiting, &[&node.inbox_len])));
     }
     rows
 }
 
-pub fn rows(rows: impl Iterator<Item = Row>) -> Html {
-    html! { <dl class="rows">{ for rows.map(|row| html! { <><dt><Terms text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></> }) }</dl> }
+pub fn definition_list(rows: impl Iterator<Item = Row>) -> Html {
+    html! { <dl class="rows">{ for rows.map(|row| html! { <><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></> }) }</dl> }
 }
 
-/// Who has given what is counted, first, and a notch where they are enough.
-fn tally_row(frame: &Frame, tally: &Tally, words: &Words) -> Html {
-    let given = tally.votes.iter().filter(|(_, vote)| *vote == Vote::Granted).count();
+/// A vote count: the granted votes first, with a mark at the quorum size.
+fn tally_row(frame: &Frame, tally: &Tally, strings: &Strings) -> Html {
+    let granted = tally.votes.iter().filter(|(_, vote)| *vote == Vote::Granted).count();
     let votes = tally.votes.iter().copied().sorted_by_key(|(_, vote)| vote_order(*vote)).collect_vec();
-    let notch = fill(words.enough, &[&tally.needed]);
+    let quorum_label = fill(strings.votes_needed, &[&tally.needed]);
     html! {
         <div class="tally">
-            <div class="line-head"><span><Terms text={tally.title.to_string()} /></span><span class="right">{ fill(words.of, &[&given, &votes.len()]) }</span></div>
+            <div class="line-head"><span><GlossaryText text={tally.title.to_string()} /></span><span class="right">{ fill(strings.of, &[&granted, &votes.len()]) }</span></div>
             <ul>{ for votes.iter().enumerate().map(|(i, (id, vote))| {
                 let class = match vote { Vote::Granted => "given", Vote::Pending => "awaited", Vote::Rejected => "refused" };
                 html! {
                     <>
-                        <li {class}><i></i>{ name(frame, *id) }</li>
-                        if i + 1 == tally.needed as usize { <li class="notch" title={notch.clone()} aria-label={notch.clone()}></li> }
+                        <li {class}><i></i>{ node_name(frame, *id) }</li>
+                        if i + 1 == tally.needed as usize { <li class="notch" title={quorum_label.clone()} aria-label={quorum_label.clone()}></li> }
                     </>
                 }
             }) }</ul>
@@ -248,84 +256,86 @@ fn tally_row(frame: &Frame, tally: &Tally, words: &Words) -> Html {
     }
 }
 
-fn gauge_row(gauge: &Gauge, now: Time, words: &Words) -> Html {
+fn gauge_row(gauge: &Gauge, now: Time, strings: &Strings) -> Html {
     let left = gauge.ends_at.since(now);
-    let share = if gauge.span.0 == 0 { 0.0 } else { (left.0 as f64 / gauge.span.0 as f64).clamp(0.0, 1.0) };
-    let round = 37.7;
+    let fraction = if gauge.span.0 == 0 { 0.0 } else { (left.0 as f64 / gauge.span.0 as f64).clamp(0.0, 1.0) };
+    let circumference = 37.7;
     html! {
         <li>
             <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
                 <circle class="ghost" cx="8" cy="8" r="6" />
-                <circle class="arc" cx="8" cy="8" r="6" transform="rotate(-90 8 8)" stroke-dasharray={format!("{:.2} {round}", share * round)} />
+                <circle class="arc" cx="8" cy="8" r="6" transform="rotate(-90 8 8)" stroke-dasharray={format!("{:.2} {circumference}", fraction * circumference)} />
             </svg>
-            <span><Terms text={gauge.label.to_string()} /></span><span class="value">{ fill(words.in_span, &[&span_text(left)]) }</span>
+            <span><GlossaryText text={gauge.label.to_string()} /></span><span class="value">{ fill(strings.in_duration, &[&duration(left)]) }</span>
         </li>
     }
 }
 
-fn link_body(frame: &Frame, link: &LinkFrame, words: &'static Words) -> Html {
-    let (a, b) = (name(frame, link.a), name(frame, link.b));
+fn link_body(frame: &Frame, link: &LinkFrame, strings: &'static Strings) -> Html {
+    let (a, b) = (node_name(frame, link.a), node_name(frame, link.b));
     let state = match link.state {
-        LinkState::Idle => words.link_idle,
-        LinkState::Opening => words.link_opening,
-        LinkState::Open => words.link_open,
-        LinkState::HalfOpen => words.link_half_open,
-        LinkState::Lost => words.link_lost,
+        LinkState::Idle => strings.link_idle,
+        LinkState::Opening => strings.link_opening,
+        LinkState::Open => strings.link_open,
+        LinkState::HalfOpen => strings.link_half_open,
+        LinkState::Lost => strings.link_lost,
     };
-    let lanes = [(a, b, &link.a_to_b), (b, a, &link.b_to_a)];
-    let lanes = lanes.into_iter().map(|(from, to, lane)| Row::new(format!("{from} → {to}"), lane_words(lane, words)));
-    rows(std::iter::once(Row::new(words.connection, state)).chain(lanes))
+    let directions = [(a, b, &link.a_to_b), (b, a, &link.b_to_a)];
+    let directions = directions
+        .into_iter()
+        .map(|(from, to, direction)| Row::new(format!("{from} → {to}"), direction_status(direction, strings)));
+    definition_list(std::iter::once(Row::new(strings.connection, state)).chain(directions))
 }
 
-fn lane_words(lane: &LinkDirection, words: &Words) -> String {
+fn direction_status(direction: &LinkDirection, strings: &Strings) -> String {
     let mut parts = Vec::new();
-    if lane.is_cut {
-        parts.push(words.cut_both.to_string());
+    if direction.is_cut {
+        parts.push(strings.cut_both.to_string());
     }
-    if lane.stalled > 0 {
-        parts.push(fill(words.stalled, &[&lane.stalled]));
+    if direction.stalled > 0 {
+        parts.push(fill(strings.stalled, &[&direction.stalled]));
     }
-    if lane.extra_delay > Span::ZERO {
-        parts.push(format!("+{}", span_text(lane.extra_delay)));
+    if direction.extra_delay > Span::ZERO {
+        parts.push(format!("+{}", duration(direction.extra_delay)));
     }
-    if lane.loss_percent > 0 {
-        parts.push(format!("−{} %", lane.loss_percent));
+    if direction.loss_percent > 0 {
+        parts.push(format!("−{} %", direction.loss_percent));
     }
-    if lane.duplicate_percent > 0 {
-        parts.push(format!("×2 {} %", lane.duplicate_percent));
+    if direction.duplicate_percent > 0 {
+        parts.push(format!("×2 {} %", direction.duplicate_percent));
     }
-    if let Some(bytes) = lane.bandwidth {
+    if let Some(bytes) = direction.bandwidth {
         parts.push(format!("{} kB/s", bytes.div_ceil(1000)));
     }
-    if lane.is_held {
-        parts.push(words.held.into());
+    if direction.is_held {
+        parts.push(strings.held.into());
     }
-    if parts.is_empty() { words.lane_open.into() } else { parts.join(words.comma) }
+    if parts.is_empty() { strings.direction_open.into() } else { parts.join(strings.comma) }
 }
 
-fn message_title(frame: &Frame, flight: &InFlightMessage, words: &Words) -> Html {
-    let ends = fill(words.from_to, &[&name(frame, flight.from), &name(frame, flight.to)]);
+fn message_title(frame: &Frame, message: &InFlightMessage, strings: &Strings) -> Html {
+    let ends = fill(strings.from_to, &[&node_name(frame, message.from), &node_name(frame, message.to)]);
     html! {
-        <><span class={format!("glyph-of x{}", tint(flight.view.epoch))}>{ glyph(flight.view.shape, flight.view.fill) }</span>
-        <strong class="mono">{ &flight.view.label }</strong><span class="dim">{ ends }</span></>
+        <><span class={format!("glyph-of x{}", tint_index(message.view.epoch))}>{ message_glyph(message.view.shape, message.view.fill) }</span>
+        <strong class="mono">{ &message.view.label }</strong><span class="dim">{ ends }</span></>
     }
 }
 
-fn message_body(flight: &InFlightMessage, words: &'static Words, on: &Callback<Intent>) -> Html {
-    let arrives = match (flight.arrives_at, flight.stalled_index) {
-        (Some(at), _) => format!("{} s", stamp(at)),
-        (None, Some(_)) => words.behind_cut.into(),
-        (None, None) => words.held.into(),
+fn message_body(message: &InFlightMessage, strings: &'static Strings, on_intent: &Callback<Intent>) -> Html {
+    let arrives = match (message.arrives_at, message.stalled_index) {
+        (Some(at), _) => format!("{} s", timestamp(at)),
+        (None, Some(_)) => strings.behind_cut.into(),
+        (None, None) => strings.held.into(),
     };
-    let own = [
-        Row::new(words.sent, format!("{} s", stamp(flight.sent_at))),
-        Row::new(words.arrives, arrives),
-        Row::new(words.bytes, format!("{} B", flight.bytes)),
+    let details = [
+        Row::new(strings.sent, format!("{} s", timestamp(message.sent_at))),
+        Row::new(strings.arrives, arrives),
+        Row::new(strings.bytes, format!("{} B", message.bytes)),
     ];
     html! {
         <>
-            { rows(flight.view.rows.iter().cloned().chain(own)) }
-            <p class="drawer-row"><button class="outlined" onclick={Intent::Why(flight.id).on_click(on)}>{ words.why }</button></p>
+            { definition_list(message.view.rows.iter().cloned().chain(details)) }
+            <p class="drawer-row"><button class="outlined" onclick={Intent::ExplainMessage(message.id).on_click(on_intent)}>{ strings.why }</button></p>
         </>
     }
 }

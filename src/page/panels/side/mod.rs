@@ -1,14 +1,14 @@
-//! The side: the verdict and the readout always; below them what is selected, or what happened.
+//! The side panel: the verdict and the readout, and below them the inspector or the recent events.
 
-mod because;
+mod why;
 mod inspector;
-mod kept;
+mod stored_data;
 mod operation;
 mod outage;
-mod programs;
+mod threads;
 mod readout;
-mod sheet;
-mod waiting;
+mod bottom_sheet;
+mod wait_graph;
 
 use std::rc::Rc;
 
@@ -17,97 +17,113 @@ use worker_api::why::{Question, WhatIf};
 use yew::{AttrValue, Callback, Html, Properties, component, html, use_mut_ref, use_state_eq};
 
 use super::about::Intro;
-use super::drawer::courses::tables;
-use super::narration::{caption, narration};
-use super::tenure_rows::ownership;
-use super::{icon, verb_button};
+use super::drawer::system_metrics::metric_tables;
+use super::interval_rows::ownership_sections;
+use super::narration::{current_caption, narration};
+use super::{action_button, icon};
 use crate::intent::Intent;
-use crate::intent::verbs::{self, split};
+use crate::intent::actions::{self, split_primary};
 use crate::stage::hint_pill;
 use crate::state::DrawerView;
-use crate::state::asked::Asked;
-use crate::state::opening::Hint;
-use crate::state::seen::Seen;
 use crate::state::selection::Selection;
-use crate::trail::course::Course;
-use crate::words::digits;
-use crate::words::terms::Terms;
-use crate::words::{Words, fill};
-pub use because::because;
+use crate::state::shared_view::SharedView;
+use crate::state::tour::Hint;
+use crate::state::why::WhyState;
+use crate::strings::format;
+use crate::strings::glossary::GlossaryText;
+use crate::strings::{Strings, fill};
+use crate::trace_cache::operation::OperationTrace;
+use bottom_sheet::{SheetHandle, SheetHeight};
 use inspector::{headline, inspector};
-use kept::kept;
 pub use outage::outages;
-use readout::{WaitingSince, lasting_waits, waits};
-pub use readout::{leader, operations_head, readout, row as side_row, without_leader};
-use sheet::{Handle, Sheet};
-use waiting::behind;
-pub use waiting::{Stuck, blocked};
+use readout::{WaitingSince, lasting_waits, wait_list};
+pub use readout::{leader_name, leaderless_label, operations_heading, readout, side_row};
+use stored_data::stored_data;
+use wait_graph::transitive_waits;
+pub use wait_graph::{WaitGraph, blocked_reasons};
+pub use why::why_panel;
 
 #[derive(Properties, PartialEq)]
-pub struct SideProps {
-    pub words: &'static Words,
-    pub seen: Option<Seen>,
+pub struct SidePanelProps {
+    pub strings: &'static Strings,
+    pub view: Option<SharedView>,
     pub selection: Option<Selection>,
-    pub course: Option<Rc<Course>>,
-    pub asked: Option<Rc<Asked>>,
-    pub prospects: Rc<Vec<WhatIf>>,
-    pub playing: bool,
+    pub operation_trace: Option<Rc<OperationTrace>>,
+    pub why: Option<Rc<WhyState>>,
+    pub what_ifs: Rc<Vec<WhatIf>>,
+    pub is_playing: bool,
     pub hint: Option<Hint>,
-    /// What the run is about.
+    /// The scenario's description.
     pub intro: Option<AttrValue>,
-    pub narrow: bool,
-    pub on: Callback<Intent>,
+    pub is_narrow: bool,
+    pub on_intent: Callback<Intent>,
 }
 
 #[component]
-pub fn Side(props: &SideProps) -> Html {
-    let SideProps { words, seen, selection, course, asked, prospects, playing, hint, intro, narrow, on } = props;
-    // It is found out after the selection was drawn, and till then another's.
-    let course = course.as_deref().filter(|course| *selection == Some(Selection::Operation(course.id)));
-    let since = use_mut_ref(WaitingSince::new);
-    let sheet = use_state_eq(Sheet::default);
-    let Some(seen) = seen else { return html! { <aside class="side"></aside> } };
-    let missed = seen.frame.cluster_outage();
-    let mut lasting = lasting_waits(&seen.frame, *playing, &mut since.borrow_mut());
-    // The picture of who waits for whom says it better.
-    let stuck = Stuck::of(&seen.frame);
-    lasting.retain(|wait| stuck.as_ref().is_none_or(|stuck| !stuck.waits.contains(&wait)));
-    let asked_for = match selection {
-        Some(Selection::Node(id)) => behind(&seen.frame, *id, None),
-        Some(Selection::Operation(id)) => behind(&seen.frame, id.client, None),
+pub fn SidePanel(props: &SidePanelProps) -> Html {
+    let SidePanelProps {
+        strings,
+        view,
+        selection,
+        operation_trace,
+        why,
+        what_ifs,
+        is_playing,
+        hint,
+        intro,
+        is_narrow,
+        on_intent,
+    } = props;
+    // The operation's trace is computed after the selection changes, so it may still belong to the previous one.
+    let operation_trace = operation_trace
+        .as_deref()
+        .filter(|operation_trace| *selection == Some(Selection::Operation(operation_trace.id)));
+    let waiting_since = use_mut_ref(WaitingSince::new);
+    let sheet = use_state_eq(SheetHeight::default);
+    let Some(view) = view else { return html! { <aside class="side"></aside> } };
+    let total_outage = view.frame.cluster_outage();
+    let mut lasting = lasting_waits(&view.frame, *is_playing, &mut waiting_since.borrow_mut());
+    // Waits that the wait-for graph or the inspector shows are not repeated as sentences.
+    let wait_graph = WaitGraph::of(&view.frame);
+    lasting.retain(|wait| wait_graph.as_ref().is_none_or(|wait_graph| !wait_graph.waits.contains(&wait)));
+    let inspected_waits = match selection {
+        Some(Selection::Node(id)) => transitive_waits(&view.frame, *id, None),
+        Some(Selection::Operation(id)) => transitive_waits(&view.frame, id.client, None),
         _ => Vec::new(),
     };
-    lasting.retain(|wait| !asked_for.contains(&wait));
-    let graph = stuck.map(|stuck| stuck.graph(words));
-    let waiting = waits(words, &seen.frame, &lasting);
-    let because = asked.as_ref().map(|asked| because(words, asked, &seen.run, on));
-    let missing = html! { <>{ outages(words, &seen.frame, prospects, on) }{ blocked(&seen.frame, words) }</> };
-    let inspected = selection.map(|selection| inspector(words, seen, selection, course, *narrow, on));
-    // Once somebody is stuck, that is what the panel has room for; the title still opens the text.
+    lasting.retain(|wait| !inspected_waits.contains(&wait));
+    let graph = wait_graph.map(|wait_graph| wait_graph.render(strings));
+    let waiting = wait_list(strings, &view.frame, &lasting);
+    let why_section = why.as_ref().map(|why| why_panel(strings, why, &view.run, on_intent));
+    let outage_sections =
+        html! { <>{ outages(strings, &view.frame, what_ifs, on_intent) }{ blocked_reasons(&view.frame, strings) }</> };
+    let inspected =
+        selection.map(|selection| inspector(strings, view, selection, operation_trace, *is_narrow, on_intent));
+    // The wait-for graph and "Why?" need the intro's space. The run's title still opens the text.
     let intro = intro
         .as_ref()
-        .filter(|_| graph.is_none() && asked.is_none())
-        .map(|text| html! { <Intro {words} text={text.clone()} /> });
-    if *narrow {
-        let on_sheet = {
+        .filter(|_| graph.is_none() && why.is_none())
+        .map(|text| html! { <Intro {strings} text={text.clone()} /> });
+    if *is_narrow {
+        let on_resize = {
             let sheet = sheet.setter();
             Callback::from(move |height| sheet.set(height))
         };
         return html! {
             <aside class={sheet.class()}>
-                if let Some(outage) = missed { <p class="verdict out">{ outage.description.as_str() }</p> } else { { verdict(words, seen, on) } }
-                if let Some(hint) = hint { { hint_pill(seen, *hint, words, on) } } else { { newest(seen) } }
+                if let Some(outage) = total_outage { <p class="verdict out">{ outage.description.as_str() }</p> } else { { verdict_bar(strings, view, on_intent) } }
+                if let Some(hint) = hint { { hint_pill(view, *hint, strings, on_intent) } } else { { newest_sentence(view) } }
                 if selection.is_none() { { intro } }
                 <div class="sheet">
-                    <Handle {words} sheet={*sheet} {on_sheet} />
-                    { readout(words, seen, true) }
+                    <SheetHandle {strings} height={*sheet} {on_resize} />
+                    { readout(strings, view, true) }
                     if let Some(selection) = selection {
-                        { headline(words, seen, *selection, course, on) }
-                        <VerbRow {words} seen={seen.clone()} selection={*selection} on={on.clone()} />
+                        { headline(strings, view, *selection, operation_trace, on_intent) }
+                        <ActionRow {strings} view={view.clone()} selection={*selection} on_intent={on_intent.clone()} />
                     }
-                    <div class="scroll" tabindex="0" role="group" aria-label={words.what_happened}>
-                        { because }{ missing }{ graph }{ waiting }{ tables(&seen.frame, true) }{ ownership(seen, words) }{ kept(seen, words) }
-                        { inspected.unwrap_or_else(|| narration(words, seen, true, on)) }
+                    <div class="scroll" tabindex="0" role="group" aria-label={strings.recent_events}>
+                        { why_section }{ outage_sections }{ graph }{ waiting }{ metric_tables(&view.frame, true) }{ ownership_sections(view, strings) }{ stored_data(view, strings) }
+                        { inspected.unwrap_or_else(|| narration(strings, view, true, on_intent)) }
                     </div>
                 </div>
             </aside>
@@ -115,115 +131,121 @@ pub fn Side(props: &SideProps) -> Html {
     }
     html! {
         <aside class="side">
-            // That nobody is served comes before what is promised.
-            if missed.is_some() { { missing.clone() }{ verdict(words, seen, on) } } else { { verdict(words, seen, on) }{ missing } }
-            // Whoever asks why has the room that the answer takes.
-            if asked.is_none() { { readout(words, seen, false) } }
-            <div class="scroll" tabindex="0" role="group" aria-label={words.details}>
-                { because }
-                // What was selected was asked for.
+            // A total outage is more important than the verdict.
+            if total_outage.is_some() { { outage_sections.clone() }{ verdict_bar(strings, view, on_intent) } } else { { verdict_bar(strings, view, on_intent) }{ outage_sections } }
+            // The answer to "Why?" replaces the readout.
+            if why.is_none() { { readout(strings, view, false) } }
+            <div class="scroll" tabindex="0" role="group" aria-label={strings.details}>
+                { why_section }
+                // The inspector is near the top, because the user opened it.
                 { inspected.unwrap_or_default() }
                 { graph }
                 { waiting }
-                { tables(&seen.frame, true) }
-                { ownership(seen, words) }
-                { kept(seen, words) }
+                { metric_tables(&view.frame, true) }
+                { ownership_sections(view, strings) }
+                { stored_data(view, strings) }
             </div>
-            // Whoever looks at a node still sees what happens.
-            if selection.is_none() && asked.is_none() { { intro }{ narration(words, seen, false, on) } } else { { newest(seen) } }
+            // While the narration is hidden, its newest sentence stays visible.
+            if selection.is_none() && why.is_none() { { intro }{ narration(strings, view, false, on_intent) } } else { { newest_sentence(view) } }
         </aside>
     }
 }
 
-fn newest(seen: &Seen) -> Html {
-    html! { <p class="newest-sentence"><span><Terms text={caption(seen).to_owned()} stops=false /></span></p> }
+fn newest_sentence(view: &SharedView) -> Html {
+    html! { <p class="newest-sentence"><span><GlossaryText text={current_caption(view).to_owned()} is_focusable=false /></span></p> }
 }
 
 /// The verdict as a sentence: how many invariants are violated, or else how many were checked.
-pub fn claims(words: &Words, frame: &Frame) -> String {
-    match frame.properties.iter().filter(|claim| claim.violation.is_some()).count() {
-        _ if frame.properties.is_empty() => words.no_claims.into(),
-        0 => format!("{}{}", words.claims_hold, coverage(words, frame)),
-        broken => fill(words.claims_broken, &[&broken, &frame.properties.len()]),
+pub fn verdict_summary(strings: &Strings, frame: &Frame) -> String {
+    match frame.properties.iter().filter(|property| property.violation.is_some()).count() {
+        _ if frame.properties.is_empty() => strings.no_invariants.into(),
+        0 => format!("{}{}", strings.no_invariant_violated, coverage(strings, frame)),
+        violated => fill(strings.invariants_violated, &[&violated, &frame.properties.len()]),
     }
 }
 
 /// ` (1 checked, 21 not yet exercised)`. An invariant whose premise never held has not been tested by this run.
-fn coverage(words: &Words, frame: &Frame) -> String {
-    let over = frame.properties.iter().filter(|claim| claim.unchecked_reason.is_some()).count();
-    let checked =
-        frame.properties.iter().filter(|claim| claim.unchecked_reason.is_none() && claim.times_exercised > 0).count();
-    let others = [(words.claims_unexercised, frame.properties.len() - over - checked), (words.claims_over, over)];
+fn coverage(strings: &Strings, frame: &Frame) -> String {
+    let inapplicable = frame.properties.iter().filter(|property| property.unchecked_reason.is_some()).count();
+    let checked = frame
+        .properties
+        .iter()
+        .filter(|property| property.unchecked_reason.is_none() && property.times_exercised > 0)
+        .count();
+    let others = [
+        (strings.invariants_unexercised, frame.properties.len() - inapplicable - checked),
+        (strings.invariants_inapplicable, inapplicable),
+    ];
     let counts =
-        [(words.claims_checked, checked)].into_iter().chain(others.into_iter().filter(|(_, count)| *count > 0));
+        [(strings.invariants_checked, checked)].into_iter().chain(others.into_iter().filter(|(_, count)| *count > 0));
     let parts: Vec<String> = counts.map(|(template, count)| fill(template, &[&count])).collect();
-    fill(words.parenthesized, &[&parts.join(words.comma)])
+    fill(strings.parenthesized, &[&parts.join(strings.comma)])
 }
 
-/// One line: all claims hold, or which broke first. A click goes there.
-pub fn verdict(words: &'static Words, seen: &Seen, on: &Callback<Intent>) -> Html {
-    let frame = &seen.frame;
-    let broken = frame.properties.iter().filter_map(|claim| Some((&claim.name, claim.violation.as_ref()?)));
-    if let Some((name, first)) = broken.min_by_key(|(_, violation)| violation.at) {
+/// The verdict in one line. A click seeks to the first violation or, without one, toggles the Invariants view.
+pub fn verdict_bar(strings: &'static Strings, view: &SharedView, on_intent: &Callback<Intent>) -> Html {
+    let frame = &view.frame;
+    let violated = frame.properties.iter().filter_map(|property| Some((&property.name, property.violation.as_ref()?)));
+    if let Some((name, first)) = violated.min_by_key(|(_, violation)| violation.at) {
         let to = first.at;
         return html! {
             <div class="verdict bad">
                 { icon("warning") }
-                <button onclick={Intent::Seek(to).on_click(on)} title={first.message.to_string()}><span class="says">{ first.message.as_str() }</span></button>
-                <span class="when">{ claims(words, frame) }</span>
-                <button class="outlined" onclick={Intent::Ask(Some(Question::Property(name.clone()))).on_click(on)}>{ words.why }</button>
+                <button onclick={Intent::Seek(to).on_click(on_intent)} title={first.message.to_string()}><span class="says">{ first.message.as_str() }</span></button>
+                <span class="when">{ verdict_summary(strings, frame) }</span>
+                <button class="outlined" onclick={Intent::AskWhy(Some(Question::Property(name.clone()))).on_click(on_intent)}>{ strings.why }</button>
             </div>
         };
     }
-    // That nothing wrong happens is half of it: where all stand still, nothing does.
-    let sign = if frame.properties.iter().any(|claim| claim.unchecked_reason.is_some()) {
+    // Safety alone is not success: a stalled system violates nothing. So blocked parties are counted here too.
+    let icon_path = if frame.properties.iter().any(|property| property.unchecked_reason.is_some()) {
         "M5 9h8"
     } else {
         "M5.2 9.4l2.6 2.7 5.1-5.8"
     };
-    let blocked = frame.waits.iter().filter(|wait| wait.blocked_reason.is_some()).count();
+    let blocked_count = frame.waits.iter().filter(|wait| wait.blocked_reason.is_some()).count();
     html! {
-        <button class="verdict" onclick={Intent::ToggleDrawer(DrawerView::Promises).on_click(on)}>
-            <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true"><circle cx="9" cy="9" r="8.4" /><path d={sign} /></svg>
-            if frame.properties.is_empty() { <span class="says">{ words.no_claims }</span> }
-            else { <span class="says">{ words.claims_hold }<span class="coverage">{ coverage(words, frame) }</span></span> }
-            if blocked > 0 { <span class="when stands">{ fill(words.blocked_count, &[&blocked]) }</span> }
-            else { <span class="when">{ fill(words.at, &[&digits::stamp(frame.at.time)]) }</span> }
+        <button class="verdict" onclick={Intent::ToggleDrawer(DrawerView::Properties).on_click(on_intent)}>
+            <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true"><circle cx="9" cy="9" r="8.4" /><path d={icon_path} /></svg>
+            if frame.properties.is_empty() { <span class="says">{ strings.no_invariants }</span> }
+            else { <span class="says">{ strings.no_invariant_violated }<span class="coverage">{ coverage(strings, frame) }</span></span> }
+            if blocked_count > 0 { <span class="when stands">{ fill(strings.blocked_count, &[&blocked_count]) }</span> }
+            else { <span class="when">{ fill(strings.at_time, &[&format::timestamp(frame.at.time)]) }</span> }
             if frame.stats.leaderless.is_some() && frame.stats.metrics.is_empty() {
-                <span class="when on-phone">{ if frame.stats.leader.is_some() { words.last_no_leader } else { words.no_leader } }{ " " }<b>{ digits::span_text(frame.stats.last_leaderless) }</b></span>
+                <span class="when on-phone">{ if frame.stats.leader.is_some() { strings.last_leaderless } else { strings.no_leader } }{ " " }<b>{ format::duration(frame.stats.last_leaderless) }</b></span>
             }
         </button>
     }
 }
 
 #[derive(Properties, PartialEq)]
-struct VerbRowProps {
-    words: &'static Words,
-    seen: Seen,
+struct ActionRowProps {
+    strings: &'static Strings,
+    view: SharedView,
     selection: Selection,
-    on: Callback<Intent>,
+    on_intent: Callback<Intent>,
 }
 
-/// On a phone the verbs stand in a row, within reach of the thumb.
+/// The selection's actions on a phone, in a row within reach of the thumb.
 #[component]
-fn VerbRow(props: &VerbRowProps) -> Html {
-    let VerbRowProps { words, seen, selection, on } = props;
-    let open = use_state_eq(|| false);
-    let (first, rest) = split(&verbs::of(&seen.frame, *selection, words));
+fn ActionRow(props: &ActionRowProps) -> Html {
+    let ActionRowProps { strings, view, selection, on_intent } = props;
+    let is_open = use_state_eq(|| false);
+    let (first, rest) = split_primary(&actions::for_selection(&view.frame, *selection, strings));
     let (mut first, mut rest) = (first, rest);
     if first.len() > 3 && !rest.is_empty() {
         rest.splice(0..0, first.split_off(3));
     }
     let more = {
-        let open = open.clone();
-        Callback::from(move |_| open.set(!*open))
+        let is_open = is_open.clone();
+        Callback::from(move |_| is_open.set(!*is_open))
     };
     html! {
-        <div class="verb-row" role="toolbar" aria-label={selection.text(&seen.frame)}>
-            <>{ for first.iter().enumerate().map(|(i, verb)| verb_button(i, verb, on)) }</>
+        <div class="verb-row" role="toolbar" aria-label={selection.to_text(&view.frame)}>
+            <>{ for first.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</>
             if !rest.is_empty() {
-                <button class="verb" onclick={more} aria-expanded={if *open { "true" } else { "false" }}>{ icon("dots") }{ words.more }</button>
-                if *open { <>{ for rest.iter().enumerate().map(|(i, verb)| verb_button(i, verb, on)) }</> }
+                <button class="verb" onclick={more} aria-expanded={if *is_open { "true" } else { "false" }}>{ icon("dots") }{ strings.more }</button>
+                if *is_open { <>{ for rest.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</> }
             }
         </div>
     }

@@ -1,4 +1,4 @@
-//! What the experiment measures: time without a leader, operations by side, and the disks that hold each write.
+//! The readout: time without a leader, operations per side of a partition, replicas per write, and current waits.
 
 use describe::{AckedWrite, WaitsFor};
 use describe::{Span, Time};
@@ -6,27 +6,27 @@ use worker_api::frame::{Frame, Outcome, PartitionSide, RunStats};
 use yew::{Html, html};
 
 use super::outage::deadlines;
-use super::waiting::{choice, party_name};
-use crate::panels::figures::{figures, figures_in_a_row};
-use crate::panels::glyphs::outcome;
-use crate::stage::share;
-use crate::state::seen::Seen;
-use crate::state::selection::{name, names};
-use crate::tint::{chip, tint};
-use crate::words::digits;
-use crate::words::terms::with_code;
-use crate::words::{Words, fill};
+use super::wait_graph::{needed_parties, party_name};
+use crate::panels::figures::{figures, main_figure_rows};
+use crate::panels::glyphs::outcome_glyph;
+use crate::stage::size_text;
+use crate::state::selection::{node_name, node_names};
+use crate::state::shared_view::SharedView;
+use crate::strings::format;
+use crate::strings::glossary::with_code;
+use crate::strings::{Strings, fill};
+use crate::tint::{epoch_label, tint_index};
 
-pub fn readout(words: &'static Words, seen: &Seen, narrow: bool) -> Html {
-    let readout = &seen.frame.stats;
-    if narrow {
+pub fn readout(strings: &'static Strings, view: &SharedView, is_narrow: bool) -> Html {
+    let readout = &view.frame.stats;
+    if is_narrow {
         return html! {
             <section class="readout">
                 if readout.metrics.is_empty() {
-                    { for readout.sides.iter().map(|side| phone_row(seen, side, words)) }
-                    { ledger(words, seen) }
+                    { for readout.sides.iter().map(|side| phone_row(view, side, strings)) }
+                    { write_ledger(strings, view) }
                 } else {
-                    { figures_in_a_row(seen, "phone-row") }
+                    { main_figure_rows(view, "phone-row") }
                 }
             </section>
         };
@@ -35,126 +35,126 @@ pub fn readout(words: &'static Words, seen: &Seen, narrow: bool) -> Html {
     html! {
         <section class="readout">
             if !readout.metrics.is_empty() {
-                { figures(seen) }
+                { figures(view) }
             } else if let Some(leaderless) = readout.leaderless {
                 <div class="leader-row">
                     <div>
-                        <div class="caption">{ without_leader(seen, words) }</div>
-                        <div class="big">{ digits::span(readout.last_leaderless).0 }<small>{ format!(" {}", digits::span(readout.last_leaderless).1) }</small></div>
-                        if leaderless > readout.last_leaderless { <div class="caption">{ fill(words.in_all, &[&digits::span_text(leaderless)]) }</div> }
+                        <div class="caption">{ leaderless_label(view, strings) }</div>
+                        <div class="big">{ format::duration_parts(readout.last_leaderless).0 }<small>{ format!(" {}", format::duration_parts(readout.last_leaderless).1) }</small></div>
+                        if leaderless > readout.last_leaderless { <div class="caption">{ fill(strings.in_total, &[&format::duration(leaderless)]) }</div> }
                     </div>
                     <div class="leader-now">
-                        <div class="caption">{ words.leader_now }</div>
-                        <div class="leader-name">{ leader(seen, words) }</div>
+                        <div class="caption">{ strings.leader_now }</div>
+                        <div class="leader-name">{ leader_name(view, strings) }</div>
                     </div>
                 </div>
             }
             <table>
-                <thead><tr><th title={line}>{ operations_head(words, readout) }</th><th>{ words.answered }</th><th>{ words.refused_count }</th><th>{ words.unknown_count }</th></tr></thead>
-                <tbody>{ for readout.sides.iter().map(|side| row(seen, side, words)) }</tbody>
+                <thead><tr><th title={line}>{ operations_heading(strings, readout) }</th><th>{ strings.ok_count }</th><th>{ strings.failed_count }</th><th>{ strings.indeterminate_count }</th></tr></thead>
+                <tbody>{ for readout.sides.iter().map(|side| side_row(view, side, strings)) }</tbody>
             </table>
-            if readout.voters > 0 { { ledger(words, seen) } }
+            if readout.voters > 0 { { write_ledger(strings, view) } }
         </section>
     }
 }
 
-/// What the time without a leader is that stands beside it: that which lasts, or the last.
-pub fn without_leader(seen: &Seen, words: &Words) -> &'static str {
-    if seen.frame.stats.leader.is_some() { words.last_without_leader } else { words.without_leader }
+/// Returns the label of the leaderless time: the current period, or the last one if there is a leader.
+pub fn leaderless_label(view: &SharedView, strings: &Strings) -> &'static str {
+    if view.frame.stats.leader.is_some() { strings.last_leaderless_period } else { strings.leaderless_for }
 }
 
-pub fn leader(seen: &Seen, words: &Words) -> Html {
-    let Some(id) = seen.frame.stats.leader else { return html! { words.nobody_leads } };
-    let epoch = seen.frame.nodes.get(usize::from(id.0)).and_then(|node| node.view.epoch);
+pub fn leader_name(view: &SharedView, strings: &Strings) -> Html {
+    let Some(id) = view.frame.stats.leader else { return html! { strings.leader_none } };
+    let epoch = view.frame.nodes.get(usize::from(id.0)).and_then(|node| node.view.epoch);
     html! {
         <>
-            { fill(words.leads, &[&name(&seen.frame, id)]) }
-            if let Some(epoch) = epoch { { words.comma }<span class={format!("x{}", tint(Some(epoch)))}>{ chip(epoch) }</span> }
+            { fill(strings.leads, &[&node_name(&view.frame, id)]) }
+            if let Some(epoch) = epoch { { strings.comma }<span class={format!("x{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span> }
         </>
     }
 }
 
-/// A side by its members, or "all nodes" where there is only one.
-fn side_name(seen: &Seen, side: &PartitionSide, words: &Words) -> String {
-    if seen.frame.stats.sides.len() == 1 { words.everyone.into() } else { names(&seen.frame, &side.members) }
+/// Names a side by its members, or "all nodes" if there is no partition.
+fn side_name(view: &SharedView, side: &PartitionSide, strings: &Strings) -> String {
+    if view.frame.stats.sides.len() == 1 { strings.all_sides.into() } else { node_names(&view.frame, &side.members) }
 }
 
-/// How many of those that count a side has: `3 of 5`.
-fn standing(seen: &Seen, side: &PartitionSide, words: &Words) -> Option<String> {
+/// Returns a side's share of the voters, such as `3 of 5`.
+fn voter_share(view: &SharedView, side: &PartitionSide, strings: &Strings) -> Option<String> {
     let territory =
-        seen.frame.node_groups.iter().find(|territory| territory.members.iter().all(|id| side.members.contains(id)));
-    territory.and_then(|territory| share(territory, words))
+        view.frame.node_groups.iter().find(|territory| territory.members.iter().all(|id| side.members.contains(id)));
+    territory.and_then(|territory| size_text(territory, strings))
 }
 
-/// A side's name and standing, and what came of its operations.
-pub fn row(seen: &Seen, side: &PartitionSide, words: &Words) -> Html {
+/// A table row with a side's name, its share of the voters, and its operations by outcome.
+pub fn side_row(view: &SharedView, side: &PartitionSide, strings: &Strings) -> Html {
     let cell = |count: u32| html! { <td class={(count == 0).then_some("zero")}>{ count }</td> };
     html! {
         <tr>
-            <td>{ side_name(seen, side, words) }<span class="note">{ standing(seen, side, words) }</span></td>
+            <td>{ side_name(view, side, strings) }<span class="note">{ voter_share(view, side, strings) }</span></td>
             { cell(side.ok) }{ cell(side.failed) }{ cell(side.indeterminate) }
         </tr>
     }
 }
 
-fn phone_row(seen: &Seen, side: &PartitionSide, words: &'static Words) -> Html {
+fn phone_row(view: &SharedView, side: &PartitionSide, strings: &'static Strings) -> Html {
     let count = |kind: Outcome, count: u32, label: &'static str| {
-        html! { <span class={if count == 0 { "count zero" } else { "count" }}><span class="unseen">{ label }</span>{ outcome(kind) }<b>{ count }</b></span> }
+        html! { <span class={if count == 0 { "count zero" } else { "count" }}><span class="unseen">{ label }</span>{ outcome_glyph(kind) }<b>{ count }</b></span> }
     };
     html! {
         <div class="phone-row">
-            <span class="who">{ side_name(seen, side, words) }</span>
-            { count(Outcome::Ok, side.ok, words.answered) }
-            { count(Outcome::Failed, side.failed, words.refused_count) }
-            { count(Outcome::Indeterminate, side.indeterminate, words.unknown_count) }
+            <span class="who">{ side_name(view, side, strings) }</span>
+            { count(Outcome::Ok, side.ok, strings.ok_count) }
+            { count(Outcome::Failed, side.failed, strings.failed_count) }
+            { count(Outcome::Indeterminate, side.indeterminate, strings.indeterminate_count) }
         </div>
     }
 }
 
-/// Squares that fit on the line; the newest stay.
-const SQUARES: usize = 20;
+/// The number of squares that fit on one line. The newest writes are shown.
+const MAX_SQUARES: usize = 20;
 
-fn ledger(words: &'static Words, seen: &Seen) -> Html {
-    let readout = &seen.frame.stats;
-    let count = fill(words.kept_lost, &[&readout.kept_writes, &readout.lost_writes]);
-    let ledger = &readout.acked_writes;
-    let note = if ledger.is_empty() { words.no_writes.to_string() } else { count };
-    let shown = &ledger[ledger.len().saturating_sub(SQUARES)..];
-    // A loss is never out of sight, however old.
-    let old_losses = ledger[..ledger.len() - shown.len()].iter().filter(|entry| entry.is_lost);
+fn write_ledger(strings: &'static Strings, view: &SharedView) -> Html {
+    let readout = &view.frame.stats;
+    let count = fill(strings.kept_lost, &[&readout.kept_writes, &readout.lost_writes]);
+    let entries = &readout.acked_writes;
+    let note = if entries.is_empty() { strings.no_writes.to_string() } else { count };
+    let shown = &entries[entries.len().saturating_sub(MAX_SQUARES)..];
+    // Up to three older lost writes stay visible.
+    let old_losses = entries[..entries.len() - shown.len()].iter().filter(|entry| entry.is_lost);
     let oldest: Vec<&AckedWrite> = old_losses.take(3).collect();
     let newest = &shown[oldest.len().min(shown.len())..];
     html! {
         <div class="ledger">
-            <div class="line-head"><span>{ words.ledger }</span><span class={if readout.lost_writes > 0 { "right bad-text" } else { "right" }}>{ note }</span></div>
-            <div class="squares">{ for oldest.into_iter().chain(newest).map(square) }</div>
+            <div class="line-head"><span>{ strings.replicas_per_write }</span><span class={if readout.lost_writes > 0 { "right bad-text" } else { "right" }}>{ note }</span></div>
+            <div class="squares">{ for oldest.into_iter().chain(newest).map(write_square) }</div>
         </div>
     }
 }
 
-fn square(entry: &AckedWrite) -> Html {
-    let class = if entry.is_lost { "square lost".to_string() } else { format!("square t{}", tint(entry.epoch)) };
-    let of = entry.epoch.map(|epoch| format!("{} · ", chip(epoch))).unwrap_or_default();
-    let title = format!("{of}{} · {} s", entry.label, digits::stamp(entry.at));
+fn write_square(entry: &AckedWrite) -> Html {
+    let class = if entry.is_lost { "square lost".to_string() } else { format!("square t{}", tint_index(entry.epoch)) };
+    let epoch_prefix = entry.epoch.map(|epoch| format!("{} · ", epoch_label(epoch))).unwrap_or_default();
+    let title = format!("{epoch_prefix}{} · {} s", entry.label, format::timestamp(entry.at));
     html! { <span {class} {title}>{ if entry.is_lost { "✕".to_string() } else { entry.replicas.to_string() } }</span> }
 }
 
-/// A wait that lasts: what an ordinary operation takes is no news.
-const LASTING: Span = Span(200_000);
+/// While playing, shorter waits are not shown: they are part of every ordinary operation.
+const MIN_SHOWN_WAIT: Span = Span(200_000);
 
-/// Since when somebody has been seen to wait for something.
+/// Each current wait and the time at which it was first seen.
 pub type WaitingSince = Vec<(WaitsFor, Time)>;
 
-/// What heads the operations: since when they are counted.
-pub fn operations_head(words: &Words, readout: &RunStats) -> String {
+/// Returns the heading of the operation counts, which says since when they are counted.
+pub fn operations_heading(strings: &Strings, readout: &RunStats) -> String {
     readout.counted_since.as_ref().map_or_else(
-        || words.operations.to_string(),
-        |(at, _)| fill(words.operations_since, &[&format!("{} s", digits::stamp(*at))]),
+        || strings.operations.to_string(),
+        |(at, _)| fill(strings.operations_since, &[&format!("{} s", format::timestamp(*at))]),
     )
 }
 
-/// Keeps `since` up to date and gives the waits that last; while the clock stands still, all.
-pub fn lasting_waits(frame: &Frame, playing: bool, since: &mut WaitingSince) -> Vec<WaitsFor> {
+/// Updates `since` and returns the waits that have lasted `MIN_SHOWN_WAIT`, or all waits while paused.
+pub fn lasting_waits(frame: &Frame, is_playing: bool, since: &mut WaitingSince) -> Vec<WaitsFor> {
     let now = frame.at.time;
     since.retain(|(wait, from)| *from <= now && frame.waits.contains(wait));
     for wait in &frame.waits {
@@ -162,45 +162,49 @@ pub fn lasting_waits(frame: &Frame, playing: bool, since: &mut WaitingSince) -> 
             since.push((wait.clone(), now));
         }
     }
-    // What is blocked says so elsewhere.
-    let lasts = |wait: &WaitsFor, from: Time| wait.blocked_reason.is_none() && (!playing || now.since(from) >= LASTING);
+    // Blocked waits are shown by `blocked_reasons`.
+    let lasts = |wait: &WaitsFor, from: Time| {
+        wait.blocked_reason.is_none() && (!is_playing || now.since(from) >= MIN_SHOWN_WAIT)
+    };
     since.iter().filter(|(wait, from)| lasts(wait, *from)).map(|(wait, _)| wait.clone()).collect()
 }
 
-/// So many have room.
-const MOST_WAITS: usize = 3;
+const MAX_WAITS: usize = 3;
 
-/// Who waits for what, in sentences, those who wait for the same in one; nothing when nobody does.
-pub fn waits(words: &'static Words, frame: &Frame, waits: &[WaitsFor]) -> Html {
+/// Lists the waits as sentences. Parties that wait for the same thing share a sentence.
+pub fn wait_list(strings: &'static Strings, frame: &Frame, waits: &[WaitsFor]) -> Html {
     if waits.is_empty() {
         return Html::default();
     }
-    let mut told: Vec<Vec<&WaitsFor>> = Vec::new();
+    let mut groups: Vec<Vec<&WaitsFor>> = Vec::new();
     for wait in waits {
-        match told.iter_mut().find(|told| told[0].description == wait.description) {
-            Some(together) => together.push(wait),
-            None => told.push(vec![wait]),
+        match groups.iter_mut().find(|groups| groups[0].description == wait.description) {
+            Some(group) => group.push(wait),
+            None => groups.push(vec![wait]),
         }
     }
-    let sentence = |together: &Vec<&WaitsFor>| {
-        let first = together[0];
-        let who: Vec<String> = together.iter().map(|wait| party_name(frame, &wait.waiter)).collect();
+    let sentence = |group: &Vec<&WaitsFor>| {
+        let first = group[0];
+        let waiters: Vec<String> = group.iter().map(|wait| party_name(frame, &wait.waiter)).collect();
         let from: Vec<String> = first.from.iter().map(|from| party_name(frame, from)).collect();
-        // Whoever waits for its own disk waits for nobody.
-        let others: &[String] = if from == who { &[] } else { &from };
-        if together.len() > 1 {
-            fill(words.wait_together, &[&who.join(words.listed), &first.description])
+        // A node that waits for its own disk is not said to wait for itself.
+        let others: &[String] = if from == waiters { &[] } else { &from };
+        if group.len() > 1 {
+            fill(strings.are_waiting_for, &[&waiters.join(strings.list_separator), &first.description])
         } else if others.is_empty() {
-            fill(words.waits, &[&who[0], &first.description])
+            fill(strings.is_waiting_for, &[&waiters[0], &first.description])
         } else {
-            fill(words.waits_from, &[&who[0], &first.description, &choice(words, first, others)])
+            fill(
+                strings.is_waiting_for_from,
+                &[&waiters[0], &first.description, &needed_parties(strings, first, others)],
+            )
         }
     };
     html! {
         <section class="waits">
-            <div class="line-head"><span>{ words.waiting }</span>if told.len() > MOST_WAITS { <span class="right">{ fill(words.of, &[&MOST_WAITS, &told.len()]) }</span> }</div>
-            { for told.iter().take(MOST_WAITS).map(|together| html! { <p>{ with_code(&sentence(together)) }</p> }) }
-            { deadlines(words, frame) }
+            <div class="line-head"><span>{ strings.waiting }</span>if groups.len() > MAX_WAITS { <span class="right">{ fill(strings.of, &[&MAX_WAITS, &groups.len()]) }</span> }</div>
+            { for groups.iter().take(MAX_WAITS).map(|group| html! { <p>{ with_code(&sentence(group)) }</p> }) }
+            { deadlines(strings, frame) }
         </section>
     }
 }
@@ -212,7 +216,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_ordinary_wait_is_no_news() {
+    fn short_waits_are_hidden_while_playing() {
         let wait = WaitsFor::new(NodeId(0), "an answer", None);
         let at = |micros: u64| {
             let mut frame = Frame { waits: vec![wait.clone()], ..Frame::default() };

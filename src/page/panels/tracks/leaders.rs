@@ -1,66 +1,70 @@
-//! Who led when: bars with the tint of their epoch, thin and hatched where somebody led by belief alone.
+//! The leader track: a bar per leader in its epoch's color, thin and hatched for a leader without a quorum.
 
 use describe::Time;
 use worker_api::LeaderBar;
 use yew::{Html, classes, html};
 
-use crate::axis::Axis;
+use crate::axis::TimeAxis;
 use crate::panels::icon;
-use crate::state::seen::Seen;
-use crate::state::selection::name;
-use crate::tint::{chip, tint};
-use crate::words::digits;
-use crate::words::{Words, fill};
+use crate::state::selection::node_name;
+use crate::state::shared_view::SharedView;
+use crate::strings::format;
+use crate::strings::{Strings, fill};
+use crate::tint::{epoch_label, tint_index};
 
-pub fn leaders(seen: &Seen, axis: &Axis, width: f64, words: &Words) -> Html {
-    let timeline = &seen.timeline;
-    let now = seen.frame.at.time;
-    // What is known may go farther than what is on screen.
-    let known = timeline.pacing.last().map_or(now, |last| last.until).max(now);
+pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Strings) -> Html {
+    let timeline = &view.timeline;
+    let now = view.frame.at.time;
+    // The run may have been computed beyond the playhead.
+    let known_until = timeline.pacing.last().map_or(now, |last| last.until).max(now);
     let mut parts = Vec::new();
-    let mut free_from = Time::ZERO;
-    let (believed, led): (Vec<&LeaderBar>, Vec<&LeaderBar>) =
+    let mut leaderless_since = Time::ZERO;
+    let (unconfirmed, confirmed): (Vec<&LeaderBar>, Vec<&LeaderBar>) =
         timeline.leaders.iter().partition(|bar| bar.is_unconfirmed);
-    for bar in led {
-        let to = bar.to.unwrap_or(known);
-        if bar.from > free_from {
-            parts.push(gap(axis, free_from, bar.from, width, words));
+    for bar in confirmed {
+        let to = bar.to.unwrap_or(known_until);
+        if bar.from > leaderless_since {
+            parts.push(leaderless_gap(axis, leaderless_since, bar.from, width, strings));
         }
-        free_from = free_from.max(to);
-        let pixels = (axis.at(to) - axis.at(bar.from)) * width;
-        let leader = name(&seen.frame, bar.node);
-        let epoch = bar.epoch.map(chip).unwrap_or_default();
-        let class = classes!("leader", format!("t{}", tint(bar.epoch)), bar.to.is_none().then_some("lasting"));
+        leaderless_since = leaderless_since.max(to);
+        let pixels = (axis.fraction_at(to) - axis.fraction_at(bar.from)) * width;
+        let leader = node_name(&view.frame, bar.node);
+        let epoch = bar.epoch.map(epoch_label).unwrap_or_default();
+        let class = classes!("leader", format!("t{}", tint_index(bar.epoch)), bar.to.is_none().then_some("lasting"));
         parts.push(html! {
-            <div {class} style={axis.bar(bar.from, to)} title={format!("{leader} {epoch}")}>
+            <div {class} style={axis.bar_style(bar.from, to)} title={format!("{leader} {epoch}")}>
                 if pixels > 64.0 { { icon("crown") } }
                 if pixels > 26.0 { <b>{ leader }</b> }
                 if pixels > 84.0 { <span>{ epoch }</span> }
             </div>
         });
     }
-    if known > free_from && seen.frame.stats.leaderless.is_some() {
-        parts.push(gap(axis, free_from, known, width, words));
+    if known_until > leaderless_since && view.frame.stats.leaderless.is_some() {
+        parts.push(leaderless_gap(axis, leaderless_since, known_until, width, strings));
     }
-    for bar in believed {
-        let title =
-            fill(words.believes_to_lead, &[&name(&seen.frame, bar.node), &bar.epoch.map(chip).unwrap_or_default()]);
-        let class = classes!("believed", format!("t{}", tint(bar.epoch)));
-        parts.push(html! { <div {class} style={axis.bar(bar.from, bar.to.unwrap_or(known))} {title}></div> });
+    for bar in unconfirmed {
+        let title = fill(
+            strings.believes_it_leads,
+            &[&node_name(&view.frame, bar.node), &bar.epoch.map(epoch_label).unwrap_or_default()],
+        );
+        let class = classes!("believed", format!("t{}", tint_index(bar.epoch)));
+        parts.push(
+            html! { <div {class} style={axis.bar_style(bar.from, bar.to.unwrap_or(known_until))} {title}></div> },
+        );
     }
     html! { <>{ for parts }</> }
 }
 
-/// A stretch without a leader, with its length where there is room.
-fn gap(axis: &Axis, from: Time, to: Time, width: f64, words: &Words) -> Html {
-    let pixels = (axis.at(to) - axis.at(from)) * width;
+/// A period without a leader, labeled with its duration if there is space.
+fn leaderless_gap(axis: &TimeAxis, from: Time, to: Time, width: f64, strings: &Strings) -> Html {
+    let pixels = (axis.fraction_at(to) - axis.fraction_at(from)) * width;
     if pixels < 3.0 {
         return Html::default();
     }
-    let length = digits::span_text(to.since(from));
+    let length = format::duration(to.since(from));
     html! {
-        <div class="leaderless" style={axis.bar(from, to)} title={format!("{} {length}", words.no_leader)}>
-            if pixels > 130.0 { <span>{ format!("{} {length}", words.no_leader) }</span> }
+        <div class="leaderless" style={axis.bar_style(from, to)} title={format!("{} {length}", strings.no_leader)}>
+            if pixels > 130.0 { <span>{ format!("{} {length}", strings.no_leader) }</span> }
         </div>
     }
 }

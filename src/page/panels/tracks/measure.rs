@@ -1,45 +1,45 @@
-//! Two cursors, and what lies between them.
+//! The measuring tool: two cursors, with the duration, messages and operations between them.
 
 use std::rc::Rc;
 
 use yew::{Callback, Html, html};
 
-use crate::axis::Axis;
+use crate::axis::TimeAxis;
 use crate::driver::Driver;
 use crate::intent::Intent;
 use crate::panels::icon;
-use crate::state::measure::Cursors;
-use crate::words::digits;
-use crate::words::{Words, fill};
+use crate::state::cursors::Cursors;
+use crate::strings::format;
+use crate::strings::{Strings, fill};
 
-pub fn measure(
-    words: &'static Words,
+pub fn measurement(
+    strings: &'static Strings,
     driver: &Rc<Driver>,
-    axis: &Axis,
+    axis: &TimeAxis,
     cursors: Cursors,
-    on: &Callback<Intent>,
+    on_intent: &Callback<Intent>,
 ) -> Html {
     let (from, to) = cursors.ordered();
-    let trail = driver.trail();
-    let counts = trail.count(from, to);
-    let known = if trail.covers(from, to) { "" } else { " …" };
-    let says = format!(
-        "{}–{} s · {} · {}{known}",
-        digits::stamp(from),
-        digits::stamp(to),
-        digits::span_text(cursors.length()),
-        fill(words.measured, &[&counts.messages, &digits::bytes(counts.bytes), &counts.answered, &counts.failed])
+    let trace = driver.trace();
+    let counts = trace.count(from, to);
+    let loading_suffix = if trace.covers(from, to) { "" } else { " …" };
+    let summary = format!(
+        "{}–{} s · {} · {}{loading_suffix}",
+        format::timestamp(from),
+        format::timestamp(to),
+        format::duration(cursors.length()),
+        fill(strings.measured, &[&counts.messages, &format::bytes(counts.bytes), &counts.succeeded, &counts.failed])
     );
-    // Within the timeline, however long it is.
-    let middle = (axis.at(from) + axis.at(to)) * 50.0;
-    let place = format!("left:{middle:.2}%;transform:translateX(-{middle:.2}%)");
+    // The shift keeps a label of any width inside the timeline.
+    let middle = (axis.fraction_at(from) + axis.fraction_at(to)) * 50.0;
+    let style = format!("left:{middle:.2}%;transform:translateX(-{middle:.2}%)");
     html! {
         <div class="measure">
-            <i class="between" style={axis.bar(from, to)}></i>
-            <i class="cursor" style={axis.left(from)}></i><i class="cursor" style={axis.left(to)}></i>
-            <div class="measured" style={place} role="status">
-                <span>{ if cursors.from == cursors.to { words.measure_hint.to_owned() } else { says } }</span>
-                <button class="plain" aria-label={words.close} onclick={Intent::Measure(None).on_click(on)}>{ icon("cross") }</button>
+            <i class="between" style={axis.bar_style(from, to)}></i>
+            <i class="cursor" style={axis.left_style(from)}></i><i class="cursor" style={axis.left_style(to)}></i>
+            <div class="measured" style={style} role="status">
+                <span>{ if cursors.from == cursors.to { strings.measure_hint.to_owned() } else { summary } }</span>
+                <button class="plain" aria-label={strings.close} onclick={Intent::SetCursors(None).on_click(on_intent)}>{ icon("cross") }</button>
             </div>
         </div>
     }

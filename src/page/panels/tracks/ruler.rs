@@ -1,56 +1,55 @@
-//! The ruler's labels, and the zig-zags where the story leaves time out.
+//! The ruler's labels, and the zigzags that mark compressed idle periods.
 
 use describe::Time;
 use worker_api::TimelineView;
 use yew::{Html, html};
 
-use crate::axis::{Axis, Scale};
-use crate::words::digits;
+use crate::axis::{TimeAxis, TimeScale};
+use crate::strings::format;
 
-/// A silence narrower than this is crossed without a sign.
-const NARROWEST: f64 = 9.0;
-const MOST: usize = 40;
-/// About so many round times.
-const ROUND: u64 = 8;
+/// A narrower idle period gets no zigzag.
+const MIN_ZIGZAG_GAP_PX: f64 = 9.0;
+const MAX_ZIGZAGS: usize = 40;
+/// The maximum number of round times that are offered as labels.
+const ROUND_TICK_COUNT: u64 = 8;
 
-/// Half of what the playhead's flag covers, and a letter of a label, in pixels.
-const FLAG: f64 = 46.0;
-const LETTER: f64 = 7.0;
+const FLAG_HALF_WIDTH_PX: f64 = 46.0;
+const CHAR_WIDTH_PX: f64 = 7.0;
 
-pub fn labels(axis: &Axis, scale: Scale, width: f64, timeline: &TimelineView, now: Time) -> Vec<Html> {
-    let flag = axis.at(now) * width;
-    axis.ticks(scale, width, &instants(timeline))
+pub fn ruler_labels(axis: &TimeAxis, scale: TimeScale, width: f64, timeline: &TimelineView, now: Time) -> Vec<Html> {
+    let flag = axis.fraction_at(now) * width;
+    axis.ticks(scale, width, &notable_times(timeline))
         .into_iter()
-        // Half of a number is another number.
-        .filter(|tick| tick.left > flag + FLAG || tick.left + tick.words.chars().count() as f64 * LETTER < flag - FLAG)
+        // A label that the playhead's flag covers in part would read as another number.
+        .filter(|tick| tick.left > flag + FLAG_HALF_WIDTH_PX || tick.left + tick.label.chars().count() as f64 * CHAR_WIDTH_PX < flag - FLAG_HALF_WIDTH_PX)
         .map(|tick| {
             let mark = format!("left:{:.1}px", tick.at - tick.left);
-            let class = tick.silence.then_some("of-silence");
-            html! { <span {class} style={format!("left:{:.1}px", tick.left)}>{ tick.words }if !tick.silence { <i style={mark}></i> }</span> }
+            let class = tick.is_idle_period.then_some("of-silence");
+            html! { <span {class} style={format!("left:{:.1}px", tick.left)}>{ tick.label }if !tick.is_idle_period { <i style={mark}></i> }</span> }
         })
         .collect()
 }
 
-/// What is worth a label, the most important first: where faults began, who led since when, where faults ended; then round
-/// times.
-pub fn instants(timeline: &TimelineView) -> Vec<Time> {
-    let began = timeline.faults.iter().map(|bar| bar.from);
-    let led = timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed).map(|bar| bar.from);
-    let ended = timeline.faults.iter().filter_map(|bar| bar.to);
+/// Returns the times worth a label, most important first: starts of faults, new leaders, ends of faults, the end of the
+/// run, and round times.
+pub fn notable_times(timeline: &TimelineView) -> Vec<Time> {
+    let fault_starts = timeline.faults.iter().map(|bar| bar.from);
+    let elections = timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed).map(|bar| bar.from);
+    let fault_ends = timeline.faults.iter().filter_map(|bar| bar.to);
     let end = std::iter::once(timeline.end);
-    let step = digits::ruler_step(timeline.end.0.max(1), ROUND);
+    let step = format::ruler_step(timeline.end.0.max(1), ROUND_TICK_COUNT);
     let round = (1..=timeline.end.0 / step).map(|nth| Time(nth * step));
-    began.chain(led).chain(ended).chain(end).chain(round).collect()
+    fault_starts.chain(elections).chain(fault_ends).chain(end).chain(round).collect()
 }
 
-/// One path for all of them.
-pub fn zigzags(axis: &Axis, width: f64) -> Html {
-    let wide = axis.silences().iter().filter_map(|&(from, to)| {
-        let (a, b) = (axis.at(from) * width, axis.at(to) * width);
-        (b - a >= NARROWEST).then_some((a + b) / 2.0)
+/// Draws all zigzags as one path.
+pub fn zigzags(axis: &TimeAxis, width: f64) -> Html {
+    let centers = axis.idle_periods().iter().filter_map(|&(from, to)| {
+        let (a, b) = (axis.fraction_at(from) * width, axis.fraction_at(to) * width);
+        (b - a >= MIN_ZIGZAG_GAP_PX).then_some((a + b) / 2.0)
     });
-    let path: String = wide
-        .take(MOST)
+    let path: String = centers
+        .take(MAX_ZIGZAGS)
         .map(|x| {
             let teeth: String = (0..9).map(|tooth| format!("l{} 6", if tooth % 2 == 0 { 4 } else { -4 })).collect();
             format!("M{x:.1} 26l-2 3{teeth}")

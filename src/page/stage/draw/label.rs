@@ -1,238 +1,243 @@
-//! The words about a node: its role, what else there is to say, and on a large screen its positions, its tally or its disk.
+//! Node labels: the role, a detail line and, if there is space, log positions, a vote tally or the disk's contents.
 
 use describe::{Badge, CellState, LogView, NodeKind, NodeView, RoleStyle, Span, Tally, Time};
 use worker_api::frame::{Health, NodeFrame};
 
-use super::tally::{draw_tally, figures, given, tally_size};
+use super::tally::{draw_tally, granted_votes, tally_size, tally_text};
 use crate::stage::brush::{Align, Brush};
 use crate::stage::font::Font;
-use crate::stage::place::geometry::{Area, Point, Segment, point};
-use crate::stage::place::layout::{Layout, Screen};
-use crate::stage::place::stations::Pattern;
-use crate::words::digits::span_text;
-use crate::words::terms::Names;
-use crate::words::{Words, fill};
+use crate::stage::placement::geometry::{Area, Point, Segment, point};
+use crate::stage::placement::layout::{Layout, Screen};
+use crate::stage::placement::pattern::LayoutPattern;
+use crate::strings::format::duration;
+use crate::strings::glossary::Glossary;
+use crate::strings::{Strings, fill};
 
-pub struct LabelLook {
+pub struct LabelOptions {
     pub selected: bool,
-    /// Virtual microseconds for a second of screen; none pass while paused.
+    /// Simulated microseconds per real second; 0 while paused.
     pub rate: f64,
-    pub words: &'static Words,
-    /// How much is left out, so that everybody's words have room: nothing, up to [`BRIEFEST`].
-    pub brief: u8,
+    pub strings: &'static Strings,
+    /// How much to omit so that all labels fit, from 0 (nothing) to [`MAX_BREVITY`].
+    pub brevity: u8,
 }
 
-/// Then the role alone is left.
-pub const BRIEFEST: u8 = 4;
+/// At this brevity only the role is shown.
+pub const MAX_BREVITY: u8 = 4;
 
-impl LabelLook {
-    /// Of what is selected all is told beside the stage: it gives way first.
-    fn says(&self, row: &Row) -> bool {
-        let most = if self.selected && self.brief > 0 { 0 } else { BRIEFEST - 1 - self.brief.saturating_sub(1) };
-        row.rank() <= most
+impl LabelOptions {
+    /// Whether a row is kept at this brevity. The selected node's label is shortened first, since the inspector shows it.
+    fn shows(&self, row: &LabelRow) -> bool {
+        let max_rank =
+            if self.selected && self.brevity > 0 { 0 } else { MAX_BREVITY - 1 - self.brevity.saturating_sub(1) };
+        row.rank() <= max_rank
     }
 }
 
-/// What is written about one node, measured.
-pub struct Block<'a> {
-    /// The part that it plays, as the glossary has it.
-    part: &'a str,
-    rows: Vec<Row<'a>>,
+/// The measured label of one node.
+pub struct Label<'a> {
+    /// The node's role, as a glossary key.
+    role: &'a str,
+    rows: Vec<LabelRow<'a>>,
     pub size: Point,
-    /// A timer in words below it, which comes and goes and moves nothing else.
+    /// A countdown below the label. It is not part of `size`, so that it can appear without moving anything.
     timer: Option<String>,
     down: bool,
 }
 
-enum Row<'a> {
+enum LabelRow<'a> {
     Role(String),
     Detail(&'a str),
     Positions(&'a NodeFrame),
-    /// With its figures in words.
+    /// A tally and its text, such as `4 of 5`.
     Tally(&'a Tally, String),
     Disk(&'a LogView),
     Timer(String),
 }
 
-/// What stands on the screen for less than so many seconds is no reading matter.
-const LEGIBLE: f64 = 0.5;
-const LINE: f64 = 19.0;
-/// Cells of a disk that are drawn beside a node that is down: its newest.
-const DISK_CELLS: usize = 2;
+/// A countdown that would be visible for less real time than this is omitted.
+const MIN_LEGIBLE_SECONDS: f64 = 0.5;
+const LINE_HEIGHT_PX: f64 = 19.0;
+/// How many of the newest log entries are shown for a node that is down.
+const MAX_DISK_CELLS: usize = 2;
 
-/// What there is to say about a node; none where its glyph says it all.
-pub fn block<'a>(
+/// Builds a node's label, or returns `None` if its glyph is enough.
+pub fn build_label<'a>(
     brush: &Brush,
     layout: &Layout,
     node: &'a NodeFrame,
     now: Time,
-    look: &LabelLook,
-) -> Option<Block<'a>> {
+    options: &LabelOptions,
+) -> Option<Label<'a>> {
     let view = &node.view;
     let down = node.health.is_down();
-    // Of servers the rim says that they follow; of whoever plays another part only words do.
-    let plain = node.kind == NodeKind::Server
+    // The outline already identifies a follower in a group of servers; other roles need text.
+    let is_plain_follower = node.kind == NodeKind::Server
         && layout.has_several_servers()
         && view.role_style == RoleStyle::Follower
         && node.health == Health::Up
         && view.threads.is_empty();
     let unlabelled = match node.kind {
-        NodeKind::Client | NodeKind::Instance if layout.pattern == Pattern::Service => {
-            !look.selected && !layout.has_few(node.kind)
+        NodeKind::Client | NodeKind::Instance if layout.pattern == LayoutPattern::Service => {
+            !options.selected && !layout.has_labels(node.kind)
         }
-        NodeKind::Client => layout.pattern != Pattern::Columns || layout.compact,
+        NodeKind::Client => layout.pattern != LayoutPattern::Columns || layout.is_compact,
         _ => false,
     };
-    let clock = clock_words(node).filter(|_| !layout.compact);
-    if (unlabelled && clock.is_none()) || (layout.compact && plain && !look.selected) {
+    let clock = clock_skew_text(node).filter(|_| !layout.is_compact);
+    if (unlabelled && clock.is_none()) || (layout.is_compact && is_plain_follower && !options.selected) {
         return None;
     }
     let projected = layout.screen == Screen::Projector;
-    let crowded = layout.has_many() && !look.selected;
-    let role = view.badge.as_ref().map_or_else(|| role_words(node, look.words), |emblem| emblem_words(emblem, now));
-    let detail = view.badge.as_ref().map_or(&view.detail, |emblem| &emblem.detail);
+    let crowded = layout.has_many_servers() && !options.selected;
+    let role = view.badge.as_ref().map_or_else(|| role_text(node, options.strings), |badge| badge_text(badge, now));
+    let detail = view.badge.as_ref().map_or(&view.detail, |badge| &badge.detail);
     let detail = (!detail.is_empty() && node.health == Health::Up).then_some(detail.as_str());
     let mut rows = Vec::new();
-    if layout.compact {
-        // On a phone a dotted rim says that it looks, and there is room for one line.
+    if layout.is_compact {
+        // A compact label has one line. The dotted outline already shows that a node is looking.
         match detail {
             Some(detail) if view.is_voting() || matches!(view.role_style, RoleStyle::Joining(_)) => {
-                rows.push(Row::Detail(detail));
+                rows.push(LabelRow::Detail(detail));
             }
-            _ => rows.push(Row::Role(role)),
+            _ => rows.push(LabelRow::Role(role)),
         }
     } else if !unlabelled {
-        // Of a caller among instances it is said how much it calls.
-        let is_caller = node.kind == NodeKind::Client && layout.pattern == Pattern::Service && detail.is_some();
-        rows.extend((!is_caller).then_some(Row::Role(role)));
-        // Where many vote, needles and petals say for whom, and the arc that it waits.
-        rows.extend(detail.filter(|_| !crowded || !view.is_voting()).map(Row::Detail));
+        // A caller's label shows its call rate instead of its role.
+        let is_caller = node.kind == NodeKind::Client && layout.pattern == LayoutPattern::Service && detail.is_some();
+        rows.extend((!is_caller).then_some(LabelRow::Role(role)));
+        // With many voters, the vote markers and the timer arc replace the detail line.
+        rows.extend(detail.filter(|_| !crowded || !view.is_voting()).map(LabelRow::Detail));
         match (&view.log, view.is_voting()) {
-            (Some(lane), _) if down && !lane.cells.is_empty() => rows.push(Row::Disk(lane)),
+            (Some(log), _) if down && !log.cells.is_empty() => rows.push(LabelRow::Disk(log)),
             (_, true) => {
                 rows.extend(
                     view.tallies
                         .first()
-                        .filter(|tally| given(tally) > 1)
-                        .map(|tally| Row::Tally(tally, figures(tally, look.words))),
+                        .filter(|tally| granted_votes(tally) > 1)
+                        .map(|tally| LabelRow::Tally(tally, tally_text(tally, options.strings))),
                 );
-                rows.extend((has_positions(view) && !crowded && !projected).then_some(Row::Positions(node)));
+                rows.extend((has_positions(view) && !crowded && !projected).then_some(LabelRow::Positions(node)));
             }
-            // On a projector the logs stand beside the stage.
+            // The projector layout shows the logs next to the stage.
             _ if projected => {}
-            _ if has_positions(view) => rows.push(Row::Positions(node)),
+            _ if has_positions(view) => rows.push(LabelRow::Positions(node)),
             _ => {}
         }
     }
-    rows.extend(clock.map(Row::Timer));
-    let mut timer = timer_words(node, now, look).filter(|_| !layout.compact && !down);
-    if look.selected || view.is_voting() {
-        // It stays for a while.
-        rows.extend(timer.take().filter(|_| !crowded).map(Row::Timer));
+    rows.extend(clock.map(LabelRow::Timer));
+    let mut timer = timer_text(node, now, options).filter(|_| !layout.is_compact && !down);
+    if options.selected || view.is_voting() {
+        // Here the countdown stays for a while, so it gets a row of its own.
+        rows.extend(timer.take().filter(|_| !crowded).map(LabelRow::Timer));
     }
-    rows.retain(|row| look.says(row));
+    rows.retain(|row| options.shows(row));
     let sizes: Vec<Point> = rows.iter().map(|row| row.size(brush, layout)).collect();
     let size =
         point(sizes.iter().map(|size| size.x).fold(0.0, f64::max).ceil(), sizes.iter().map(|size| size.y).sum::<f64>());
-    Some(Block { part: &view.role, rows, size, timer: timer.filter(|_| look.brief < 2), down })
+    Some(Label { role: &view.role, rows, size, timer: timer.filter(|_| options.brevity < 2), down })
 }
 
-/// Whether its positions stand beside it; of one that votes only if it has a history, which is what votes go by.
+/// Whether to show a node's log positions. A voting node shows them only if its log, on which votes depend, is not empty.
 pub fn has_positions(view: &NodeView) -> bool {
-    let has_history = || view.log.as_ref().is_some_and(|lane| !lane.cells.is_empty());
+    let has_history = || view.log.as_ref().is_some_and(|log| !log.cells.is_empty());
     (view.last.is_some() || view.committed.is_some()) && (!view.is_voting() || has_history())
 }
 
-pub fn draw_block(brush: &Brush, layout: &Layout, block: &Block, area: Area, align: Align) {
+pub fn draw_label(brush: &Brush, layout: &Layout, label: &Label, area: Area, align: Align) {
     let palette = brush.palette;
     let x = match align {
         Align::Left => area.x,
         Align::Right => area.x + area.w,
-        Align::Middle => area.x + area.w / 2.0,
+        Align::Centre => area.x + area.w / 2.0,
     };
     let mut top = area.y;
-    for row in &block.rows {
+    for row in &label.rows {
         let size = row.size(brush, layout);
         let left = match align {
             Align::Left => x,
             Align::Right => x - size.x,
-            Align::Middle => x - size.x / 2.0,
+            Align::Centre => x - size.x / 2.0,
         };
         let base = top + 14.0;
         match row {
-            Row::Role(text) => {
-                let colour = if block.down { &palette.ink3 } else { &palette.ink };
-                brush.text_over(text, point(x, base), role_font(brush, layout), colour, align);
+            LabelRow::Role(text) => {
+                let colour = if label.down { &palette.ink3 } else { &palette.ink };
+                brush.outlined_text(text, point(x, base), role_font(brush, layout), colour, align);
             }
-            Row::Detail(text) => brush.text_over(text, point(x, base), detail_font(brush), &palette.ink2, align),
-            Row::Positions(node) => draw_positions(brush, node, point(left, base)),
-            Row::Tally(tally, figures) => draw_tally(brush, tally, figures, point(left, top + size.y / 2.0)),
-            Row::Disk(lane) => draw_disk(brush, lane, point(left, top + size.y / 2.0)),
-            Row::Timer(text) => brush.text_over(text, point(x, base), detail_font(brush), &palette.ink3, align),
+            LabelRow::Detail(text) => {
+                brush.outlined_text(text, point(x, base), detail_font(brush), &palette.ink2, align)
+            }
+            LabelRow::Positions(node) => draw_positions(brush, node, point(left, base)),
+            LabelRow::Tally(tally, count_text) => draw_tally(brush, tally, count_text, point(left, top + size.y / 2.0)),
+            LabelRow::Disk(log) => draw_disk(brush, log, point(left, top + size.y / 2.0)),
+            LabelRow::Timer(text) => {
+                brush.outlined_text(text, point(x, base), detail_font(brush), &palette.ink3, align)
+            }
         }
         top += size.y;
     }
-    if let Some(timer) = &block.timer {
-        let below = top + LINE < layout.height;
+    if let Some(timer) = &label.timer {
+        let below = top + LINE_HEIGHT_PX < layout.height;
         let y = if below { top + 13.0 } else { area.y - 6.0 };
         // It never leaves the stage.
         let room = layout.width - 8.0 - brush.measure(timer, detail_font(brush));
         let x = if align == Align::Left { x.min(room) } else { x };
-        brush.text_over(timer, point(x, y), detail_font(brush), &palette.ink3, align);
+        brush.outlined_text(timer, point(x, y), detail_font(brush), &palette.ink3, align);
     }
 }
 
 fn role_font(brush: &Brush, layout: &Layout) -> Font {
-    brush.palette.sans(500, if layout.compact { 12.0 } else { 13.0 })
+    brush.palette.sans(500, if layout.is_compact { 12.0 } else { 13.0 })
 }
 
 fn detail_font(brush: &Brush) -> Font {
     brush.palette.sans(400, 12.0)
 }
 
-/// Words in the picture, and where they stand.
+/// A line of a label, with its area on the stage.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Written {
+pub struct LabelLine {
     pub text: String,
-    /// The part that its node plays, where it speaks of that.
-    part: String,
+    /// The node's role if this is the role line, and otherwise empty.
+    role: String,
     pub area: Area,
 }
 
-impl Written {
-    /// What the glossary says of it.
-    pub fn meaning(&self, names: &Names) -> Option<String> {
-        names.explain(&self.text).or_else(|| names.explain(&self.part))
+impl LabelLine {
+    /// Looks up the line's text, or else its role, in the glossary.
+    pub fn definition(&self, glossary: &Glossary) -> Option<String> {
+        glossary.explain(&self.text).or_else(|| glossary.explain(&self.role))
     }
 }
 
-/// The lines of a block that are words.
-pub fn written(brush: &Brush, layout: &Layout, block: &Block, area: Area, align: Align) -> Vec<Written> {
+/// Returns the role and detail lines of a label that is drawn in `area`.
+pub fn label_lines(brush: &Brush, layout: &Layout, label: &Label, area: Area, align: Align) -> Vec<LabelLine> {
     let mut top = area.y;
     let mut lines = Vec::new();
-    for row in &block.rows {
+    for row in &label.rows {
         let Point { x: w, y: h } = row.size(brush, layout);
         let x = match align {
             Align::Left => area.x,
             Align::Right => area.x + area.w - w,
-            Align::Middle => area.x + (area.w - w) / 2.0,
+            Align::Centre => area.x + (area.w - w) / 2.0,
         };
         let text = match row {
-            Row::Role(text) => Some((text.as_str(), block.part)),
-            Row::Detail(text) => Some((*text, "")),
+            LabelRow::Role(text) => Some((text.as_str(), label.role)),
+            LabelRow::Detail(text) => Some((*text, "")),
             _ => None,
         };
         let area = Area { x, y: top, w, h };
-        lines.extend(text.map(|(text, part)| Written { text: text.to_owned(), part: part.to_owned(), area }));
+        lines.extend(text.map(|(text, role)| LabelLine { text: text.to_owned(), role: role.to_owned(), area }));
         top += h;
     }
     lines
 }
 
-/// Dots under what the glossary explains.
-pub fn mark_terms(brush: &Brush, lines: &[Written], names: &Names) {
+/// Draws a dotted underline below each line that has a glossary entry.
+pub fn underline_terms(brush: &Brush, lines: &[LabelLine], glossary: &Glossary) {
     brush.dash(&[1.0, 2.5]);
-    for Written { area, .. } in lines.iter().filter(|line| line.meaning(names).is_some()) {
+    for LabelLine { area, .. } in lines.iter().filter(|line| line.definition(glossary).is_some()) {
         let y = area.y + 17.5;
         let line = Segment { a: point(area.x, y), b: point(area.x + area.w, y) };
         brush.line(line, &brush.palette.ink4, 1.0);
@@ -240,137 +245,138 @@ pub fn mark_terms(brush: &Brush, lines: &[Written], names: &Names) {
     brush.solid();
 }
 
-impl Row<'_> {
-    /// Which gives way first: the greater.
+impl LabelRow<'_> {
+    /// Rows with a higher rank are omitted first.
     fn rank(&self) -> u8 {
         match self {
-            Row::Role(_) => 0,
-            Row::Detail(_) => 1,
-            Row::Tally(..) | Row::Disk(_) => 2,
-            Row::Positions(_) | Row::Timer(_) => 3,
+            LabelRow::Role(_) => 0,
+            LabelRow::Detail(_) => 1,
+            LabelRow::Tally(..) | LabelRow::Disk(_) => 2,
+            LabelRow::Positions(_) | LabelRow::Timer(_) => 3,
         }
     }
 
     fn size(&self, brush: &Brush, layout: &Layout) -> Point {
         match self {
-            Row::Role(text) => point(brush.measure(text, role_font(brush, layout)), LINE),
-            Row::Detail(text) => point(brush.measure(text, detail_font(brush)), 18.0),
-            // Its figures change all the time.
-            Row::Timer(text) => point((brush.measure(text, detail_font(brush)) / 24.0).ceil() * 24.0, 18.0),
-            Row::Positions(node) => point(positions_width(brush, node), LINE),
-            Row::Tally(tally, figures) => tally_size(brush, tally, figures),
-            Row::Disk(lane) => point(disk_width(brush, lane), 26.0),
+            LabelRow::Role(text) => point(brush.measure(text, role_font(brush, layout)), LINE_HEIGHT_PX),
+            LabelRow::Detail(text) => point(brush.measure(text, detail_font(brush)), 18.0),
+            // The width is rounded up, because the digits change constantly.
+            LabelRow::Timer(text) => point((brush.measure(text, detail_font(brush)) / 24.0).ceil() * 24.0, 18.0),
+            LabelRow::Positions(node) => point(positions_width(brush, node), LINE_HEIGHT_PX),
+            LabelRow::Tally(tally, count_text) => tally_size(brush, tally, count_text),
+            LabelRow::Disk(log) => point(disk_width(brush, log), 26.0),
         }
     }
 }
 
-/// The first timer in words: at the selection, once less than a tenth of it is left, and while a vote that has its quorum
-/// waits; always only where there is time to read it.
-fn timer_words(node: &NodeFrame, now: Time, look: &LabelLook) -> Option<String> {
+/// Formats a node's first timer if the node is selected, less than a tenth of the time is left, or its vote has a quorum
+/// and is waiting. Returns `None` if playback is too fast to read it.
+fn timer_text(node: &NodeFrame, now: Time, options: &LabelOptions) -> Option<String> {
     let gauge = node.view.gauges.first()?;
     let left = gauge.ends_at.since(now);
     let urgent = left.0 > 0 && left.0 * 10 < gauge.span.0;
-    let decided =
-        node.view.is_voting() && node.view.tallies.first().is_some_and(|tally| given(tally) >= tally.needed as usize);
-    let share = if urgent { 10.0 } else { 1.0 };
-    let legible = gauge.span.0 as f64 / share > look.rate * LEGIBLE;
-    ((urgent || decided || look.selected) && legible)
-        .then(|| format!("{}{}{}", gauge.label, look.words.comma, fill(look.words.time_left, &[&span_text(left)])))
+    let decided = node.view.is_voting()
+        && node.view.tallies.first().is_some_and(|tally| granted_votes(tally) >= tally.needed as usize);
+    let fraction = if urgent { 10.0 } else { 1.0 };
+    let legible = gauge.span.0 as f64 / fraction > options.rate * MIN_LEGIBLE_SECONDS;
+    ((urgent || decided || options.selected) && legible).then(|| {
+        format!("{}{}{}", gauge.label, options.strings.comma, fill(options.strings.time_left, &[&duration(left)]))
+    })
 }
 
-/// How the work at a node stands and for how long.
-/// How far a clock is off, and how much faster than time it goes: `+180 ms, +200 ppm`.
-pub fn clock_words(node: &NodeFrame) -> Option<String> {
+/// Formats a node's clock offset and drift, as in `+180 ms, +200 ppm`. Returns `None` if both are zero.
+pub fn clock_skew_text(node: &NodeFrame) -> Option<String> {
     let sign = if node.clock_offset < 0 { "−" } else { "+" };
     let offset =
-        (node.clock_offset != 0).then(|| format!("{sign}{}", span_text(Span(node.clock_offset.unsigned_abs()))));
+        (node.clock_offset != 0).then(|| format!("{sign}{}", duration(Span(node.clock_offset.unsigned_abs()))));
     let rate = (node.clock_drift_ppm != 0).then(|| format!("{:+} ppm", node.clock_drift_ppm));
-    let words: Vec<String> = offset.into_iter().chain(rate).collect();
-    (!words.is_empty()).then(|| words.join(", "))
+    let parts: Vec<String> = offset.into_iter().chain(rate).collect();
+    (!parts.is_empty()).then(|| parts.join(", "))
 }
 
-fn emblem_words(emblem: &Badge, now: Time) -> String {
-    let lasts = emblem.since.map(|since| format!(", {}", span_text(now.since(since)))).unwrap_or_default();
-    format!("{}{lasts}", emblem.label)
+/// Formats a transaction's state and how long it has lasted.
+fn badge_text(badge: &Badge, now: Time) -> String {
+    let duration = badge.since.map(|since| format!(", {}", duration(now.since(since)))).unwrap_or_default();
+    format!("{}{duration}", badge.label)
 }
 
-pub fn role_words(node: &NodeFrame, words: &Words) -> String {
+/// Returns a node's role, or its health if it is down.
+pub fn role_text(node: &NodeFrame, strings: &Strings) -> String {
     match node.health {
-        Health::Crashed => words.crashed.into(),
-        Health::PowerLost => words.power_lost.into(),
-        Health::Paused => format!("{}{}{}", node.view.label, words.comma, words.paused),
+        Health::Crashed => strings.crashed.into(),
+        Health::PowerLost => strings.power_lost.into(),
+        Health::Paused => format!("{}{}{}", node.view.label, strings.comma, strings.paused),
         Health::Up => node.view.label.to_string(),
     }
 }
 
-const SIGN: f64 = 8.0;
-const AFTER_SIGN: f64 = 5.0;
-const BETWEEN: f64 = 12.0;
+const MARKER_PX: f64 = 8.0;
+const MARKER_GAP_PX: f64 = 5.0;
+const POSITION_GAP_PX: f64 = 12.0;
 
 fn positions(node: &NodeFrame) -> impl Iterator<Item = (bool, &String)> {
     [(false, &node.view.last), (true, &node.view.committed)]
         .into_iter()
-        .filter_map(|(agreed, text)| Some((agreed, text.as_ref()?)))
+        .filter_map(|(is_committed, text)| Some((is_committed, text.as_ref()?)))
 }
 
 fn positions_width(brush: &Brush, node: &NodeFrame) -> f64 {
     let font = brush.palette.mono(400, 12.0);
-    let widths = positions(node).map(|(_, text)| SIGN + AFTER_SIGN + brush.measure(text, font) + BETWEEN);
-    (widths.sum::<f64>() - BETWEEN).max(0.0)
+    let widths =
+        positions(node).map(|(_, text)| MARKER_PX + MARKER_GAP_PX + brush.measure(text, font) + POSITION_GAP_PX);
+    (widths.sum::<f64>() - POSITION_GAP_PX).max(0.0)
 }
 
-/// Its newest entry is not on its disk yet.
-fn is_on_its_way(node: &NodeFrame) -> bool {
-    let newest = node.view.log.as_ref().and_then(|lane| lane.cells.last());
+fn has_unsynced_entry(node: &NodeFrame) -> bool {
+    let newest = node.view.log.as_ref().and_then(|log| log.cells.last());
     newest.is_some_and(|cell| cell.state == CellState::Volatile)
 }
 
-/// `▢ last  ■ committed`, in the log cell's own signs.
+/// Draws `▢ last  ■ committed`, with the same markers as log cells.
 fn draw_positions(brush: &Brush, node: &NodeFrame, at: Point) {
     let palette = brush.palette;
     let font = palette.mono(400, 12.0);
     let down = node.health.is_down();
     let colour = if down { &palette.down } else { &palette.tint(node.view.epoch).line };
     let mut left = at.x;
-    for (agreed, text) in positions(node) {
-        brush.rounded(left + 0.7, at.y - 8.7, SIGN - 0.4, SIGN - 0.4, 1.0);
-        if agreed {
+    for (is_committed, text) in positions(node) {
+        brush.rounded_rect(left + 0.7, at.y - 8.7, MARKER_PX - 0.4, MARKER_PX - 0.4, 1.0);
+        if is_committed {
             brush.fill(colour);
-        } else if is_on_its_way(node) {
+        } else if has_unsynced_entry(node) {
             brush.dash(&[2.0, 1.6]);
         }
         brush.stroke(colour, 1.5);
         brush.solid();
-        brush.text_over(text, point(left + SIGN + AFTER_SIGN, at.y), font, &palette.ink2, Align::Left);
-        left += SIGN + AFTER_SIGN + brush.measure(text, font) + BETWEEN;
+        brush.outlined_text(text, point(left + MARKER_PX + MARKER_GAP_PX, at.y), font, &palette.ink2, Align::Left);
+        left += MARKER_PX + MARKER_GAP_PX + brush.measure(text, font) + POSITION_GAP_PX;
     }
 }
 
-/// The width of the drum before a disk's cells.
-const DRUM: f64 = 19.0;
+const DISK_ICON_WIDTH_PX: f64 = 19.0;
 
-fn newest(lane: &LogView) -> &[describe::LogCell] {
-    &lane.cells[lane.cells.len().saturating_sub(DISK_CELLS)..]
+fn newest_cells(log: &LogView) -> &[describe::LogCell] {
+    &log.cells[log.cells.len().saturating_sub(MAX_DISK_CELLS)..]
 }
 
 fn cell_width(brush: &Brush, label: &str) -> f64 {
     (brush.measure(label, brush.palette.mono(500, 11.0)) + 10.0).max(28.0)
 }
 
-fn disk_width(brush: &Brush, lane: &LogView) -> f64 {
-    DRUM + newest(lane).iter().map(|cell| cell_width(brush, &cell.label) + 4.0).sum::<f64>() - 4.0
+fn disk_width(brush: &Brush, log: &LogView) -> f64 {
+    DISK_ICON_WIDTH_PX + newest_cells(log).iter().map(|cell| cell_width(brush, &cell.label) + 4.0).sum::<f64>() - 4.0
 }
 
-/// What a node that is down has left: a drum and the newest cells on it.
-fn draw_disk(brush: &Brush, lane: &LogView, at: Point) {
+/// Draws a disk icon and the newest log entries of a node that is down.
+fn draw_disk(brush: &Brush, log: &LogView, at: Point) {
     let palette = brush.palette;
     let (w, h, bulge) = (13.0, 12.0, 2.4);
     let middle = at.x + w / 2.0;
-    brush.on.begin_path();
-    let _ = brush.on.ellipse(middle, at.y - h / 2.0 + bulge, w / 2.0, bulge, 0.0, 0.0, std::f64::consts::TAU);
-    brush.on.move_to(at.x, at.y - h / 2.0 + bulge);
-    brush.on.line_to(at.x, at.y + h / 2.0 - bulge);
-    let _ = brush.on.ellipse_with_anticlockwise(
+    brush.canvas.begin_path();
+    let _ = brush.canvas.ellipse(middle, at.y - h / 2.0 + bulge, w / 2.0, bulge, 0.0, 0.0, std::f64::consts::TAU);
+    brush.canvas.move_to(at.x, at.y - h / 2.0 + bulge);
+    brush.canvas.line_to(at.x, at.y + h / 2.0 - bulge);
+    let _ = brush.canvas.ellipse_with_anticlockwise(
         middle,
         at.y + h / 2.0 - bulge,
         w / 2.0,
@@ -380,13 +386,13 @@ fn draw_disk(brush: &Brush, lane: &LogView, at: Point) {
         0.0,
         true,
     );
-    brush.on.line_to(at.x + w, at.y - h / 2.0 + bulge);
+    brush.canvas.line_to(at.x + w, at.y - h / 2.0 + bulge);
     brush.stroke(&palette.down, 1.3);
-    let mut left = at.x + DRUM;
-    for cell in newest(lane) {
+    let mut left = at.x + DISK_ICON_WIDTH_PX;
+    for cell in newest_cells(log) {
         let tint = palette.tint(cell.epoch);
         let width = cell_width(brush, &cell.label);
-        brush.rounded(left, at.y - 9.0, width, 18.0, 2.5);
+        brush.rounded_rect(left, at.y - 9.0, width, 18.0, 2.5);
         brush.fill(&palette.paper);
         if cell.state == CellState::Volatile {
             brush.dash(&[3.0, 2.2]);
@@ -394,7 +400,7 @@ fn draw_disk(brush: &Brush, lane: &LogView, at: Point) {
         brush.stroke(&tint.line, 1.4);
         brush.solid();
         let middle = point(left + width / 2.0, at.y + 4.0);
-        brush.text(&cell.label, middle, palette.mono(500, 11.0), &tint.text, Align::Middle);
+        brush.text(&cell.label, middle, palette.mono(500, 11.0), &tint.text, Align::Centre);
         left += width + 4.0;
     }
 }

@@ -1,56 +1,63 @@
-//! Links: two lanes on which one drives on the right; a cut lane keeps a stub and a bar at its sender's end.
+//! Links, drawn as two lanes with right-hand traffic. A cut lane is a stub that ends in a bar near its sender.
 
 use describe::{NodeKind, Span};
 use worker_api::frame::{LinkDirection, LinkFrame, LinkState};
 
 use crate::stage::brush::{Align, Brush};
-use crate::stage::place::geometry::{Point, Segment, point};
-use crate::stage::place::layout::{Layout, Screen};
-use crate::stage::place::stations::Pattern;
-use crate::words::digits::span_text;
+use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::stage::placement::layout::{Layout, Screen};
+use crate::stage::placement::pattern::LayoutPattern;
+use crate::strings::format::duration;
 
-pub struct LinkLook {
-    /// Under the pointer or selected.
-    pub marked: bool,
-    /// Something of interest travels it.
-    pub busy: bool,
-    /// A client asked by it what is selected.
-    pub followed: bool,
+pub struct LinkStyle {
+    /// Hovered or selected.
+    pub is_highlighted: bool,
+    /// Carries a non-routine message.
+    pub is_busy: bool,
+    /// The client used this link for the selected operation.
+    pub is_followed: bool,
 }
 
-/// How far the stub of a cut lane reaches.
+/// Returns the length of a cut lane's stub, in pixels.
 pub fn stub_length(layout: &Layout) -> f64 {
-    (layout.territory() - 5.0 - layout.radius - 12.0 * layout.scale().max(0.6)).max(8.0)
+    (layout.partition_margin() - 5.0 - layout.radius - 12.0 * layout.scale().max(0.6)).max(8.0)
 }
 
-pub fn draw_link(brush: &Brush, layout: &Layout, link: &LinkFrame, look: &LinkLook) {
-    let tether = [link.a, link.b]
-        .iter()
-        .any(|&id| layout.place(id).is_none_or(|place| matches!(place.kind, NodeKind::Client | NodeKind::Resource)));
+pub fn draw_link(brush: &Brush, layout: &Layout, link: &LinkFrame, style: &LinkStyle) {
+    let is_peripheral = [link.a, link.b].iter().any(|&id| {
+        layout.placement(id).is_none_or(|placement| matches!(placement.kind, NodeKind::Client | NodeKind::Resource))
+    });
     let (there, back) = (&link.a_to_b, &link.b_to_a);
-    let sound = plain(there) && plain(back);
-    let is_of_instance =
-        [link.a, link.b].iter().any(|&id| layout.place(id).is_some_and(|place| place.kind == NodeKind::Instance));
-    if is_of_instance && sound && there.is_cut == back.is_cut && !look.busy && !look.marked {
-        // What runs there is drawn by itself.
+    let is_healthy = is_unimpaired(there) && is_unimpaired(back);
+    let is_of_instance = [link.a, link.b]
+        .iter()
+        .any(|&id| layout.placement(id).is_some_and(|placement| placement.kind == NodeKind::Instance));
+    if is_of_instance && is_healthy && there.is_cut == back.is_cut && !style.is_busy && !style.is_highlighted {
+        // Calls to instances are drawn as traffic lines instead.
         return;
     }
-    if tether && sound && there.is_cut == back.is_cut && link.state == LinkState::Idle && !look.busy && !look.marked {
-        // Clients and resources have a link to everyone, and most of them carry nothing, whole or on two sides of a partition.
+    if is_peripheral
+        && is_healthy
+        && there.is_cut == back.is_cut
+        && link.state == LinkState::Idle
+        && !style.is_busy
+        && !style.is_highlighted
+    {
+        // Clients and resources are linked to every node. Hide their idle links, whether intact or fully cut.
         return;
     }
-    if tether && sound && !there.is_cut && !back.is_cut && !look.marked {
-        draw_tether(brush, layout, link, look);
+    if is_peripheral && is_healthy && !there.is_cut && !back.is_cut && !style.is_highlighted {
+        draw_single_line(brush, layout, link, style);
         return;
     }
     for (from, to, lane) in [(link.a, link.b, there), (link.b, link.a, back)] {
         if let Some(path) = layout.lane(from, to) {
-            draw_lane(brush, layout, path, lane, link.state, look);
+            draw_lane(brush, layout, path, lane, link.state, style);
         }
     }
 }
 
-fn plain(lane: &LinkDirection) -> bool {
+fn is_unimpaired(lane: &LinkDirection) -> bool {
     lane.loss_percent == 0
         && lane.duplicate_percent == 0
         && lane.extra_delay == Span::ZERO
@@ -58,31 +65,31 @@ fn plain(lane: &LinkDirection) -> bool {
         && lane.bandwidth.is_none()
 }
 
-fn draw_tether(brush: &Brush, layout: &Layout, link: &LinkFrame, look: &LinkLook) {
-    if link.state == LinkState::Idle && !look.busy {
+fn draw_single_line(brush: &Brush, layout: &Layout, link: &LinkFrame, style: &LinkStyle) {
+    if link.state == LinkState::Idle && !style.is_busy {
         return;
     }
     let (Some(there), Some(back)) = (layout.lane(link.a, link.b), layout.lane(link.b, link.a)) else { return };
     let middle = |p: Point, q: Point| point((p.x + q.x) / 2.0, (p.y + q.y) / 2.0);
     let axis = Segment { a: middle(there.a, back.b), b: middle(there.b, back.a) };
     let open = matches!(link.state, LinkState::Open | LinkState::HalfOpen);
-    let colour = match open || look.busy {
-        true if layout.pattern == Pattern::Service && !look.busy => &brush.palette.line2,
+    let colour = match open || style.is_busy {
+        true if layout.pattern == LayoutPattern::Service && !style.is_busy => &brush.palette.line2,
         true => &brush.palette.ink3,
         false => &brush.palette.line,
     };
     let width = if layout.screen == Screen::Projector { 1.5 } else { 1.1 };
-    if look.followed {
+    if style.is_followed {
         brush.line(axis, &brush.palette.ink, width + 1.0);
     } else {
         brush.line(axis, colour, width);
     }
 }
 
-fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection, state: LinkState, look: &LinkLook) {
+fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection, state: LinkState, style: &LinkStyle) {
     let palette = brush.palette;
-    let scale = layout.weight();
-    brush.on.set_line_cap("round");
+    let scale = layout.stroke_scale();
+    brush.canvas.set_line_cap("round");
     if lane.is_cut {
         let stub = stub_length(layout).min(path.length() * 0.4);
         let end = path.a.plus(path.direction(), stub);
@@ -93,13 +100,13 @@ fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection
         );
         brush.line(Segment { a: path.a, b: end }, &palette.ink2, 1.5 * scale);
         let right = path.direction().right();
-        brush.on.set_line_cap("butt");
+        brush.canvas.set_line_cap("butt");
         let bar = Segment { a: end.plus(right, -5.0 * scale), b: end.plus(right, 5.0 * scale) };
         brush.line(bar, &palette.ink, 2.4 * scale);
         return;
     }
     let live = matches!(state, LinkState::Open | LinkState::HalfOpen);
-    let colour = match (look.marked || look.followed, live || look.busy) {
+    let colour = match (style.is_highlighted || style.is_followed, live || style.is_busy) {
         (true, _) => &palette.ink,
         (false, true) => &palette.lane,
         (false, false) => &palette.line2,
@@ -111,13 +118,13 @@ fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection
         _ if lane.loss_percent > 0 => brush.dash(&[9.0, 6.0]),
         _ => {}
     }
-    brush.line(path, colour, if look.marked { width + 0.5 } else { width });
+    brush.line(path, colour, if style.is_highlighted { width + 0.5 } else { width });
     brush.solid();
-    draw_note(brush, layout, path, lane);
+    draw_impairments(brush, layout, path, lane);
 }
 
-/// What is wrong with a lane, in figures, beside it.
-fn draw_note(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection) {
+/// Labels a lane with its loss, duplication, delay, bandwidth limit and hold.
+fn draw_impairments(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection) {
     let mut notes = Vec::new();
     if lane.loss_percent > 0 {
         notes.push(format!("−{} %", lane.loss_percent));
@@ -126,7 +133,7 @@ fn draw_note(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection
         notes.push(format!("×2 {} %", lane.duplicate_percent));
     }
     if lane.extra_delay > Span::ZERO {
-        notes.push(format!("+{}", span_text(lane.extra_delay)));
+        notes.push(format!("+{}", duration(lane.extra_delay)));
     }
     if let Some(bytes) = lane.bandwidth {
         notes.push(format!("{} kB/s", bytes.div_ceil(1000)));
@@ -137,7 +144,7 @@ fn draw_note(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection
     if notes.is_empty() {
         return;
     }
-    let font = brush.palette.mono(500, if layout.compact { 10.0 } else { 11.5 });
-    let at = path.at(0.42).plus(path.direction().right(), 13.0);
-    brush.text_over(&notes.join(" "), point(at.x, at.y + 4.0), font, &brush.palette.ink2, Align::Middle);
+    let font = brush.palette.mono(500, if layout.is_compact { 10.0 } else { 11.5 });
+    let at = path.point_at(0.42).plus(path.direction().right(), 13.0);
+    brush.outlined_text(&notes.join(" "), point(at.x, at.y + 4.0), font, &brush.palette.ink2, Align::Centre);
 }

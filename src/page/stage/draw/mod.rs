@@ -1,33 +1,37 @@
-//! How each thing on the stage looks: a file for each, drawn by a brush.
+//! One module for each kind of element on the stage.
 
-pub mod crowd;
-pub mod desk;
-pub mod emblem;
-pub mod flight;
-pub mod hand;
-pub mod key;
+pub mod large_cluster;
+pub mod side_tables;
+pub mod status_badge;
+pub mod message;
+pub mod stroke;
+pub mod lock;
 pub mod label;
-pub mod lane;
+pub mod log;
 pub mod link;
 pub mod matrix;
-pub mod needle;
-pub mod petal;
+pub mod vote_arrow;
+pub mod peer_status;
 pub mod node;
 pub mod operation;
-pub mod programs;
+pub mod threads;
 pub mod queue;
-pub mod strip;
+pub mod resource_writes;
 pub mod tally;
-pub mod territory;
+pub mod partition;
 pub mod traffic;
 
 use worker_api::frame::NodeFrame;
 
-use super::place::geometry::Area;
-use super::place::layout::{Layout, Place};
+use super::placement::geometry::Area;
+use super::placement::layout::{Layout, NodePlacement};
 
-/// What a node's lock tables, its log and writes fill.
-pub fn holdings(layout: &Layout, place: &Place, node: &NodeFrame) -> Vec<Area> {
-    let strip = node.view.resource_log.as_ref().and_then(|strip| strip::strip_area(layout, place, strip));
-    desk::desk_areas(layout, place, node).into_iter().chain(strip).collect()
+/// Returns the areas of a node's lock queues, log and resource writes.
+pub fn attachment_areas(layout: &Layout, placement: &NodePlacement, node: &NodeFrame) -> Vec<Area> {
+    let strip = node
+        .view
+        .resource_log
+        .as_ref()
+        .and_then(|strip| resource_writes::resource_writes_area(layout, placement, strip));
+    side_tables::side_table_areas(layout, placement, node).into_iter().chain(strip).collect()
 }

@@ -1,29 +1,28 @@
-//! A count on its way to a quorum: a dot for each who is asked, the given ones first, and a notch where they are enough.
+//! A vote tally: one dot per voter, granted votes first, with a bar at the quorum size.
 
 use describe::{Tally, Vote};
 use itertools::Itertools;
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::font::Font;
-use crate::stage::place::geometry::{Point, Segment, point};
-use crate::words::{Words, fill};
+use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::strings::{Strings, fill};
 
-const DOT: f64 = 4.6;
-const PITCH: f64 = 12.6;
-/// Between the figures and the first dot.
-const GAP: f64 = 9.0;
-const HEIGHT: f64 = 22.0;
+const DOT_RADIUS_PX: f64 = 4.6;
+const DOT_PITCH_PX: f64 = 12.6;
+const TEXT_GAP_PX: f64 = 9.0;
+const HEIGHT_PX: f64 = 22.0;
 
-pub fn given(tally: &Tally) -> usize {
+pub fn granted_votes(tally: &Tally) -> usize {
     tally.votes.iter().filter(|(_, vote)| *vote == Vote::Granted).count()
 }
 
-/// `4 of 5`
-pub fn figures(tally: &Tally, words: &Words) -> String {
-    fill(words.of, &[&given(tally), &tally.votes.len()])
+/// Formats the granted and total votes, as in `4 of 5`.
+pub fn tally_text(tally: &Tally, strings: &Strings) -> String {
+    fill(strings.of, &[&granted_votes(tally), &tally.votes.len()])
 }
 
-/// Given ones come first, then those that may still be given.
+/// Returns a sort key: granted, then outstanding, then rejected.
 pub fn vote_order(vote: Vote) -> u64 {
     match vote {
         Vote::Granted => 0,
@@ -36,26 +35,26 @@ fn font(brush: &Brush) -> Font {
     brush.palette.sans(600, 12.5)
 }
 
-pub fn tally_size(brush: &Brush, tally: &Tally, figures: &str) -> Point {
-    let dots = tally.votes.len() as f64 * PITCH - (PITCH - 2.0 * DOT) + 1.5;
-    point(brush.measure(figures, font(brush)) + GAP + dots, HEIGHT)
+pub fn tally_size(brush: &Brush, tally: &Tally, text: &str) -> Point {
+    let dots = tally.votes.len() as f64 * DOT_PITCH_PX - (DOT_PITCH_PX - 2.0 * DOT_RADIUS_PX) + 1.5;
+    point(brush.measure(text, font(brush)) + TEXT_GAP_PX + dots, HEIGHT_PX)
 }
 
-/// From the left, about the middle of the line.
-pub fn draw_tally(brush: &Brush, tally: &Tally, figures: &str, at: Point) {
+/// `at` is the middle of the tally's left edge.
+pub fn draw_tally(brush: &Brush, tally: &Tally, text: &str, at: Point) {
     let palette = brush.palette;
-    brush.text_over(figures, point(at.x, at.y + 4.4), font(brush), &palette.ink, Align::Left);
-    let start = at.x + brush.measure(figures, font(brush)) + GAP + DOT;
+    brush.outlined_text(text, point(at.x, at.y + 4.4), font(brush), &palette.ink, Align::Left);
+    let start = at.x + brush.measure(text, font(brush)) + TEXT_GAP_PX + DOT_RADIUS_PX;
     let votes = tally.votes.iter().map(|(_, vote)| *vote).sorted_by_key(|vote| vote_order(*vote)).collect_vec();
     for (i, vote) in votes.into_iter().enumerate() {
-        let dot = point(start + i as f64 * PITCH, at.y);
-        brush.circle(dot, DOT);
+        let dot = point(start + i as f64 * DOT_PITCH_PX, at.y);
+        brush.circle(dot, DOT_RADIUS_PX);
         brush.fill(if vote == Vote::Granted { &palette.ink } else { &palette.paper });
         brush.stroke(&palette.ink2, 1.3);
         if vote == Vote::Rejected {
-            brush.cross(dot, DOT * 0.45, &palette.ink2, 1.2);
+            brush.cross(dot, DOT_RADIUS_PX * 0.45, &palette.ink2, 1.2);
         }
     }
-    let x = start + (f64::from(tally.needed) - 0.5) * PITCH;
+    let x = start + (f64::from(tally.needed) - 0.5) * DOT_PITCH_PX;
     brush.line(Segment { a: point(x, at.y - 9.5), b: point(x, at.y + 9.5) }, &palette.ink, 1.8);
 }

@@ -1,214 +1,236 @@
-//! The space-time diagram on its canvas.
+//! Paints the space-time diagram.
 
 use worker_api::frame::Position;
 use worker_api::{FaultBar, TraceKind, TraceLine, View};
 
-use super::lay::{GUTTER, HEAD, Lay};
 use super::layer::Layer;
-use super::piece::{Arrow, Piece};
-use super::sketch::Sketch;
-use crate::axis::Axis;
+use super::layout::{HEADER_HEIGHT_PX, LEFT_GUTTER_PX, Layout};
+use super::tile::{Arrow, Tile};
+use super::tile_cache::TileCache;
+use crate::axis::TimeAxis;
 use crate::stage::brush::{Align, Brush};
-use crate::stage::place::geometry::{Point, Segment, point};
-use crate::trail::{Cone, Trail};
-use crate::words::{Words, digits};
+use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::strings::{Strings, format};
+use crate::trace_cache::{CausalCone, TraceCache};
 
-/// What lies after the playhead, and what has nothing to do with the selection.
-const VEILED: f64 = 0.35;
-const APART: f64 = 0.2;
+/// The opacity of events after the playhead.
+const FUTURE_ALPHA: f64 = 0.35;
+/// The opacity of events that are not causally related to the selection.
+const UNRELATED_ALPHA: f64 = 0.2;
 
+/// Everything needed to paint one frame of the diagram.
 pub struct Scene<'a> {
-    pub words: &'static Words,
-    pub lay: Lay<'a>,
+    pub strings: &'static Strings,
+    pub layout: Layout<'a>,
     pub view: &'a View,
     pub now: Position,
-    pub trail: &'a Trail,
-    pub chosen: Option<(u32, &'a Cone)>,
+    pub trace: &'a TraceCache,
+    pub selected: Option<(u32, &'a CausalCone)>,
     pub hovered: Option<u32>,
 }
 
 impl Scene<'_> {
-    pub fn draw(&self, brush: &Brush<'_>, sketch: &mut Sketch) {
-        let lay = &self.lay;
-        brush.on.clear_rect(0.0, 0.0, lay.width, lay.height);
-        brush.within([0.0, HEAD, lay.width, lay.height - HEAD], || {
-            self.silences(brush, lay.axis);
-            self.faults(brush);
-            self.lines(brush);
-            self.events(brush, sketch);
-            self.playhead(brush);
+    pub fn draw(&self, brush: &Brush<'_>, tiles: &mut TileCache) {
+        let layout = &self.layout;
+        brush.canvas.clear_rect(0.0, 0.0, layout.width, layout.height);
+        brush.clipped([0.0, HEADER_HEIGHT_PX, layout.width, layout.height - HEADER_HEIGHT_PX], || {
+            self.draw_idle_gaps(brush, layout.axis);
+            self.draw_faults(brush);
+            self.draw_lifelines(brush);
+            self.draw_events(brush, tiles);
+            self.draw_playhead(brush);
         });
-        self.names(brush);
+        self.draw_node_names(brush);
     }
 
-    fn names(&self, brush: &Brush<'_>) {
+    fn draw_node_names(&self, brush: &Brush<'_>) {
         let font = brush.palette.sans(600, 13.0);
-        // As many as have room.
-        let mut free = 0.0;
+        // A name that would overlap the previous one is skipped.
+        let mut next_free_x = 0.0;
         for node in &self.view.frame.nodes {
-            let (x, half) = (self.lay.x(node.id), brush.measure(&node.name, font) / 2.0);
-            if x - half > free {
-                free = x + half + 3.0;
-                brush.text(&node.name, point(x, 19.0), font, &brush.palette.ink, Align::Middle);
+            let (x, half_width) = (self.layout.x(node.id), brush.measure(&node.name, font) / 2.0);
+            if x - half_width > next_free_x {
+                next_free_x = x + half_width + 3.0;
+                brush.text(&node.name, point(x, 19.0), font, &brush.palette.ink, Align::Centre);
             }
         }
-        let rule = Segment { a: point(0.0, HEAD - 0.5), b: point(self.lay.width, HEAD - 0.5) };
+        let rule =
+            Segment { a: point(0.0, HEADER_HEIGHT_PX - 0.5), b: point(self.layout.width, HEADER_HEIGHT_PX - 0.5) };
         brush.line(rule, &brush.palette.line, 1.0);
     }
 
-    /// Where the story leaves time out, with how much.
-    fn silences(&self, brush: &Brush<'_>, axis: &Axis) {
-        let (top, bottom) = self.lay.sight();
+    /// Marks each idle period that the axis compresses with a zigzag and its duration.
+    fn draw_idle_gaps(&self, brush: &Brush<'_>, axis: &TimeAxis) {
+        let (top, bottom) = self.layout.visible_range();
         let font = brush.palette.mono(400, 11.0);
-        for &(from, to) in axis.silences().iter().filter(|(from, to)| *to > top && *from < bottom) {
-            let (a, b) = (self.lay.y(from), self.lay.y(to));
+        for &(from, to) in axis.idle_periods().iter().filter(|(from, to)| *to > top && *from < bottom) {
+            let (a, b) = (self.layout.y(from), self.layout.y(to));
             if b - a < 14.0 {
                 continue;
             }
             let middle = (a + b) / 2.0;
             let zigzag: Vec<_> = (0..)
                 .map(|tooth| {
-                    point(GUTTER - 14.0 + f64::from(tooth) * 7.0, middle + if tooth % 2 == 0 { -3.0 } else { 3.0 })
+                    point(
+                        LEFT_GUTTER_PX - 14.0 + f64::from(tooth) * 7.0,
+                        middle + if tooth % 2 == 0 { -3.0 } else { 3.0 },
+                    )
                 })
-                .take_while(|at| at.x < self.lay.width)
+                .take_while(|at| at.x < self.layout.width)
                 .collect();
             brush.path(&zigzag, false);
             brush.stroke(&brush.palette.ghost, 1.0);
-            let words = format!("▸▸ {}", digits::span_text(to.since(from)));
-            brush.text_over(&words, point(6.0, middle + 4.0), font, &brush.palette.ink3, Align::Left);
+            let label = format!("▸▸ {}", format::duration(to.since(from)));
+            brush.outlined_text(&label, point(6.0, middle + 4.0), font, &brush.palette.ink3, Align::Left);
         }
     }
 
-    /// What was broken, from where to where: a bar at the left edge, and its line as words.
-    fn faults(&self, brush: &Brush<'_>) {
+    /// Draws each fault as a bar at the left edge, with a label at its start.
+    fn draw_faults(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
         let font = palette.sans(400, 11.0);
-        let known = self.view.timeline.pacing.last().map_or(self.lay.now, |last| last.until).max(self.lay.now);
-        let mut lowest = f64::MIN;
+        let known_until =
+            self.view.timeline.pacing.last().map_or(self.layout.now, |last| last.until).max(self.layout.now);
+        let mut last_label_y = f64::MIN;
         for (i, bar) in self.view.timeline.faults.iter().enumerate() {
-            let FaultBar { from, to, label: words, .. } = bar;
-            let (a, b) = (self.lay.y(*from), self.lay.y(to.unwrap_or(known)));
-            if b < HEAD || a > self.lay.height {
+            let FaultBar { from, to, label, .. } = bar;
+            let (a, b) = (self.layout.y(*from), self.layout.y(to.unwrap_or(known_until)));
+            if b < HEADER_HEIGHT_PX || a > self.layout.height {
                 continue;
             }
             let x = 2.0 + (i % 3) as f64 * 4.0;
-            brush.on.set_fill_style_str(&palette.ink4);
-            brush.on.fill_rect(x, a, 2.5, (b - a).max(2.0));
-            let rule = Segment { a: point(x, a), b: point(self.lay.width, a) };
+            brush.canvas.set_fill_style_str(&palette.ink4);
+            brush.canvas.fill_rect(x, a, 2.5, (b - a).max(2.0));
+            let rule = Segment { a: point(x, a), b: point(self.layout.width, a) };
             brush.dash(&[2.0, 3.0]);
             brush.line(rule, &palette.line2, 1.0);
             brush.solid();
-            if a - lowest > 12.0 {
-                brush.text_over(words, point(self.lay.width - 6.0, a - 3.0), font, &palette.ink2, Align::Right);
-                lowest = a;
+            if a - last_label_y > 12.0 {
+                brush.outlined_text(label, point(self.layout.width - 6.0, a - 3.0), font, &palette.ink2, Align::Right);
+                last_label_y = a;
             }
         }
     }
 
-    /// A line of life for each node: hatched while it is paused, gone while it is down.
-    fn lines(&self, brush: &Brush<'_>) {
+    /// Draws a lifeline per node, hatched while the node is paused and covered while it is down.
+    fn draw_lifelines(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
         for node in &self.view.frame.nodes {
-            let x = self.lay.x(node.id);
-            let life = Segment { a: point(x, HEAD), b: point(x, self.lay.height) };
-            brush.line(life, &palette.line2, 1.4);
+            let x = self.layout.x(node.id);
+            let lifeline = Segment { a: point(x, HEADER_HEIGHT_PX), b: point(x, self.layout.height) };
+            brush.line(lifeline, &palette.line2, 1.4);
         }
-        for outage in self.trail.outages() {
-            let x = self.lay.x(outage.node);
-            let (a, b) = (self.lay.y(outage.from), outage.to.map_or(self.lay.height, |to| self.lay.y(to)));
-            if b < HEAD || a > self.lay.height {
+        for outage in self.trace.downtimes() {
+            let x = self.layout.x(outage.node);
+            let (a, b) = (self.layout.y(outage.from), outage.to.map_or(self.layout.height, |to| self.layout.y(to)));
+            if b < HEADER_HEIGHT_PX || a > self.layout.height {
                 continue;
             }
-            let (a, b) = (a.max(HEAD), b.min(self.lay.height));
-            brush.rounded(x - 7.0, a, 14.0, (b - a).max(3.0), 2.0);
+            let (a, b) = (a.max(HEADER_HEIGHT_PX), b.min(self.layout.height));
+            brush.rounded_rect(x - 7.0, a, 14.0, (b - a).max(3.0), 2.0);
             brush.fill(&palette.down_fill);
-            if outage.paused {
-                brush.rounded(x - 7.0, a, 14.0, (b - a).max(3.0), 2.0);
+            if outage.is_pause {
+                brush.rounded_rect(x - 7.0, a, 14.0, (b - a).max(3.0), 2.0);
                 brush.hatch(point(x, (a + b) / 2.0), (b - a).max(14.0), &palette.down, 5.0);
             } else {
-                brush.rounded(x - 7.0, a, 14.0, (b - a).max(3.0), 2.0);
+                brush.rounded_rect(x - 7.0, a, 14.0, (b - a).max(3.0), 2.0);
                 brush.stroke(&palette.down, 1.0);
                 brush.cross(point(x, (a + 9.0).min(b)), 4.0, &palette.ink3, 1.6);
             }
         }
     }
 
-    fn events(&self, brush: &Brush<'_>, sketch: &mut Sketch) {
-        let pieces = sketch.follow(self);
-        let draw = |layer: fn(&Piece) -> &Layer| {
-            for piece in &pieces {
-                brush.lowered(self.lay.y(piece.from), || layer(piece).draw(brush));
+    fn draw_events(&self, brush: &Brush<'_>, tiles: &mut TileCache) {
+        let visible_tiles = tiles.visible_tiles(self);
+        let draw = |layer: fn(&Tile) -> &Layer| {
+            for tile in &visible_tiles {
+                brush.shifted_down(self.layout.y(tile.from), || layer(tile).draw(brush));
             }
         };
-        draw(|piece| &piece.lines);
-        draw(|piece| &piece.ends);
+        draw(|tile| &tile.lines);
+        draw(|tile| &tile.arrowheads);
         let font = brush.palette.mono(400, 10.5);
-        for (piece, name) in pieces.iter().flat_map(|piece| piece.names.iter().map(move |name| (piece, name))) {
-            let Some(left) = self.trail.get(name.of) else { continue };
-            let at = point(name.at.x, name.at.y + self.lay.y(piece.from));
-            if let Some(words) = self.trail.message(left).filter(|_| at.y > HEAD && at.y < self.lay.height + 8.0) {
-                let write = || brush.text_over(words, at, font, &brush.palette.ink3, Align::Middle);
-                brush.faded(self.alpha(left), write);
+        for (tile, name) in visible_tiles.iter().flat_map(|tile| tile.labels.iter().map(move |name| (tile, name))) {
+            let Some(send) = self.trace.get(name.entry) else { continue };
+            let at = point(name.at.x, name.at.y + self.layout.y(tile.from));
+            if let Some(label) =
+                self.trace.message_name(send).filter(|_| at.y > HEADER_HEIGHT_PX && at.y < self.layout.height + 8.0)
+            {
+                let draw_label = || brush.outlined_text(label, at, font, &brush.palette.ink3, Align::Centre);
+                brush.with_alpha(self.alpha(send), draw_label);
             }
         }
-        draw(|piece| &piece.discs);
-        draw(|piece| &piece.signs);
-        if pieces.iter().any(|piece| piece.crowded) {
-            let at = point(8.0, self.lay.height - 30.0);
-            brush.text_over(self.words.crowded, at, brush.palette.sans(400, 12.0), &brush.palette.ink2, Align::Left);
+        draw(|tile| &tile.discs);
+        draw(|tile| &tile.symbols);
+        if visible_tiles.iter().any(|tile| tile.has_hidden_messages) {
+            let at = point(8.0, self.layout.height - 30.0);
+            brush.outlined_text(
+                self.strings.messages_hidden,
+                at,
+                brush.palette.sans(400, 12.0),
+                &brush.palette.ink2,
+                Align::Left,
+            );
         }
-        self.marks(brush);
+        self.draw_highlights(brush);
     }
 
-    /// What is selected or pointed at, and what broke a claim.
-    fn marks(&self, brush: &Brush<'_>) {
+    /// Highlights the selected and the hovered entry, and the events that violated a property.
+    fn draw_highlights(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
-        let chosen = self.chosen.map(|(number, _)| number);
-        let marked = [chosen, self.hovered.filter(|number| chosen != Some(*number))];
-        for entry in marked.into_iter().flatten().filter_map(|number| self.trail.get(number)) {
+        let selected = self.selected.map(|(number, _)| number);
+        let marked = [selected, self.hovered.filter(|number| selected != Some(*number))];
+        for entry in marked.into_iter().flatten().filter_map(|number| self.trace.get(number)) {
             if entry.kind == TraceKind::Send {
-                let arrow = Arrow::of(entry, &self.lay, self.trail);
-                let (mut lines, mut ends) = (Layer::default(), Layer::default());
-                arrow.draw(true, self.alpha(entry), &mut lines, &mut ends);
-                lines.draw(brush);
+                let arrow = Arrow::new(entry, &self.layout, self.trace);
+                let (mut draw_lifelines, mut ends) = (Layer::default(), Layer::default());
+                arrow.draw(true, self.alpha(entry), &mut draw_lifelines, &mut ends);
+                draw_lifelines.draw(brush);
                 ends.draw(brush);
-                if let Some(name) = self.trail.message(entry) {
-                    brush.text_over(name, arrow.name(), palette.mono(400, 10.5), &palette.ink, Align::Middle);
+                if let Some(name) = self.trace.message_name(entry) {
+                    brush.outlined_text(
+                        name,
+                        arrow.label_position(),
+                        palette.mono(400, 10.5),
+                        &palette.ink,
+                        Align::Centre,
+                    );
                 }
             }
-            brush.circle(self.place(entry), 7.5);
+            brush.circle(self.point_of(entry), 7.5);
             brush.stroke(&palette.ink, 1.6);
         }
-        for (_, broken) in &self.view.timeline.violations {
-            // What happened at an instant comes before what it led to.
-            let event = self.trail.event_at(broken.at, &self.view.timeline).and_then(|number| self.trail.get(number));
+        for (_, violation) in &self.view.timeline.violations {
+            // A violation is reported after the event that caused it, at the same position.
+            let event =
+                self.trace.event_at(violation.at, &self.view.timeline).and_then(|number| self.trace.get(number));
             if let Some(entry) = event {
-                brush.circle(self.place(entry), 9.5);
-                brush.faded(self.alpha(entry), || brush.stroke(&palette.bad, 2.2));
+                brush.circle(self.point_of(entry), 9.5);
+                brush.with_alpha(self.alpha(entry), || brush.stroke(&palette.bad, 2.2));
             }
         }
     }
 
-    fn place(&self, entry: &TraceLine) -> Point {
-        point(self.lay.x(entry.node), self.lay.y(entry.at.time))
+    fn point_of(&self, entry: &TraceLine) -> Point {
+        point(self.layout.x(entry.node), self.layout.y(entry.at.time))
     }
 
-    /// How strongly an entry is drawn.
+    /// Returns an entry's opacity.
     pub fn alpha(&self, entry: &TraceLine) -> f64 {
-        let ahead = if entry.at > self.now { VEILED } else { 1.0 };
-        let apart = self.chosen.is_some_and(|(_, cone)| !cone.has(entry.number));
-        ahead * if apart { APART } else { 1.0 }
+        let time_alpha = if entry.at > self.now { FUTURE_ALPHA } else { 1.0 };
+        let is_unrelated = self.selected.is_some_and(|(_, cone)| !cone.contains(entry.number));
+        time_alpha * if is_unrelated { UNRELATED_ALPHA } else { 1.0 }
     }
 
-    fn playhead(&self, brush: &Brush<'_>) {
+    fn draw_playhead(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
-        let y = self.lay.y(self.lay.now);
-        brush.line(Segment { a: point(0.0, y), b: point(self.lay.width, y) }, &palette.ink, 1.5);
-        let words = format!("{} s", digits::stamp(self.lay.now));
+        let y = self.layout.y(self.layout.now);
+        brush.line(Segment { a: point(0.0, y), b: point(self.layout.width, y) }, &palette.ink, 1.5);
+        let label = format!("{} s", format::timestamp(self.layout.now));
         let font = palette.mono(500, 11.0);
-        let wide = brush.measure(&words, font) + 12.0;
-        brush.rounded(0.0, y - 18.0, wide, 18.0, 4.0);
+        let width = brush.measure(&label, font) + 12.0;
+        brush.rounded_rect(0.0, y - 18.0, width, 18.0, 4.0);
         brush.fill(&palette.ink);
-        brush.text(&words, point(6.0, y - 5.0), font, &palette.on_ink, Align::Left);
+        brush.text(&label, point(6.0, y - 5.0), font, &palette.on_ink, Align::Left);
     }
 }

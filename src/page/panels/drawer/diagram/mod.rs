@@ -1,10 +1,10 @@
-//! The space-time diagram: a line for each node, an arrow for each message, and what follows from what.
+//! The space-time (Lamport) diagram: a line per node, an arrow per message, and the causal cone of the selection.
 
 mod draw;
-mod lay;
+mod layout;
 mod layer;
-mod piece;
-mod sketch;
+mod tile;
+mod tile_cache;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -15,215 +15,227 @@ use yew::{
     Callback, Html, NodeRef, Properties, component, html, use_effect_with, use_mut_ref, use_node_ref, use_state_eq,
 };
 
-use super::canvas::{Pointer, sheet, use_drawn, use_pointer, use_wheel};
-use super::events::why;
-use crate::axis::{Axis, Scale};
+use super::canvas::{PointerHandlers, prepare_canvas, use_frame_painter, use_pointer, use_wheel};
+use super::events::causal_chain;
+use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
 use crate::hooks::use_size;
 use crate::intent::Intent;
 use crate::panels::icon;
 use crate::stage::brush::Brush;
-use crate::state::seen::Seen;
-use crate::trail::Cone;
-use crate::trail::course::Course;
-use crate::words::Words;
+use crate::state::shared_view::SharedView;
+use crate::strings::Strings;
+use crate::trace_cache::CausalCone;
+use crate::trace_cache::operation::OperationTrace;
 use draw::Scene;
-use lay::{Lay, Look};
-use sketch::Sketch;
+use layout::{Layout, Viewport};
+use tile_cache::TileCache;
 
-/// Pixels for a second of screen at first, and for the whole by the clock.
-const A_SECOND: f64 = 62.0;
-const NEAREST: f64 = 4_000_000.0;
-const FARTHEST: f64 = 200.0;
-const A_STEP: f64 = 1.5;
+/// The initial zoom on the stretched time axis.
+const PX_PER_PLAYBACK_SECOND: f64 = 62.0;
+const MAX_AXIS_LENGTH_PX: f64 = 4_000_000.0;
+const MIN_AXIS_LENGTH_PX: f64 = 200.0;
+const ZOOM_STEP: f64 = 1.5;
 
 #[derive(Properties, PartialEq)]
 pub struct DiagramProps {
-    pub words: &'static Words,
+    pub strings: &'static Strings,
     pub driver: Rc<Driver>,
-    pub seen: Seen,
-    pub scale: Scale,
+    pub view: SharedView,
+    pub scale: TimeScale,
     pub event: Option<u32>,
     pub version: u32,
-    /// What the selected operation has caused.
-    pub course: Option<Rc<Course>>,
-    pub on: Callback<Intent>,
+    /// The trace of the selected operation.
+    pub operation_trace: Option<Rc<OperationTrace>>,
+    pub on_intent: Callback<Intent>,
 }
 
-/// All that a picture depends on beside the instant, kept where the animation frame reads it.
-struct Easel {
-    words: &'static Words,
+/// The state that a frame depends on, other than the playhead. The component writes it and the animation frame reads it.
+struct DiagramCanvas {
+    strings: &'static Strings,
     canvas: NodeRef,
-    /// On a projector without its future.
-    seen: Seen,
-    scale: Scale,
-    /// None until it is zoomed: then it suits the run.
-    whole: Option<f64>,
-    pushed: f64,
-    chosen: Option<(u32, Cone)>,
-    /// What the cone was found for: the entry, the trail's version, and else an operation.
-    of: (Option<u32>, u32, Option<Rc<Course>>),
+    /// In presentation mode, this view has no future events.
+    view: SharedView,
+    scale: TimeScale,
+    /// `None` until the user zooms; until then the length fits the run.
+    axis_length_px: Option<f64>,
+    pan_px: f64,
+    selected: Option<(u32, CausalCone)>,
+    /// The inputs that `selected` was computed from: the selected entry, the trace version and the selected operation.
+    selection_key: (Option<u32>, u32, Option<Rc<OperationTrace>>),
     hovered: Option<u32>,
-    sketch: RefCell<Sketch>,
+    tiles: RefCell<TileCache>,
 }
 
-impl Easel {
-    fn axis(&self, now: Position) -> Axis {
-        Axis::new(self.scale, &self.seen.timeline, now.time)
+impl DiagramCanvas {
+    fn axis(&self, now: Position) -> TimeAxis {
+        TimeAxis::new(self.scale, &self.view.timeline, now.time)
     }
 
-    fn look(&self, axis: &Axis) -> Look {
-        let suited = match self.scale {
-            Scale::Story => axis.length() / 1_000.0 * A_SECOND,
-            Scale::Clock => 1_600.0,
+    fn viewport(&self, axis: &TimeAxis) -> Viewport {
+        let default_length = match self.scale {
+            TimeScale::Paced => axis.length() / 1_000.0 * PX_PER_PLAYBACK_SECOND,
+            TimeScale::Linear => 1_600.0,
         };
-        Look { whole: self.whole.unwrap_or(suited), pushed: self.pushed }
+        Viewport { axis_length_px: self.axis_length_px.unwrap_or(default_length), pan_px: self.pan_px }
     }
 
-    /// The picture as the run stands, and the canvas that it belongs on.
-    fn with<T>(
+    /// Calls `visit` with the scene at `now`. Returns `None` if the canvas is not mounted.
+    fn with_scene<T>(
         &self,
         driver: &Driver,
         now: Position,
-        use_it: impl FnOnce(&Scene<'_>, &HtmlCanvasElement) -> T,
+        visit: impl FnOnce(&Scene<'_>, &HtmlCanvasElement) -> T,
     ) -> Option<T> {
         let canvas = self.canvas.cast::<HtmlCanvasElement>()?;
         let axis = self.axis(now);
         let size = [canvas.client_width(), canvas.client_height()].map(f64::from);
-        let lay = Lay::new(&axis, self.look(&axis), now.time, size, self.seen.frame.nodes.len());
-        let trail = driver.trail();
-        let chosen = self.chosen.as_ref().map(|(number, cone)| (*number, cone));
-        let scene =
-            Scene { words: self.words, lay, view: &self.seen, now, trail: &trail, chosen, hovered: self.hovered };
-        Some(use_it(&scene, &canvas))
+        let layout = Layout::new(&axis, self.viewport(&axis), now.time, size, self.view.frame.nodes.len());
+        let trace = driver.trace();
+        let selected = self.selected.as_ref().map(|(number, cone)| (*number, cone));
+        let scene = Scene {
+            strings: self.strings,
+            layout,
+            view: &self.view,
+            now,
+            trace: &trace,
+            selected,
+            hovered: self.hovered,
+        };
+        Some(visit(&scene, &canvas))
     }
 
     fn paint(&self, driver: &Driver, now: Position) {
         let Some(palette) = driver.palette() else { return };
-        self.with(driver, now, |scene, canvas| {
-            if let Some(on) = sheet(canvas, scene.lay.width, scene.lay.height) {
-                scene.draw(&Brush::new(&on, &palette), &mut self.sketch.borrow_mut());
+        self.with_scene(driver, now, |scene, canvas| {
+            if let Some(context) = prepare_canvas(canvas, scene.layout.width, scene.layout.height) {
+                scene.draw(&Brush::new(&context, &palette), &mut self.tiles.borrow_mut());
             }
         });
     }
 
-    fn zoom(&mut self, now: Position, by: f64) {
-        let whole = self.look(&self.axis(now)).whole;
-        let next = (whole * by).clamp(FARTHEST, NEAREST);
-        self.pushed *= next / whole;
-        self.whole = Some(next);
+    fn zoom(&mut self, now: Position, factor: f64) {
+        let axis_length_px = self.viewport(&self.axis(now)).axis_length_px;
+        let next = (axis_length_px * factor).clamp(MIN_AXIS_LENGTH_PX, MAX_AXIS_LENGTH_PX);
+        self.pan_px *= next / axis_length_px;
+        self.axis_length_px = Some(next);
     }
 }
 
 #[component]
 pub fn Diagram(props: &DiagramProps) -> Html {
-    let DiagramProps { words, driver, seen, scale, event, version, course, on } = props;
+    let DiagramProps { strings, driver, view, scale, event, version, operation_trace, on_intent } = props;
     let canvas = use_node_ref();
     let size = use_size(&canvas);
-    let easel: Rc<RefCell<Easel>> = use_mut_ref(|| Easel {
-        words,
+    let diagram: Rc<RefCell<DiagramCanvas>> = use_mut_ref(|| DiagramCanvas {
+        strings,
         canvas: canvas.clone(),
-        seen: seen.clone(),
+        view: view.clone(),
         scale: *scale,
-        whole: None,
-        pushed: 0.0,
-        chosen: None,
-        of: (None, 0, None),
+        axis_length_px: None,
+        pan_px: 0.0,
+        selected: None,
+        selection_key: (None, 0, None),
         hovered: None,
-        sketch: RefCell::default(),
+        tiles: RefCell::default(),
     });
     let tip = use_state_eq(|| None::<(f64, f64, u32)>);
     {
-        let mut easel = easel.borrow_mut();
-        (easel.words, easel.seen) = (words, seen.clone());
-        if easel.scale != *scale {
-            easel.scale = *scale;
-            (easel.whole, easel.pushed) = (None, 0.0);
+        let mut diagram = diagram.borrow_mut();
+        (diagram.strings, diagram.view) = (strings, view.clone());
+        if diagram.scale != *scale {
+            diagram.scale = *scale;
+            (diagram.axis_length_px, diagram.pan_px) = (None, 0.0);
         }
-        let of = (*event, *version, course.clone());
-        if easel.of != of {
-            easel.of = of;
-            let of_event = event.map(|number| (number, driver.trail().cone(number)));
-            let of_course = || course.as_ref().map(|course| (course.asked.number, course.cone.clone()));
-            easel.chosen = of_event.or_else(of_course);
+        let selection_key = (*event, *version, operation_trace.clone());
+        if diagram.selection_key != selection_key {
+            diagram.selection_key = selection_key;
+            let of_event = event.map(|number| (number, driver.trace().cone(number)));
+            let of_course = || {
+                operation_trace
+                    .as_ref()
+                    .map(|operation_trace| (operation_trace.invocation.number, operation_trace.cone.clone()))
+            };
+            diagram.selected = of_event.or_else(of_course);
         }
     }
     {
-        let (painter, easel) = (driver.clone(), easel.clone());
-        use_drawn(driver, move |now| easel.borrow().paint(&painter, now));
+        let (painter, diagram) = (driver.clone(), diagram.clone());
+        use_frame_painter(driver, move |now| diagram.borrow().paint(&painter, now));
     }
     let repaint = {
         let driver = driver.clone();
-        move || driver.touch()
+        move || driver.request_redraw()
     };
     {
         let repaint = repaint.clone();
-        use_effect_with((size, *version, *scale, *event, course.clone(), seen.clone()), move |_| repaint());
+        use_effect_with((size, *version, *scale, *event, operation_trace.clone(), view.clone()), move |_| repaint());
     }
     let zoom = {
-        let (driver, easel, repaint) = (driver.clone(), easel.clone(), repaint.clone());
-        move |by: f64| {
-            easel.borrow_mut().zoom(driver.position(), by);
+        let (driver, diagram, repaint) = (driver.clone(), diagram.clone(), repaint.clone());
+        move |factor: f64| {
+            diagram.borrow_mut().zoom(driver.position(), factor);
             repaint();
         }
     };
-    // A wheel pans, with Ctrl it zooms.
+    // The wheel pans; with Ctrl it zooms.
     {
-        let (zoom, easel, repaint) = (zoom.clone(), easel.clone(), repaint.clone());
+        let (zoom, diagram, repaint) = (zoom.clone(), diagram.clone(), repaint.clone());
         use_wheel(&canvas, move |wheel| {
             if wheel.ctrl_key() || wheel.meta_key() {
                 zoom(if wheel.delta_y() < 0.0 { 1.15 } else { 1.0 / 1.15 });
             } else {
-                easel.borrow_mut().pushed -= wheel.delta_y();
+                diagram.borrow_mut().pan_px -= wheel.delta_y();
                 repaint();
             }
         });
     }
     let under = {
-        let (driver, easel) = (driver.clone(), easel.clone());
+        let (driver, diagram) = (driver.clone(), diagram.clone());
         move |event: &PointerEvent| -> Option<(f64, f64, u32)> {
             let (x, y) = (f64::from(event.offset_x()), f64::from(event.offset_y()));
-            let easel = easel.borrow();
-            let number = easel.with(&driver, driver.position(), |scene, _| scene.lay.under(scene.trail, x, y))??;
+            let diagram = diagram.borrow();
+            let number = diagram
+                .with_scene(&driver, driver.position(), |scene, _| scene.layout.hit_test(scene.trace, x, y))??;
             Some((x, y, number))
         }
     };
     let choose = {
-        let (on, driver) = (on.clone(), driver.clone());
+        let (on_intent, driver) = (on_intent.clone(), driver.clone());
         move |number: u32| {
-            let at = driver.trail().get(number).map(|entry| entry.at);
-            on.emit(Intent::Event(Some(number)));
+            let at = driver.trace().get(number).map(|entry| entry.at);
+            on_intent.emit(Intent::SelectEvent(Some(number)));
             if let Some(at) = at {
-                on.emit(Intent::Seek(at));
+                on_intent.emit(Intent::Seek(at));
             }
         }
     };
     let pointer = {
         let hold = {
-            let easel = easel.clone();
-            move || Some(easel.borrow().pushed)
+            let diagram = diagram.clone();
+            move || Some(diagram.borrow().pan_px)
         };
         let carry = {
-            let (easel, tip, repaint) = (easel.clone(), tip.setter(), repaint.clone());
-            move |pushed: &f64, _: f64, down: f64| {
-                easel.borrow_mut().pushed = *pushed + down;
+            let (diagram, tip, repaint) = (diagram.clone(), tip.setter(), repaint.clone());
+            move |pan_px: &f64, _: f64, down: f64| {
+                diagram.borrow_mut().pan_px = *pan_px + down;
                 tip.set(None);
                 repaint();
             }
         };
         let pick = {
-            let (under, choose, on) = (under.clone(), choose.clone(), on.clone());
+            let (under, choose, on_intent) = (under.clone(), choose.clone(), on_intent.clone());
             move |event: &PointerEvent| match under(event) {
                 Some((_, _, number)) => choose(number),
-                None => on.emit(Intent::Event(None)),
+                None => on_intent.emit(Intent::SelectEvent(None)),
             }
         };
-        let (easel, tip, repaint) = (easel.clone(), tip.setter(), repaint.clone());
+        let (diagram, tip, repaint) = (diagram.clone(), tip.setter(), repaint.clone());
         use_pointer(hold, carry, pick, move |event| {
             let found = event.and_then(&under);
             let number = found.map(|(_, _, number)| number);
-            if easel.borrow().hovered != number {
-                easel.borrow_mut().hovered = number;
+            if diagram.borrow().hovered != number {
+                diagram.borrow_mut().hovered = number;
                 repaint();
             }
             tip.set(found);
@@ -232,26 +244,26 @@ pub fn Diagram(props: &DiagramProps) -> Html {
     let on_key = {
         let (driver, choose, zoom, event) = (driver.clone(), choose.clone(), zoom.clone(), *event);
         Callback::from(move |press: KeyboardEvent| {
-            let by = match press.key().as_str() {
+            let factor = match press.key().as_str() {
                 "ArrowDown" => 1,
                 "ArrowUp" => -1,
                 "+" | "=" => {
-                    zoom(A_STEP);
+                    zoom(ZOOM_STEP);
                     0
                 }
                 "-" => {
-                    zoom(1.0 / A_STEP);
+                    zoom(1.0 / ZOOM_STEP);
                     0
                 }
                 _ => return,
             };
             press.prevent_default();
             press.stop_propagation();
-            if by != 0 {
-                let trail = driver.trail();
-                let here = event.unwrap_or_else(|| trail.last_at(driver.position()));
-                let next = Some(here.saturating_add_signed(by)).filter(|next| trail.get(*next).is_some());
-                drop(trail);
+            if factor != 0 {
+                let trace = driver.trace();
+                let here = event.unwrap_or_else(|| trace.last_at(driver.position()));
+                let next = Some(here.saturating_add_signed(factor)).filter(|next| trace.get(*next).is_some());
+                drop(trace);
                 if let Some(next) = next {
                     choose(next);
                 }
@@ -259,39 +271,39 @@ pub fn Diagram(props: &DiagramProps) -> Html {
         })
     };
     let back = {
-        let (easel, repaint) = (easel.clone(), repaint.clone());
+        let (diagram, repaint) = (diagram.clone(), repaint.clone());
         Callback::from(move |_: MouseEvent| {
             {
-                let mut easel = easel.borrow_mut();
-                (easel.whole, easel.pushed) = (None, 0.0);
+                let mut diagram = diagram.borrow_mut();
+                (diagram.axis_length_px, diagram.pan_px) = (None, 0.0);
             }
             repaint();
         })
     };
     let (nearer, farther) = (zoom.clone(), zoom);
-    let Pointer { on_down, on_move, on_up, on_cancel, on_leave } = pointer;
-    let trail = driver.trail();
+    let PointerHandlers { on_down, on_move, on_up, on_cancel, on_leave } = pointer;
+    let trace = driver.trace();
     html! {
         <div class="diagram">
             <div class="diagram-place">
-                <canvas ref={canvas} tabindex="0" role="application" aria-label={words.diagram_label} onpointerdown={on_down} onpointermove={on_move}
+                <canvas ref={canvas} tabindex="0" role="application" aria-label={strings.diagram_label} onpointerdown={on_down} onpointermove={on_move}
                     onpointerup={on_up} onpointercancel={on_cancel} onpointerleave={on_leave} onkeydown={on_key}></canvas>
                 if let Some((x, y, number)) = *tip {
-                    if let Some(entry) = trail.get(number) {
+                    if let Some(entry) = trace.get(number) {
                         <div class="tip" style={format!("left:{x:.0}px;top:{:.0}px", y + 16.0)}>
-                            <b>{ seen.frame.nodes.get(usize::from(entry.node.0)).map(|node| node.name.clone()) }</b>
-                            { format!(" {} {} {}", words.code(entry.kind), trail.message(entry).unwrap_or_default(), entry.text) }
+                            <b>{ view.frame.nodes.get(usize::from(entry.node.0)).map(|node| node.name.clone()) }</b>
+                            { format!(" {} {} {}", strings.event_name(entry.kind), trace.message_name(entry).unwrap_or_default(), entry.text) }
                         </div>
                     }
                 }
                 <div class="zoom">
-                    <button aria-label={words.zoom_in} onclick={Callback::from(move |_| nearer(A_STEP))}>{ "+" }</button>
-                    <button aria-label={words.zoom_out} onclick={Callback::from(move |_| farther(1.0 / A_STEP))}>{ "−" }</button>
-                    <button aria-label={words.zoom_back} onclick={back}>{ icon("target") }</button>
+                    <button aria-label={strings.zoom_in} onclick={Callback::from(move |_| nearer(ZOOM_STEP))}>{ "+" }</button>
+                    <button aria-label={strings.zoom_out} onclick={Callback::from(move |_| farther(1.0 / ZOOM_STEP))}>{ "−" }</button>
+                    <button aria-label={strings.zoom_reset} onclick={back}>{ icon("target") }</button>
                 </div>
-                if !trail.is_at_rest() { <p class="still-reading" role="status">{ words.still_reading }</p> }
+                if !trace.is_loaded() { <p class="still-reading" role="status">{ strings.loading }</p> }
             </div>
-            if let Some(number) = event { { why(words, &trail, seen, *number, on) } }
+            if let Some(number) = event { { causal_chain(strings, &trace, view, *number, on_intent) } }
         </div>
     }
 }

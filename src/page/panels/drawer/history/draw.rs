@@ -1,72 +1,78 @@
-//! A history on its canvas.
+//! Paints a history.
 
 use describe::{Span, Time};
 use worker_api::frame::Outcome;
 use worker_api::history::OperationView;
 
-use super::order::points;
-use super::plan::{Place, label_of};
-use super::sight::{BAR, FAULT, LANE, REACH, RULER, Sight, is_open};
+use super::layout::{OperationBar, label_with_outcome};
+use super::order::linearization_points;
+use super::scene::{
+    BAR_HEIGHT_PX, FAULT_ROW_HEIGHT_PX, HIT_RADIUS_PX, LANE_HEIGHT_PX, RULER_HEIGHT_PX, Scene, is_open,
+};
 use crate::stage::brush::{Align, Brush};
-use crate::stage::place::geometry::{Point, Segment, point};
-use crate::words::digits;
+use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::strings::format;
 
-/// What lies after the playhead, and what is not part of the order shown.
-const VEILED: f64 = 0.4;
-const APART: f64 = 0.32;
-/// Narrower operations are too small for words.
-const LEGIBLE: f64 = 20.0;
-/// Between two points of an order, and from where on they have numbers.
-const POINTS: f64 = 8.0;
-const NUMBERED: f64 = 24.0;
-/// Between two labels of the ruler.
-const TICKS: f64 = 92.0;
+/// The opacity of operations after the playhead.
+const FUTURE_ALPHA: f64 = 0.4;
+/// The opacity of operations that are not in the order shown.
+const UNORDERED_ALPHA: f64 = 0.32;
+const MIN_LABELED_WIDTH_PX: f64 = 20.0;
+/// The minimum distance between two linearization points.
+const MIN_POINT_GAP_PX: f64 = 8.0;
+/// Points that are closer than this are not numbered.
+const MIN_NUMBER_GAP_PX: f64 = 24.0;
+const MIN_TICK_GAP_PX: f64 = 92.0;
 
-impl Sight<'_> {
+impl Scene<'_> {
     pub fn draw(&self, brush: &Brush<'_>) {
-        brush.on.clear_rect(0.0, 0.0, self.width, self.height);
-        brush.within([self.gutter, 0.0, self.room(), self.height], || {
-            self.fault_bands(brush);
-            brush.within([0.0, self.head, self.width, self.height - self.head], || {
-                self.silences(brush);
-                self.operations(brush);
-                self.order(brush);
+        brush.canvas.clear_rect(0.0, 0.0, self.width, self.height);
+        brush.clipped([self.gutter, 0.0, self.plot_width(), self.height], || {
+            self.draw_fault_bands(brush);
+            brush.clipped([0.0, self.header_height, self.width, self.height - self.header_height], || {
+                self.draw_idle_gaps(brush);
+                self.draw_operations(brush);
+                self.draw_order(brush);
             });
-            self.ruler(brush);
-            self.playhead(brush);
+            self.draw_ruler(brush);
+            self.draw_playhead(brush);
         });
-        self.names(brush);
+        self.draw_row_names(brush);
     }
 
-    fn stamp(&self, time: u64) -> String {
+    fn tick_label(&self, time: u64) -> String {
         match self.now {
-            Some(_) => digits::thousandths(Time(time)),
+            Some(_) => format::seconds_millis(Time(time)),
             None => time.to_string(),
         }
     }
 
-    fn ruler(&self, brush: &Brush<'_>) {
+    fn draw_ruler(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
-        let rule = Segment { a: point(0.0, RULER - 0.5), b: point(self.width, RULER - 0.5) };
+        let rule = Segment { a: point(0.0, RULER_HEIGHT_PX - 0.5), b: point(self.width, RULER_HEIGHT_PX - 0.5) };
         brush.line(rule, &palette.line, 1.0);
-        let (from, to) = self.stretch();
+        let (from, to) = self.visible_range();
         let font = palette.mono(400, 11.0);
-        for (time, along) in self.plan.warp.ticks(from.max(0.0), to, TICKS / self.zoom) {
-            let x = self.x(along);
-            brush.line(Segment { a: point(x, RULER - 5.0), b: point(x, RULER) }, &palette.line2, 1.0);
-            brush.text(&self.stamp(time), point(x + 3.0, RULER - 9.0), font, &palette.ink3, Align::Left);
+        for (time, offset) in self.layout.warp.ticks(from.max(0.0), to, MIN_TICK_GAP_PX / self.zoom) {
+            let x = self.x(offset);
+            brush.line(
+                Segment { a: point(x, RULER_HEIGHT_PX - 5.0), b: point(x, RULER_HEIGHT_PX) },
+                &palette.line2,
+                1.0,
+            );
+            brush.text(&self.tick_label(time), point(x + 3.0, RULER_HEIGHT_PX - 9.0), font, &palette.ink3, Align::Left);
         }
     }
 
-    fn names(&self, brush: &Brush<'_>) {
+    fn draw_row_names(&self, brush: &Brush<'_>) {
         let (palette, gutter) = (brush.palette, self.gutter);
-        brush.on.set_fill_style_str(&palette.paper);
-        brush.on.fill_rect(0.0, 0.0, gutter, self.height);
+        brush.canvas.set_fill_style_str(&palette.paper);
+        brush.canvas.fill_rect(0.0, 0.0, gutter, self.height);
         let font = palette.sans(600, 12.5);
-        brush.within([0.0, self.head, gutter, self.height - self.head], || {
-            for (row, first) in self.hearing.rows.iter().zip(&self.plan.rows) {
+        brush.clipped([0.0, self.header_height, gutter, self.height - self.header_height], || {
+            for (row, first) in self.history.rows.iter().zip(&self.layout.rows) {
                 let y = self.y(*first);
-                if y > 0.0 && y < self.height + LANE {
+                if y > 0.0 && y < self.height + LANE_HEIGHT_PX {
                     brush.text(&row.name, point(gutter - 10.0, y + 4.5), font, &palette.ink, Align::Right);
                 }
             }
@@ -75,127 +81,127 @@ impl Sight<'_> {
         brush.line(rule, &palette.line, 1.0);
     }
 
-    /// What was broken, from when to when.
-    fn fault_bands(&self, brush: &Brush<'_>) {
+    /// Draws each fault as a labeled bar and a band across all rows.
+    fn draw_fault_bands(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
         let font = palette.sans(400, 11.0);
         let edge = self.width + 4.0;
         for &(bar, lane) in &self.faults {
-            let a = self.x(self.plan.warp.at(bar.from.0));
-            let b = bar.to.map_or(edge, |to| self.x(self.plan.warp.at(to.0))).max(a + 3.0);
+            let a = self.x(self.layout.warp.offset_of(bar.from.0));
+            let b = bar.to.map_or(edge, |to| self.x(self.layout.warp.offset_of(to.0))).max(a + 3.0);
             if b < self.gutter || a > self.width {
                 continue;
             }
             let (a, b) = (a.max(self.gutter - 4.0), b.min(edge));
-            let top = RULER + 1.0 + lane as f64 * FAULT;
-            brush.on.set_fill_style_str(&palette.wash);
-            brush.on.fill_rect(a, self.head, b - a, self.height - self.head);
-            brush.rounded(a, top, b - a, FAULT - 3.0, 2.0);
+            let top = RULER_HEIGHT_PX + 1.0 + lane as f64 * FAULT_ROW_HEIGHT_PX;
+            brush.canvas.set_fill_style_str(&palette.wash);
+            brush.canvas.fill_rect(a, self.header_height, b - a, self.height - self.header_height);
+            brush.rounded_rect(a, top, b - a, FAULT_ROW_HEIGHT_PX - 3.0, 2.0);
             brush.fill(&palette.down_fill);
-            brush.rounded(a, top, b - a, FAULT - 3.0, 2.0);
+            brush.rounded_rect(a, top, b - a, FAULT_ROW_HEIGHT_PX - 3.0, 2.0);
             brush.stroke(&palette.ink4, 1.0);
-            let words = point(a.max(self.gutter) + 5.0, top + 10.5);
-            brush.within([a, top, b - a - 3.0, FAULT], || {
-                brush.text(&bar.label, words, font, &palette.ink2, Align::Left);
+            let label_position = point(a.max(self.gutter) + 5.0, top + 10.5);
+            brush.clipped([a, top, b - a - 3.0, FAULT_ROW_HEIGHT_PX], || {
+                brush.text(&bar.label, label_position, font, &palette.ink2, Align::Left);
             });
         }
     }
 
-    /// Where time was left out, with how much.
-    fn silences(&self, brush: &Brush<'_>) {
+    /// Marks each compressed idle period with a zigzag and its duration.
+    fn draw_idle_gaps(&self, brush: &Brush<'_>) {
         let Some(now) = self.now else { return };
-        let (from, to) = self.stretch();
+        let (from, to) = self.visible_range();
         let font = brush.palette.mono(400, 10.5);
-        for (a, b, long) in self.plan.warp.silences(from, to) {
-            if self.hides && self.plan.warp.at(now.time.0) < b {
+        for (a, b, duration) in self.layout.warp.idle_gaps(from, to) {
+            if self.hides_future && self.layout.warp.offset_of(now.time.0) < b {
                 continue;
             }
             let x = (self.x(a) + self.x(b)) / 2.0;
-            let top = self.head;
+            let top = self.header_height;
             let zigzag: Vec<Point> = (0..)
                 .map(|tooth| point(x + if tooth % 2 == 0 { -2.5 } else { 2.5 }, top + f64::from(tooth) * 6.0))
                 .take_while(|at| at.y < self.height - 18.0)
                 .collect();
             brush.path(&zigzag, false);
             brush.stroke(&brush.palette.ghost, 1.0);
-            let words = format!("▸▸ {}", digits::span_text(Span(long)));
-            brush.text_over(&words, point(x, self.height - 6.0), font, &brush.palette.ink3, Align::Middle);
+            let label = format!("▸▸ {}", format::duration(Span(duration)));
+            brush.outlined_text(&label, point(x, self.height - 6.0), font, &brush.palette.ink3, Align::Centre);
         }
     }
 
-    fn operations(&self, brush: &Brush<'_>) {
-        let (from, to) = self.stretch();
-        let order = self.active.and_then(|active| self.choice.order(self.hearing, active));
-        // Whether the order has it; marked once for all that are in sight.
-        let mut has = vec![order.is_none(); self.hearing.operations.len()];
-        for &operation in order.unwrap_or_default() {
-            has[operation as usize] = true;
+    fn draw_operations(&self, brush: &Brush<'_>) {
+        let (from, to) = self.visible_range();
+        let draw_order = self.active.and_then(|active| self.orders.order_for(self.history, active));
+        let mut is_in_order = vec![draw_order.is_none(); self.history.operations.len()];
+        for &draw_operation in draw_order.unwrap_or_default() {
+            is_in_order[draw_operation as usize] = true;
         }
-        for lane in 0..self.plan.lanes.len() {
+        for lane in 0..self.layout.lanes.len() {
             let y = self.y(lane as u32);
-            if y < -LANE || y > self.height + LANE {
+            if y < -LANE_HEIGHT_PX || y > self.height + LANE_HEIGHT_PX {
                 continue;
             }
             let line = Segment { a: point(self.gutter, y), b: point(self.width, y) };
             brush.line(line, &brush.palette.line, 1.0);
-            // Of operations that share a pixel one is enough.
-            let mut drawn = f64::MIN;
-            for &operation in self.plan.within(lane, from - REACH, to) {
-                let end = self.x(self.plan.places[operation as usize].end());
-                let special = self.impossible == Some(operation) || self.active == Some(operation);
-                if (end - drawn < 0.7 && !special) || self.is_hidden(operation) {
+            // Of the operations that end within one pixel, only the first is drawn.
+            let mut last_drawn_x = f64::MIN;
+            for &draw_operation in self.layout.operations_in(lane, from - HIT_RADIUS_PX, to) {
+                let end = self.x(self.layout.bars[draw_operation as usize].end());
+                let is_highlighted = self.unexplained == Some(draw_operation) || self.active == Some(draw_operation);
+                if (end - last_drawn_x < 0.7 && !is_highlighted) || self.is_hidden(draw_operation) {
                     continue;
                 }
-                drawn = end;
-                let told = &self.hearing.operations[operation as usize];
-                let ahead = if self.is_ahead(told) { VEILED } else { 1.0 };
-                let apart = if has[operation as usize] || special { 1.0 } else { APART };
-                brush.faded(ahead * apart, || self.operation(brush, operation, told, y));
+                last_drawn_x = end;
+                let operation = &self.history.operations[draw_operation as usize];
+                let time_alpha = if self.is_future(operation) { FUTURE_ALPHA } else { 1.0 };
+                let order_alpha =
+                    if is_in_order[draw_operation as usize] || is_highlighted { 1.0 } else { UNORDERED_ALPHA };
+                brush.with_alpha(time_alpha * order_alpha, || self.draw_operation(brush, draw_operation, operation, y));
             }
         }
     }
 
-    fn operation(&self, brush: &Brush<'_>, operation: u32, told: &OperationView, y: f64) {
+    fn draw_operation(&self, brush: &Brush<'_>, draw_operation: u32, operation: &OperationView, y: f64) {
         let palette = brush.palette;
-        let Place { from, to, reach, .. } = self.plan.places[operation as usize];
-        let is_open = is_open(told);
+        let OperationBar { from, to, limit, .. } = self.layout.bars[draw_operation as usize];
+        let is_open = is_open(operation);
         let edge = (self.gutter - 6.0, self.width + 6.0);
-        let (a, b) = (self.x(from), self.x(to.unwrap_or(reach)));
+        let (a, b) = (self.x(from), self.x(to.unwrap_or(limit)));
         let (a, b) = (a.max(edge.0), b.max(a + 2.0).min(edge.1));
-        let top = y - BAR / 2.0;
-        let impossible = self.impossible == Some(operation);
-        // What was given up may still take effect at any time.
+        let top = y - BAR_HEIGHT_PX / 2.0;
+        let is_unexplained = self.unexplained == Some(draw_operation);
+        // A pending or indeterminate operation may still take effect at any later time.
         if is_open {
-            let tail = self.x(reach).min(edge.1);
+            let tail = self.x(limit).min(edge.1);
             if tail > b {
                 brush.dash(&[3.0, 3.0]);
                 brush.line(Segment { a: point(b, y), b: point(tail, y) }, &palette.ink3, 1.4);
                 brush.solid();
             }
         }
-        brush.rounded(a, top, b - a, BAR, 4.0);
-        // How it ends is not known yet at the instant that is shown.
-        let outcome = if self.ends_ahead(told) { Outcome::Pending } else { told.outcome };
-        brush.fill(match (impossible, outcome) {
+        brush.rounded_rect(a, top, b - a, BAR_HEIGHT_PX, 4.0);
+        // At the playhead, the outcome of an operation that completes later is not known yet.
+        let outcome = if self.completes_later(operation) { Outcome::Pending } else { operation.outcome };
+        brush.fill(match (is_unexplained, outcome) {
             (true, _) => &palette.bad,
             (_, Outcome::Ok) => &palette.wash,
             _ => &palette.paper,
         });
         if outcome == Outcome::Indeterminate {
-            brush.rounded(a, top, b - a, BAR, 4.0);
+            brush.rounded_rect(a, top, b - a, BAR_HEIGHT_PX, 4.0);
             let step = ((b - a) / 60.0).clamp(5.0, 9.0);
-            brush.hatch(point((a + b) / 2.0, y), (b - a).max(BAR), &palette.line2, step);
+            brush.hatch(point((a + b) / 2.0, y), (b - a).max(BAR_HEIGHT_PX), &palette.line2, step);
         }
-        let marked = self.active == Some(operation) || self.pointed == Some(operation);
+        let is_highlighted = self.active == Some(draw_operation) || self.hovered == Some(draw_operation);
         if is_open && to.is_none() {
-            // Its end is open.
-            let bottom = top + BAR;
+            // The bar has no right edge.
+            let bottom = top + BAR_HEIGHT_PX;
             let corners = [(b, top), (a + 3.0, top), (a, top + 3.0), (a, bottom - 3.0), (a + 3.0, bottom), (b, bottom)];
             brush.path(&corners.map(|(x, y)| point(x, y)), false);
         } else {
-            brush.rounded(a, top, b - a, BAR, 4.0);
+            brush.rounded_rect(a, top, b - a, BAR_HEIGHT_PX, 4.0);
         }
-        let (colour, width) = match (marked, impossible, outcome) {
+        let (colour, width) = match (is_highlighted, is_unexplained, outcome) {
             (true, ..) => (&palette.ink, 2.2),
             (_, true, _) => (&palette.ink, 1.4),
             (_, _, Outcome::Failed) => (&palette.line2, 1.2),
@@ -206,101 +212,102 @@ impl Sight<'_> {
         }
         brush.stroke(colour, width);
         brush.solid();
-        if b - a < LEGIBLE {
+        if b - a < MIN_LABELED_WIDTH_PX {
             return;
         }
-        let colour = match (impossible, outcome) {
+        let colour = match (is_unexplained, outcome) {
             (true, _) => &palette.bad_on,
             (_, Outcome::Failed) => &palette.ink3,
             _ => &palette.ink,
         };
         let at = point(a.max(self.gutter) + 7.0, y + 4.0);
-        let words = label_of(told, outcome);
-        let words = if impossible { format!("✕ {words}") } else { words };
-        let font = palette.mono(if impossible { 600 } else { 400 }, 11.0);
-        brush.within([a, top, b - a - 3.0, BAR], || match outcome {
-            Outcome::Indeterminate => brush.text_over(&words, at, font, colour, Align::Left),
-            _ => brush.text(&words, at, font, colour, Align::Left),
+        let label = label_with_outcome(operation, outcome);
+        let label = if is_unexplained { format!("✕ {label}") } else { label };
+        let font = palette.mono(if is_unexplained { 600 } else { 400 }, 11.0);
+        brush.clipped([a, top, b - a - 3.0, BAR_HEIGHT_PX], || match outcome {
+            Outcome::Indeterminate => brush.outlined_text(&label, at, font, colour, Align::Left),
+            _ => brush.text(&label, at, font, colour, Align::Left),
         });
     }
 
-    /// The order that has the active operation: where in each interval it takes effect, joined by a line; at the upper edges,
-    /// so that the words can be read.
-    fn order(&self, brush: &Brush<'_>) {
+    /// Draws the order that contains the active operation: a linearization point per operation, joined by a line. The
+    /// points are on the top edges of the bars, to keep the labels readable.
+    fn draw_order(&self, brush: &Brush<'_>) {
         let Some(active) = self.active else { return };
-        let Some(order) = self.choice.order(self.hearing, active) else { return };
+        let Some(draw_order) = self.orders.order_for(self.history, active) else { return };
         let palette = brush.palette;
         let zoom = self.zoom;
-        let place = |operation: u32| {
-            let place = &self.plan.places[operation as usize];
-            let is_open = is_open(&self.hearing.operations[operation as usize]);
-            // A point does not stand on the very edge.
-            let inset = (6.0 / zoom).min((place.end() - place.from) / 2.0);
-            (place.from + inset, (if is_open { place.reach } else { place.end() }) - inset)
+        let interval = |draw_operation: u32| {
+            let interval = &self.layout.bars[draw_operation as usize];
+            let is_open = is_open(&self.history.operations[draw_operation as usize]);
+            // Keeps the point away from the ends of the bar.
+            let inset = (6.0 / zoom).min((interval.end() - interval.from) / 2.0);
+            (interval.from + inset, (if is_open { interval.limit } else { interval.end() }) - inset)
         };
-        let along = points(order, POINTS / zoom, place);
-        let spots: Vec<Point> = order
+        let offset = linearization_points(draw_order, MIN_POINT_GAP_PX / zoom, interval);
+        let positions: Vec<Point> = draw_order
             .iter()
-            .zip(&along)
-            .map(|(operation, along)| {
-                point(self.x(*along), self.y(self.plan.places[*operation as usize].lane) - BAR / 2.0)
+            .zip(&offset)
+            .map(|(draw_operation, offset)| {
+                point(self.x(*offset), self.y(self.layout.bars[*draw_operation as usize].lane) - BAR_HEIGHT_PX / 2.0)
             })
             .collect();
-        let in_sight = |at: &Point| at.x > self.gutter - 40.0 && at.x < self.width + 40.0;
-        brush.on.begin_path();
-        let mut pen = false;
-        for two in spots.windows(2) {
-            // Lines that pass through what is in sight belong to it.
-            let passes = in_sight(&two[0]) || in_sight(&two[1]) || (two[0].x < self.gutter) != (two[1].x < self.gutter);
-            if passes && !pen {
-                brush.on.move_to(two[0].x, two[0].y);
+        let is_visible = |at: &Point| at.x > self.gutter - 40.0 && at.x < self.width + 40.0;
+        brush.canvas.begin_path();
+        let mut is_drawing = false;
+        for pair in positions.windows(2) {
+            // A segment can cross the viewport even if both of its ends are outside.
+            let crosses_viewport =
+                is_visible(&pair[0]) || is_visible(&pair[1]) || (pair[0].x < self.gutter) != (pair[1].x < self.gutter);
+            if crosses_viewport && !is_drawing {
+                brush.canvas.move_to(pair[0].x, pair[0].y);
             }
-            if passes {
-                brush.on.line_to(two[1].x, two[1].y);
+            if crosses_viewport {
+                brush.canvas.line_to(pair[1].x, pair[1].y);
             }
-            pen = passes;
+            is_drawing = crosses_viewport;
         }
         brush.stroke(&palette.paper, 4.5);
         brush.stroke(&palette.ink, 1.8);
-        if let (Some(last), true) = (spots.last(), self.impossible == Some(active))
-            && let Some(place) = self.plan.places.get(active as usize)
+        if let (Some(last), true) = (positions.last(), self.unexplained == Some(active))
+            && let Some(interval) = self.layout.bars.get(active as usize)
         {
-            let there = point(self.x(place.end()), self.y(place.lane) - BAR / 2.0);
+            let end = point(self.x(interval.end()), self.y(interval.lane) - BAR_HEIGHT_PX / 2.0);
             brush.dash(&[5.0, 4.0]);
-            brush.line(Segment { a: *last, b: there }, &palette.bad, 2.2);
+            brush.line(Segment { a: *last, b: end }, &palette.bad, 2.2);
             brush.solid();
         }
         let font = palette.mono(600, 10.0);
         let mut last = point(f64::MIN, 0.0);
-        for ((number, at), operation) in (1..).zip(&spots).zip(order) {
-            if !in_sight(at) {
+        for ((number, at), draw_operation) in (1..).zip(&positions).zip(draw_order) {
+            if !is_visible(at) {
                 continue;
             }
-            let own = *operation == active;
-            let crowded = (at.x - last.x).abs() < NUMBERED && (at.y - last.y).abs() < LANE * 1.5;
-            brush.circle(*at, if own { 5.0 } else { 3.6 });
+            let is_active = *draw_operation == active;
+            let is_crowded = (at.x - last.x).abs() < MIN_NUMBER_GAP_PX && (at.y - last.y).abs() < LANE_HEIGHT_PX * 1.5;
+            brush.circle(*at, if is_active { 5.0 } else { 3.6 });
             brush.fill(&palette.ink);
-            brush.circle(*at, if own { 5.0 } else { 3.6 });
+            brush.circle(*at, if is_active { 5.0 } else { 3.6 });
             brush.stroke(&palette.paper, 1.4);
-            if own || !crowded {
-                let words = number.to_string();
-                brush.text_over(&words, point(at.x, at.y - 6.5), font, &palette.ink, Align::Middle);
+            if is_active || !is_crowded {
+                let label = number.to_string();
+                brush.outlined_text(&label, point(at.x, at.y - 6.5), font, &palette.ink, Align::Centre);
                 last = *at;
             }
         }
     }
 
-    fn playhead(&self, brush: &Brush<'_>) {
+    fn draw_playhead(&self, brush: &Brush<'_>) {
         let Some(now) = self.now else { return };
         let palette = brush.palette;
-        let x = self.x(self.plan.warp.at(now.time.0));
+        let x = self.x(self.layout.warp.offset_of(now.time.0));
         brush.line(Segment { a: point(x, 0.0), b: point(x, self.height) }, &palette.ink, 1.5);
-        let words = format!("{} s", digits::stamp(now.time));
+        let label = format!("{} s", format::timestamp(now.time));
         let font = palette.mono(500, 11.0);
-        let wide = brush.measure(&words, font) + 12.0;
-        let left = if x + wide > self.width { x - wide } else { x };
-        brush.rounded(left, 0.0, wide, 18.0, 4.0);
+        let width = brush.measure(&label, font) + 12.0;
+        let left = if x + width > self.width { x - width } else { x };
+        brush.rounded_rect(left, 0.0, width, 18.0, 4.0);
         brush.fill(&palette.ink);
-        brush.text(&words, point(left + 6.0, 13.0), font, &palette.on_ink, Align::Left);
+        brush.text(&label, point(left + 6.0, 13.0), font, &palette.on_ink, Align::Left);
     }
 }

@@ -1,4 +1,5 @@
-//! All operations as a list: the same for whoever does not see the picture. Only the lines in sight are in the document.
+//! The operations as a list, which is also the accessible alternative to the canvas. Only the visible rows are in
+//! the DOM.
 
 use std::rc::Rc;
 
@@ -7,69 +8,69 @@ use worker_api::frame::Position;
 use worker_api::history::HistoryView;
 use yew::{Callback, Html, Properties, classes, component, html, use_node_ref};
 
-use super::finding::{in_recording, stamp};
-use super::order::{Choice, Standing};
-use super::plan::{Plan, label};
-use crate::hooks::{ROW, row_after, use_rows};
-use crate::words::Words;
+use super::layout::{HistoryLayout, operation_label};
+use super::order::{OrderIndex, Placement};
+use super::verdict::{position_text, recording_location};
+use crate::hooks::{ROW_HEIGHT_PX, row_after_key, use_virtual_list};
+use crate::strings::Strings;
 
 #[derive(Properties, PartialEq)]
-pub struct ListProps {
-    pub words: &'static Words,
-    pub hearing: Rc<HistoryView>,
-    pub plan: Rc<(Plan, Choice)>,
-    /// In a run: where it stands.
+pub struct OperationListProps {
+    pub strings: &'static Strings,
+    pub history: Rc<HistoryView>,
+    pub layout: Rc<(HistoryLayout, OrderIndex)>,
+    /// The playhead, or `None` for an imported history.
     pub now: Option<Position>,
     pub active: Option<u32>,
-    /// So many are told, from the first on.
-    pub told: usize,
-    pub go: Callback<u32>,
+    /// Only this many operations are listed, from the first.
+    pub visible_count: usize,
+    pub on_select: Callback<u32>,
 }
 
 #[component]
-pub fn List(props: &ListProps) -> Html {
-    let ListProps { words, hearing, plan, now, active, told: count, go } = props;
+pub fn OperationList(props: &OperationListProps) -> Html {
+    let OperationListProps { strings, history, layout, now, active, visible_count: count, on_select } = props;
     let list = use_node_ref();
-    let is_ahead = |at: Position| now.is_some_and(|now| at > now);
-    let past = hearing.operations.partition_point(|told| !is_ahead(told.invoked_at));
+    let is_future = |at: Position| now.is_some_and(|now| at > now);
+    let invoked_count = history.operations.partition_point(|operation| !is_future(operation.invoked_at));
     let count = *count;
-    // What is pointed at, or else the newest at the playhead, is in sight.
-    let row = active.map_or(past.saturating_sub(1), |active| active as usize);
-    let rows = use_rows(&list, row, 0, 0.5);
+    // The list scrolls to the active operation, or else to the last one invoked before the playhead.
+    let row = active.map_or(invoked_count.saturating_sub(1), |active| active as usize);
+    let rows = use_virtual_list(&list, row, 0, 0.5);
     let on_key = {
-        let go = go.clone();
+        let on_select = on_select.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if let Some(to) = row_after(&event, row).filter(|to| *to < count) {
-                go.emit(to as u32);
+            if let Some(to) = row_after_key(&event, row).filter(|to| *to < count) {
+                on_select.emit(to as u32);
             }
         })
     };
-    let lines = hearing.operations.iter().enumerate().take(count).skip(rows.first).take(rows.count);
+    let lines = history.operations.iter().enumerate().take(count).skip(rows.first).take(rows.count);
     html! {
-        <div class="event-list" ref={list} onscroll={rows.on_scroll} onkeydown={on_key} tabindex="0" role="listbox" aria-label={words.operations}
+        <div class="event-list" ref={list} onscroll={rows.on_scroll} onkeydown={on_key} tabindex="0" role="listbox" aria-label={strings.operations}
             aria-activedescendant={active.map(option_id)}>
-            <div style={format!("height:{}px", count as f64 * ROW)}>
-                { for lines.map(|(i, told)| {
-                    let standing = plan.1.standing(hearing, i as u32);
-                    let chosen = *active == Some(i as u32);
+            <div style={format!("height:{}px", count as f64 * ROW_HEIGHT_PX)}>
+                { for lines.map(|(i, operation)| {
+                    let placement = layout.1.placement(history, i as u32);
+                    let is_active = *active == Some(i as u32);
                     let class = classes!(
                         "event",
-                        is_ahead(told.invoked_at).then_some("ahead"),
-                        chosen.then_some("chosen"),
-                        (standing == Standing::Impossible).then_some("bad-text"),
+                        is_future(operation.invoked_at).then_some("ahead"),
+                        is_active.then_some("chosen"),
+                        (placement == Placement::Unexplained).then_some("bad-text"),
                     );
-                    let when = if now.is_some() { stamp(told.invoked_at, true) } else { in_recording(words, hearing, told) };
-                    let place = match standing {
-                        Standing::Placed { place, .. } => format!("#{place}"),
-                        Standing::Impossible => format!("✕ {}", words.not_placed),
+                    let when = if now.is_some() { position_text(operation.invoked_at, true) } else { recording_location(strings, history, operation) };
+                    let position = match placement {
+                        Placement::Ordered { position, .. } => format!("#{position}"),
+                        Placement::Unexplained => format!("✕ {}", strings.unexplained),
                         _ => String::new(),
                     };
                     html! {
-                        <div {class} key={i} id={option_id(i as u32)} role="option" aria-selected={if chosen { "true" } else { "false" }}
-                            aria-setsize={count.to_string()} aria-posinset={(i + 1).to_string()} style={format!("top:{}px", i as f64 * ROW)}
-                            onclick={go.reform(move |_| i as u32)}>
-                            <span class="when">{ when }</span><b>{ hearing.rows.get(told.row as usize).map(|row| row.name.clone()) }</b>
-                            <span class="what">{ label(told) }</span><span class="dim">{ place }</span>
+                        <div {class} key={i} id={option_id(i as u32)} role="option" aria-selected={if is_active { "true" } else { "false" }}
+                            aria-setsize={count.to_string()} aria-posinset={(i + 1).to_string()} style={format!("top:{}px", i as f64 * ROW_HEIGHT_PX)}
+                            onclick={on_select.reform(move |_| i as u32)}>
+                            <span class="when">{ when }</span><b>{ history.rows.get(operation.row as usize).map(|row| row.name.clone()) }</b>
+                            <span class="what">{ operation_label(operation) }</span><span class="dim">{ position }</span>
                         </div>
                     }
                 }) }

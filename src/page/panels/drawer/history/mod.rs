@@ -1,13 +1,13 @@
-//! The history: rows of clients, what each asked and was answered, whether some order explains it all, and which.
+//! The History view: the operations of each client, the checker's verdict, and an order that explains them.
 
 mod draw;
-mod exhibit;
-mod finding;
+mod imported;
+mod verdict;
 mod list;
 mod order;
-mod plan;
-mod sight;
-mod warp;
+mod layout;
+mod scene;
+mod time_warp;
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,363 +21,383 @@ use yew::{
     use_state_eq,
 };
 
-use super::canvas::{Pointer, sheet, use_drawn, use_pointer, use_wheel};
-use crate::axis::Scale;
+use super::canvas::{PointerHandlers, prepare_canvas, use_frame_painter, use_pointer, use_wheel};
+use crate::axis::TimeScale;
 use crate::driver::Driver;
 use crate::hooks::use_size;
 use crate::intent::Intent;
 use crate::panels::icon;
 use crate::stage::brush::Brush;
-use crate::state::seen::Seen;
-use crate::words::Words;
-pub use exhibit::{exhibit, opener};
-use finding::{anomaly, faults, finding, particulars};
-pub use finding::{finding_says, held_to, in_recording};
-use list::List;
-use order::Choice;
-pub use order::Found;
-use plan::Plan;
-pub use plan::label;
-use sight::{Look, Setting, Sight};
+use crate::state::shared_view::SharedView;
+use crate::strings::Strings;
+pub use imported::{imported_history_view, open_history_button};
+use layout::HistoryLayout;
+pub use layout::operation_label;
+use list::OperationList;
+pub use order::HistoryVerdict;
+use order::OrderIndex;
+use scene::{Scene, SceneInput, Viewport};
+use verdict::{accessible_fault_list, anomaly_steps, operation_details, verdict_banner};
+pub use verdict::{checked_model_text, recording_location, verdict_text};
 
-const A_STEP: f64 = 1.5;
-const A_TURN: f64 = 1.15;
+const ZOOM_STEP: f64 = 1.5;
+const WHEEL_ZOOM_STEP: f64 = 1.15;
 
 #[derive(Properties, PartialEq)]
-pub struct HistoryProps {
-    pub words: &'static Words,
+pub struct HistoryPanelProps {
+    pub strings: &'static Strings,
     pub driver: Rc<Driver>,
-    pub seen: Seen,
-    pub hearing: Rc<HistoryView>,
-    /// It is the run's own; another one has no playhead, no messages to show, and faults of its own.
+    pub view: SharedView,
+    pub history: Rc<HistoryView>,
+    /// Whether the history is the current run's. An imported one has no playhead and no messages, and has its own faults.
     pub is_run: bool,
-    /// The operation that is selected on the stage, by when it was asked.
+    /// The operation that is selected on the stage, and its invocation.
     #[prop_or_default]
-    pub followed: Option<(OperationId, Position)>,
-    pub scale: Scale,
-    /// What comes after the playhead is not to be seen.
-    pub hides: bool,
-    pub on: Callback<Intent>,
+    pub selected_operation: Option<(OperationId, Position)>,
+    pub scale: TimeScale,
+    /// Whether to hide everything after the playhead.
+    pub hides_future: bool,
+    pub on_intent: Callback<Intent>,
 }
 
-/// All that a picture depends on beside the instant, kept where the animation frame reads it.
-struct Easel {
+/// The state that a frame depends on, other than the playhead. The component writes it and the animation frame reads it.
+struct HistoryCanvas {
     canvas: NodeRef,
-    /// On a projector without its future.
-    seen: Seen,
-    hearing: Rc<HistoryView>,
-    plan: Rc<(Plan, Choice)>,
+    /// In presentation mode, this view has no future events.
+    view: SharedView,
+    history: Rc<HistoryView>,
+    layout: Rc<(HistoryLayout, OrderIndex)>,
     is_run: bool,
-    hides: bool,
-    look: Look,
-    pointed: Option<u32>,
+    hides_future: bool,
+    viewport: Viewport,
+    hovered: Option<u32>,
     pinned: Option<u32>,
 }
 
-impl Easel {
-    fn sight(&self, now: Position) -> Option<(Sight<'_>, HtmlCanvasElement)> {
+impl HistoryCanvas {
+    fn scene(&self, now: Position) -> Option<(Scene<'_>, HtmlCanvasElement)> {
         let canvas = self.canvas.cast::<HtmlCanvasElement>()?;
-        let sight = Sight::new(Setting {
-            hearing: &self.hearing,
-            plan: &self.plan.0,
-            choice: &self.plan.1,
-            look: self.look,
+        let scene = Scene::new(SceneInput {
+            history: &self.history,
+            layout: &self.layout.0,
+            orders: &self.layout.1,
+            viewport: self.viewport,
             now: self.is_run.then_some(now),
-            faults: if self.is_run { &self.seen.timeline.faults } else { &self.hearing.faults },
-            active: self.pinned.or(self.pointed),
-            pointed: self.pointed,
-            hides: self.hides,
+            faults: if self.is_run { &self.view.timeline.faults } else { &self.history.faults },
+            active: self.pinned.or(self.hovered),
+            hovered: self.hovered,
+            hides_future: self.hides_future,
             width: f64::from(canvas.client_width()),
             height: f64::from(canvas.client_height()),
         });
-        Some((sight, canvas))
+        Some((scene, canvas))
     }
 
     fn paint(&self, driver: &Driver, now: Position) {
-        let (Some(palette), Some((sight, canvas))) = (driver.palette(), self.sight(now)) else { return };
-        if let Some(on) = sheet(&canvas, sight.width, sight.height) {
-            sight.draw(&Brush::new(&on, &palette));
+        let (Some(palette), Some((scene, canvas))) = (driver.palette(), self.scene(now)) else { return };
+        if let Some(context) = prepare_canvas(&canvas, scene.width, scene.height) {
+            scene.draw(&Brush::new(&context, &palette));
         }
     }
 
-    /// Looks at it otherwise.
-    fn change(&mut self, now: Position, change: impl FnOnce(&Sight<'_>) -> Look) {
-        if let Some(look) = self.sight(now).map(|(sight, _)| change(&sight)) {
-            self.look = look;
+    /// Replaces the viewport by one computed from the current scene.
+    fn update_viewport(&mut self, now: Position, update_viewport: impl FnOnce(&Scene<'_>) -> Viewport) {
+        if let Some(viewport) = self.scene(now).map(|(scene, _)| update_viewport(&scene)) {
+            self.viewport = viewport;
         }
     }
 }
 
-/// What a key asks of a history.
-enum Step {
-    To(u32),
-    /// Pins what is looked at, or lets it go; what cannot be placed shows its messages.
-    Pick,
+/// The meaning of a key press on the canvas.
+enum KeyAction {
+    MoveTo(u32),
+    /// Pins or unpins the active operation. On the pinned unexplained operation, shows its messages.
+    TogglePin,
     FirstError,
-    Leave,
+    Deselect,
     Zoom(f64),
-    Fresh,
+    ResetViewport,
 }
 
-/// Without an operation that is looked at, one begins with `start`.
-fn step(press: &KeyboardEvent, active: Option<u32>, start: u32, plan: &Plan) -> Option<Step> {
+/// Maps a key press to an action. Without an active operation, the arrow keys go to `start`.
+fn key_action(press: &KeyboardEvent, active: Option<u32>, start: u32, layout: &HistoryLayout) -> Option<KeyAction> {
     if press.alt_key() || press.ctrl_key() || press.meta_key() {
         return None;
     }
-    let to = |next: &dyn Fn(u32) -> u32| Step::To(active.map_or(start, next));
+    let to = |next: &dyn Fn(u32) -> u32| KeyAction::MoveTo(active.map_or(start, next));
     Some(match press.key().as_str() {
         "ArrowRight" => to(&|here| here + 1),
         "ArrowLeft" => to(&|here| here.saturating_sub(1)),
-        "ArrowDown" => to(&|here| plan.beside(here, true).unwrap_or(here)),
-        "ArrowUp" => to(&|here| plan.beside(here, false).unwrap_or(here)),
-        "Enter" => Step::Pick,
-        "e" | "E" => Step::FirstError,
-        "Escape" if active.is_some() => Step::Leave,
-        "+" | "=" => Step::Zoom(A_STEP),
-        "-" => Step::Zoom(1.0 / A_STEP),
-        "0" => Step::Fresh,
+        "ArrowDown" => to(&|here| layout.nearest_in_adjacent_row(here, true).unwrap_or(here)),
+        "ArrowUp" => to(&|here| layout.nearest_in_adjacent_row(here, false).unwrap_or(here)),
+        "Enter" => KeyAction::TogglePin,
+        "e" | "E" => KeyAction::FirstError,
+        "Escape" if active.is_some() => KeyAction::Deselect,
+        "+" | "=" => KeyAction::Zoom(ZOOM_STEP),
+        "-" => KeyAction::Zoom(1.0 / ZOOM_STEP),
+        "0" => KeyAction::ResetViewport,
         _ => return None,
     })
 }
 
 #[component]
-pub fn History(props: &HistoryProps) -> Html {
-    let HistoryProps { words, driver, seen, hearing, is_run, followed, scale, hides, on } = props;
-    let (words, is_run) = (*words, *is_run);
+pub fn HistoryPanel(props: &HistoryPanelProps) -> Html {
+    let HistoryPanelProps {
+        strings,
+        driver,
+        view,
+        history,
+        is_run,
+        selected_operation,
+        scale,
+        hides_future,
+        on_intent,
+    } = props;
+    let (strings, is_run) = (*strings, *is_run);
     let canvas = use_node_ref();
     let size = use_size(&canvas);
-    let pointed = use_state_eq(|| None::<u32>);
+    let hovered = use_state_eq(|| None::<u32>);
     let pinned = use_state_eq(|| None::<u32>);
-    let plan =
-        use_memo((hearing.clone(), *scale), |(hearing, scale)| (Plan::new(hearing, *scale), Choice::new(hearing)));
-    let easel: Rc<RefCell<Easel>> = use_mut_ref(|| Easel {
+    let layout = use_memo((history.clone(), *scale), |(history, scale)| {
+        (HistoryLayout::new(history, *scale), OrderIndex::new(history))
+    });
+    let state: Rc<RefCell<HistoryCanvas>> = use_mut_ref(|| HistoryCanvas {
         canvas: canvas.clone(),
-        seen: seen.clone(),
-        hearing: hearing.clone(),
-        plan: plan.clone(),
+        view: view.clone(),
+        history: history.clone(),
+        layout: layout.clone(),
         is_run,
-        hides: *hides,
-        look: Look::FRESH,
-        pointed: None,
+        hides_future: *hides_future,
+        viewport: Viewport::INITIAL,
+        hovered: None,
         pinned: None,
     });
-    let known = |operation: &u32| (*operation as usize) < hearing.operations.len();
-    let (here, held) = (pointed.filter(known), pinned.filter(known));
+    let known = |operation: &u32| (*operation as usize) < history.operations.len();
+    let (here, held) = (hovered.filter(known), pinned.filter(known));
     let active = held.or(here);
     {
-        let mut easel = easel.borrow_mut();
-        if easel.is_run != is_run {
-            easel.look = Look::FRESH;
+        let mut state = state.borrow_mut();
+        if state.is_run != is_run {
+            state.viewport = Viewport::INITIAL;
         }
-        (easel.seen, easel.hearing, easel.plan) = (seen.clone(), hearing.clone(), plan.clone());
-        (easel.is_run, easel.hides) = (is_run, *hides);
-        (easel.pointed, easel.pinned) = (here, held);
+        (state.view, state.history, state.layout) = (view.clone(), history.clone(), layout.clone());
+        (state.is_run, state.hides_future) = (is_run, *hides_future);
+        (state.hovered, state.pinned) = (here, held);
     }
     {
-        let (pinned, pointed, easel) = (pinned.setter(), pointed.setter(), easel.clone());
-        use_effect_with((*scale, is_run, seen.timeline.revision), move |_| {
-            easel.borrow_mut().look = Look::FRESH;
+        let (pinned, hovered, state) = (pinned.setter(), hovered.setter(), state.clone());
+        use_effect_with((*scale, is_run, view.timeline.revision), move |_| {
+            state.borrow_mut().viewport = Viewport::INITIAL;
             pinned.set(None);
-            pointed.set(None);
+            hovered.set(None);
         });
     }
     {
-        let (painter, easel) = (driver.clone(), easel.clone());
-        use_drawn(driver, move |now| easel.borrow().paint(&painter, now));
+        let (painter, state) = (driver.clone(), state.clone());
+        use_frame_painter(driver, move |now| state.borrow().paint(&painter, now));
     }
     {
         let driver = driver.clone();
-        let picture = (size, plan.clone(), *hides, here, held, seen.clone(), words.language_tag);
-        use_effect_with(picture, move |_| driver.touch());
+        let picture = (size, layout.clone(), *hides_future, here, held, view.clone(), strings.language_tag);
+        use_effect_with(picture, move |_| driver.request_redraw());
     }
     let change = {
-        let (driver, easel) = (driver.clone(), easel.clone());
-        move |change: &dyn Fn(&Sight<'_>) -> Look| {
+        let (driver, state) = (driver.clone(), state.clone());
+        move |change: &dyn Fn(&Scene<'_>) -> Viewport| {
             let now = driver.position();
-            easel.borrow_mut().change(now, change);
-            driver.touch();
+            state.borrow_mut().update_viewport(now, change);
+            driver.request_redraw();
         }
     };
-    // A wheel pans, with Ctrl it zooms.
+    // The wheel pans; with Ctrl it zooms.
     {
         let change = change.clone();
         use_wheel(&canvas, move |wheel| {
             let (x, across, down) = (f64::from(wheel.offset_x()), wheel.delta_x(), wheel.delta_y());
             if wheel.ctrl_key() || wheel.meta_key() {
-                change(&|sight| sight.zoomed(if down < 0.0 { A_TURN } else { 1.0 / A_TURN }, x));
+                change(&|scene| scene.zoomed_at(if down < 0.0 { WHEEL_ZOOM_STEP } else { 1.0 / WHEEL_ZOOM_STEP }, x));
             } else if wheel.shift_key() && across == 0.0 {
-                change(&|sight| Look { down: sight.down + down, ..sight.held() });
+                change(&|scene| Viewport { top: scene.top + down, ..scene.frozen() });
             } else {
-                change(&|sight| Look { left: Some(sight.left + across + down), ..sight.held() });
+                change(&|scene| Viewport { left: Some(scene.left + across + down), ..scene.frozen() });
             }
         });
     }
     let under = {
-        let (driver, easel) = (driver.clone(), easel.clone());
+        let (driver, state) = (driver.clone(), state.clone());
         move |event: &PointerEvent| -> Option<u32> {
-            let easel = easel.borrow();
-            let (sight, _) = easel.sight(driver.position())?;
-            sight.under(f64::from(event.offset_x()), f64::from(event.offset_y()))
+            let state = state.borrow();
+            let (scene, _) = state.scene(driver.position())?;
+            scene.hit_test(f64::from(event.offset_x()), f64::from(event.offset_y()))
         }
     };
     let pin = {
-        let (pinned, pointed) = (pinned.setter(), pointed.setter());
+        let (pinned, hovered) = (pinned.setter(), hovered.setter());
         move |operation: Option<u32>| {
             pinned.set(operation);
             if operation.is_some() {
-                pointed.set(operation);
+                hovered.set(operation);
             }
         }
     };
     let pointer = {
         let hold = {
-            let (driver, easel) = (driver.clone(), easel.clone());
-            move || easel.borrow().sight(driver.position()).map(|(sight, _)| sight.held())
+            let (driver, state) = (driver.clone(), state.clone());
+            move || state.borrow().scene(driver.position()).map(|(scene, _)| scene.frozen())
         };
         let carry = {
             let change = change.clone();
-            move |from: &Look, across: f64, down: f64| {
-                let look = Look { left: from.left.map(|left| left - across), down: from.down - down, ..*from };
-                change(&|_| look);
+            move |from: &Viewport, across: f64, down: f64| {
+                let viewport = Viewport { left: from.left.map(|left| left - across), top: from.top - down, ..*from };
+                change(&|_| viewport);
             }
         };
         let pick = {
             let (under, pin, change) = (under.clone(), pin.clone(), change.clone());
             move |event: &PointerEvent| {
-                // What was clicked stays where it is, while the run goes on.
-                change(&|sight| sight.held());
+                // Stop following the playhead, so that the clicked operation stays in place.
+                change(&|scene| scene.frozen());
                 pin(under(event).filter(|operation| held != Some(*operation)));
             }
         };
-        let pointed = pointed.setter();
-        use_pointer(hold, carry, pick, move |event| pointed.set(event.and_then(&under)))
+        let hovered = hovered.setter();
+        use_pointer(hold, carry, pick, move |event| hovered.set(event.and_then(&under)))
     };
-    // Brings an operation into sight, and keeps its order there.
-    let go = {
+    // Scrolls to an operation and pins its order.
+    let on_select = {
         let (pin, change) = (pin.clone(), change.clone());
         Callback::from(move |operation: u32| {
-            change(&|sight| sight.look_at(operation));
+            change(&|scene| scene.scrolled_to(operation));
             pin(Some(operation));
         })
     };
     {
-        let go = go.clone();
-        let followed = followed.and_then(|(id, asked)| {
-            let is_its = |row: u32| hearing.rows.get(row as usize).is_some_and(|row| row.node == Some(id.client));
-            hearing.operations.iter().position(|told| told.invoked_at == asked && is_its(told.row))
+        let go = on_select.clone();
+        let selected_operation = selected_operation.and_then(|(id, asked)| {
+            let is_its = |row: u32| history.rows.get(row as usize).is_some_and(|row| row.node == Some(id.client));
+            history
+                .operations
+                .iter()
+                .position(|operation_view| operation_view.invoked_at == asked && is_its(operation_view.row))
         });
-        use_effect_with(followed, move |followed| followed.iter().for_each(|place| go.emit(*place as u32)));
+        use_effect_with(selected_operation, move |selected_operation| {
+            selected_operation.iter().for_each(|place| go.emit(*place as u32))
+        });
     }
-    let found = Found::of(hearing, is_run.then_some(seen.frame.at));
-    let broken = hearing.check.as_ref().and_then(|judgement| judgement.failure);
-    let first_error = broken.filter(|_| !*hides || matches!(found, Found::Broken(_)));
+    let found = HistoryVerdict::of(history, is_run.then_some(view.frame.at));
+    let broken = history.check.as_ref().and_then(|judgement| judgement.failure);
+    let first_error = broken.filter(|_| !*hides_future || matches!(found, HistoryVerdict::Violated(_)));
     let jump = {
-        let (go, on) = (go.clone(), on.clone());
-        let is_ahead = matches!(found, Found::HoldsUntil(_));
+        let (go, on_intent) = (on_select.clone(), on_intent.clone());
+        let is_ahead = matches!(found, HistoryVerdict::HoldsUntil(_));
         Callback::from(move |()| {
             if let Some(broken) = first_error {
                 if is_ahead {
-                    on.emit(Intent::Seek(broken.at));
+                    on_intent.emit(Intent::Seek(broken.at));
                 }
                 go.emit(broken.operation);
             }
         })
     };
     {
-        // A recording that is wrong is opened where.
-        let (go, recorded) = (go.clone(), first_error.filter(|_| !is_run).map(|broken| broken.operation));
-        use_effect_with((hearing.clone(), recorded), move |(_, recorded)| {
+        // An imported history with a violation opens at the violation.
+        let (go, recorded) = (on_select.clone(), first_error.filter(|_| !is_run).map(|broken| broken.operation));
+        use_effect_with((history.clone(), recorded), move |(_, recorded)| {
             recorded.iter().for_each(|place| go.emit(*place))
         });
     }
     let messages = {
-        let (on, hearing) = (on.clone(), hearing.clone());
+        let (on_intent, history) = (on_intent.clone(), history.clone());
         Callback::from(move |operation: u32| {
-            if let Some(told) = hearing.operations.get(operation as usize) {
-                on.emit(Intent::Messages { entry: told.entry, at: told.completed_at.unwrap_or(told.invoked_at) });
+            if let Some(operation_view) = history.operations.get(operation as usize) {
+                on_intent.emit(Intent::ShowInDiagram {
+                    entry: operation_view.entry,
+                    at: operation_view.completed_at.unwrap_or(operation_view.invoked_at),
+                });
             }
         })
     };
     let on_key = {
-        let (plan, change, go, pin, jump, messages) =
-            (plan.clone(), change.clone(), go.clone(), pin.clone(), jump.clone(), messages.clone());
-        let pointed = pointed.setter();
-        let (count, now) = (hearing.operations.len() as u32, is_run.then_some(seen.frame.at));
-        let latest = hearing.operations.partition_point(|told| now.is_none_or(|now| told.invoked_at <= now));
+        let (layout, change, go, pin, jump, messages) =
+            (layout.clone(), change.clone(), on_select.clone(), pin.clone(), jump.clone(), messages.clone());
+        let hovered = hovered.setter();
+        let (count, now) = (history.operations.len() as u32, is_run.then_some(view.frame.at));
+        let latest =
+            history.operations.partition_point(|operation_view| now.is_none_or(|now| operation_view.invoked_at <= now));
         let start = (latest as u32).saturating_sub(1);
         Callback::from(move |press: KeyboardEvent| {
-            let Some(step) = step(&press, active, start, &plan.0) else { return };
+            let Some(action) = key_action(&press, active, start, &layout.0) else { return };
             press.prevent_default();
             press.stop_propagation();
-            match (step, active) {
-                (Step::To(next), _) if next >= count => {}
-                (Step::To(next), _) if held.is_some() => go.emit(next),
-                (Step::To(next), _) => {
-                    change(&|sight| sight.look_at(next));
-                    pointed.set(Some(next));
+            match (action, active) {
+                (KeyAction::MoveTo(next), _) if next >= count => {}
+                (KeyAction::MoveTo(next), _) if held.is_some() => go.emit(next),
+                (KeyAction::MoveTo(next), _) => {
+                    change(&|scene| scene.scrolled_to(next));
+                    hovered.set(Some(next));
                 }
-                (Step::Pick, Some(here))
+                (KeyAction::TogglePin, Some(here))
                     if is_run && held == Some(here) && broken.is_some_and(|broken| broken.operation == here) =>
                 {
                     messages.emit(here);
                 }
-                (Step::Pick, here) => pin(here.filter(|_| held != here)),
-                (Step::FirstError, _) => jump.emit(()),
-                (Step::Leave, _) => {
+                (KeyAction::TogglePin, here) => pin(here.filter(|_| held != here)),
+                (KeyAction::FirstError, _) => jump.emit(()),
+                (KeyAction::Deselect, _) => {
                     pin(None);
-                    pointed.set(None);
+                    hovered.set(None);
                 }
-                (Step::Zoom(by), _) => change(&|sight| sight.zoomed_by(by)),
-                (Step::Fresh, _) => change(&|_| Look::FRESH),
+                (KeyAction::Zoom(by), _) => change(&|scene| scene.zoomed_by(by)),
+                (KeyAction::ResetViewport, _) => change(&|_| Viewport::INITIAL),
             }
         })
     };
-    let button = |label: &'static str, face: Html, look: Rc<dyn Fn(&Sight<'_>) -> Look>| {
+    let button = |label: &'static str, face: Html, viewport: Rc<dyn Fn(&Scene<'_>) -> Viewport>| {
         let change = change.clone();
-        html! { <button aria-label={label} title={label} onclick={Callback::from(move |_| change(&*look))}>{ face }</button> }
+        html! { <button aria-label={label} title={label} onclick={Callback::from(move |_| change(&*viewport))}>{ face }</button> }
     };
-    let zoom = |by: f64| Rc::new(move |sight: &Sight<'_>| sight.zoomed_by(by)) as Rc<dyn Fn(&Sight<'_>) -> Look>;
-    let (content, tip) = match easel.borrow().sight(seen.frame.at) {
-        Some((sight, _)) => (
-            sight.content(),
+    let zoom = |by: f64| Rc::new(move |scene: &Scene<'_>| scene.zoomed_by(by)) as Rc<dyn Fn(&Scene<'_>) -> Viewport>;
+    let (content, tip) = match state.borrow().scene(view.frame.at) {
+        Some((scene, _)) => (
+            scene.content_height(),
             here.filter(|here| held != Some(*here)).and_then(|here| {
-                let place = sight.plan.places.get(here as usize)?;
-                Some((sight.x(place.from).max(sight.gutter), sight.y(place.lane) + 16.0, here))
+                let place = scene.layout.bars.get(here as usize)?;
+                Some((scene.x(place.from).max(scene.gutter), scene.y(place.lane) + 16.0, here))
             }),
         ),
         None => (0.0, None),
     };
-    let Pointer { on_down, on_move, on_up, on_cancel, on_leave } = pointer;
-    let standing = |operation| plan.1.standing(hearing, operation);
-    // What is to come is not even counted.
-    let told = if *hides {
-        hearing.operations.partition_point(|told| told.invoked_at <= seen.frame.at)
+    let PointerHandlers { on_down, on_move, on_up, on_cancel, on_leave } = pointer;
+    let standing = |operation| layout.1.placement(history, operation);
+    // The count must not reveal hidden operations.
+    let operation_view = if *hides_future {
+        history.operations.partition_point(|operation_view| operation_view.invoked_at <= view.frame.at)
     } else {
-        hearing.operations.len()
+        history.operations.len()
     };
     html! {
         <div class="history">
-            { finding(words, hearing, told, found, is_run, first_error.map(|_| jump), &go) }
-            if let Some(found) = hearing.check.as_ref().and_then(|judgement| judgement.anomaly.as_ref()) {
-                { anomaly(words, hearing, found) }
+            { verdict_banner(strings, history, operation_view, found, is_run, first_error.map(|_| jump), &on_select) }
+            if let Some(found) = history.check.as_ref().and_then(|judgement| judgement.anomaly.as_ref()) {
+                { anomaly_steps(strings, history, found) }
             }
             <div class="history-place" style={format!("flex-basis:{content:.0}px")}>
-                <canvas ref={canvas} tabindex="0" role="application" aria-label={words.history_label} onpointerdown={on_down} onpointermove={on_move}
+                <canvas ref={canvas} tabindex="0" role="application" aria-label={strings.history_label} onpointerdown={on_down} onpointermove={on_move}
                     onpointerup={on_up} onpointercancel={on_cancel} onpointerleave={on_leave} onkeydown={on_key}></canvas>
                 if let Some((x, y, operation)) = tip {
-                    <div class="tip" style={format!("left:{x:.0}px;top:{y:.0}px")}>{ label(&hearing.operations[operation as usize]) }</div>
+                    <div class="tip" style={format!("left:{x:.0}px;top:{y:.0}px")}>{ operation_label(&history.operations[operation as usize]) }</div>
                 }
             </div>
-            if !hearing.faults.is_empty() { { faults(words, hearing) } }
+            if !history.faults.is_empty() { { accessible_fault_list(strings, history) } }
             <div class="particulars-row">
-                { particulars(words, hearing, active, active.map(standing), is_run, &messages, on) }
+                { operation_details(strings, history, active, active.map(standing), is_run, &messages, on_intent) }
                 <div class="zoom">
-                    { button(words.zoom_in, html! { "+" }, zoom(A_STEP)) }
-                    { button(words.zoom_out, html! { "−" }, zoom(1.0 / A_STEP)) }
-                    { button(words.zoom_back, icon("target"), Rc::new(|_| Look::FRESH)) }
+                    { button(strings.zoom_in, html! { "+" }, zoom(ZOOM_STEP)) }
+                    { button(strings.zoom_out, html! { "−" }, zoom(1.0 / ZOOM_STEP)) }
+                    { button(strings.zoom_reset, icon("target"), Rc::new(|_| Viewport::INITIAL)) }
                 </div>
             </div>
-            <List {words} hearing={hearing.clone()} plan={plan.clone()} now={is_run.then_some(seen.frame.at)} {active} {told} {go} />
+            <OperationList {strings} history={history.clone()} layout={layout.clone()} now={is_run.then_some(view.frame.at)} {active} visible_count={operation_view} {on_select} />
         </div>
     }
 }

@@ -1,118 +1,122 @@
-//! In which order an operation is shown, and where in it each takes effect. Pure.
+//! Chooses the order (linearization) to show for an operation, and places its linearization points.
 
 use worker_api::frame::{Outcome, Position};
 use worker_api::history::{HistoryView, Verdict};
 
-/// For each operation the order that it is shown in.
+/// Maps each operation to the first of the checker's orders that contains it.
 #[derive(Debug, Default, PartialEq)]
-pub struct Choice {
-    of: Vec<Option<u32>>,
+pub struct OrderIndex {
+    order_by_operation: Vec<Option<u32>>,
 }
 
-/// What is to be said of an operation.
+/// How an operation relates to the order shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
-    /// No order explains it.
-    Impossible,
-    /// Its place in the order shown, from 1, and how many there are.
-    Placed { place: u32, of: u32 },
-    /// It may have happened, or not: the orders do without it.
-    Dispensable,
-    /// It did not happen.
-    Refused,
-    /// It comes after the first error, and was not judged.
-    Later,
-    /// Nothing was promised, or nobody knows.
-    Unjudged,
+pub enum Placement {
+    /// No order explains its response.
+    Unexplained,
+    /// It is in the order shown; `position` counts from 1.
+    Ordered { position: u32, total: u32 },
+    /// It is pending or indeterminate, and no order needs it.
+    Omitted,
+    /// It failed and had no effect.
+    Failed,
+    /// It ends after the first violation, so it was not checked.
+    AfterViolation,
+    /// The history was not checked, or the check was inconclusive.
+    Unchecked,
 }
 
-impl Choice {
-    pub fn new(hearing: &HistoryView) -> Choice {
-        let mut of = vec![None; hearing.operations.len()];
-        let orders = hearing.check.as_ref().map(|judgement| judgement.orders.as_slice()).unwrap_or_default();
-        // What comes nearest stands first, the longest before the others.
-        for (number, order) in orders.iter().enumerate() {
-            for &operation in order {
-                if let Some(place @ None) = of.get_mut(operation as usize) {
+impl OrderIndex {
+    pub fn new(history: &HistoryView) -> OrderIndex {
+        let mut order_by_operation = vec![None; history.operations.len()];
+        let orders = history.check.as_ref().map(|report| report.orders.as_slice()).unwrap_or_default();
+        // The orders that come closest to explaining a violation are first, longest first.
+        for (number, order_for) in orders.iter().enumerate() {
+            for &operation in order_for {
+                if let Some(place @ None) = order_by_operation.get_mut(operation as usize) {
                     *place = Some(number as u32);
                 }
             }
         }
-        Choice { of }
+        OrderIndex { order_by_operation }
     }
 
-    /// The order that has an operation; for one that cannot be placed the one that comes nearest.
-    pub fn order<'h>(&self, hearing: &'h HistoryView, operation: u32) -> Option<&'h [u32]> {
-        let judgement = hearing.check.as_ref()?;
-        let is_impossible = judgement.failure.is_some_and(|broken| broken.operation == operation);
-        let number = match is_impossible {
-            true if judgement.partial_orders > 0 => Some(0),
+    /// Returns the order that contains `operation`. For the unexplained operation, returns the closest partial order.
+    pub fn order_for<'h>(&self, history: &'h HistoryView, operation: u32) -> Option<&'h [u32]> {
+        let report = history.check.as_ref()?;
+        let is_unexplained = report.failure.is_some_and(|violation| violation.operation == operation);
+        let number = match is_unexplained {
+            true if report.partial_orders > 0 => Some(0),
             true => None,
-            false => *self.of.get(operation as usize)?,
+            false => *self.order_by_operation.get(operation as usize)?,
         };
-        Some(judgement.orders.get(number? as usize)?)
+        Some(report.orders.get(number? as usize)?)
     }
 
-    pub fn standing(&self, hearing: &HistoryView, operation: u32) -> Standing {
-        let Some(told) = hearing.operations.get(operation as usize) else { return Standing::Unjudged };
-        let Some(judgement) = &hearing.check else { return Standing::Unjudged };
-        if judgement.failure.is_some_and(|broken| broken.operation == operation) {
-            return Standing::Impossible;
+    pub fn placement(&self, history: &HistoryView, operation: u32) -> Placement {
+        let Some(operation_view) = history.operations.get(operation as usize) else { return Placement::Unchecked };
+        let Some(report) = &history.check else { return Placement::Unchecked };
+        if report.failure.is_some_and(|violation| violation.operation == operation) {
+            return Placement::Unexplained;
         }
-        if told.outcome == Outcome::Failed {
-            return Standing::Refused;
+        if operation_view.outcome == Outcome::Failed {
+            return Placement::Failed;
         }
-        let order = self.order(hearing, operation);
-        if let Some((place, order)) =
-            order.and_then(|order| Some((order.iter().position(|one| *one == operation)?, order)))
+        let order_for = self.order_for(history, operation);
+        if let Some((place, order_for)) =
+            order_for.and_then(|order_for| Some((order_for.iter().position(|one| *one == operation)?, order_for)))
         {
-            return Standing::Placed { place: place as u32 + 1, of: order.len() as u32 };
+            return Placement::Ordered { position: place as u32 + 1, total: order_for.len() as u32 };
         }
-        match (judgement.verdict, judgement.failure) {
-            (Verdict::Violated, Some(broken))
-                if told.invoked_at > broken.at || told.completed_at.is_some_and(|at| at > broken.at) =>
+        match (report.verdict, report.failure) {
+            (Verdict::Violated, Some(violation))
+                if operation_view.invoked_at > violation.at
+                    || operation_view.completed_at.is_some_and(|at| at > violation.at) =>
             {
-                Standing::Later
+                Placement::AfterViolation
             }
-            (Verdict::Unknown, _) => Standing::Unjudged,
-            _ if matches!(told.outcome, Outcome::Indeterminate | Outcome::Pending) => Standing::Dispensable,
-            _ => Standing::Unjudged,
+            (Verdict::Unknown, _) => Placement::Unchecked,
+            _ if matches!(operation_view.outcome, Outcome::Indeterminate | Outcome::Pending) => Placement::Omitted,
+            _ => Placement::Unchecked,
         }
     }
 }
 
-/// Where each operation of an order takes effect, between where it begins and where it ends: as early as it can after
-/// the one before it. An order that holds in each session alone goes back where it has to.
-pub fn points(order: &[u32], apart: f64, place: impl Fn(u32) -> (f64, f64)) -> Vec<f64> {
+/// Returns a linearization point for each operation of `order`: the earliest offset within its `interval` that is
+/// `min_gap` after the previous point. A sequentially consistent order ignores real time, so its points may go back.
+pub fn linearization_points(order: &[u32], min_gap: f64, interval: impl Fn(u32) -> (f64, f64)) -> Vec<f64> {
     let mut last = f64::MIN;
     let point = |&operation: &u32| {
-        let (from, to) = place(operation);
-        last = (last + apart).clamp(from, to.max(from));
+        let (from, to) = interval(operation);
+        last = (last + min_gap).clamp(from, to.max(from));
         last
     };
     order.iter().map(point).collect()
 }
 
-/// How a verdict looks from an instant: what is known of later may not be so yet.
+/// The verdict as seen from the playhead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Found {
-    Nothing,
+pub enum HistoryVerdict {
+    NoModel,
     Holds,
-    /// It is broken later.
+    /// The history is consistent so far, and is violated at this later position.
     HoldsUntil(Position),
-    Broken(u32),
+    /// No order explains this operation.
+    Violated(u32),
     Unknown,
 }
 
-impl Found {
-    /// As seen from an instant, or of the whole.
-    pub fn of(hearing: &HistoryView, now: Option<Position>) -> Found {
-        let Some(judgement) = &hearing.check else { return Found::Nothing };
-        match (judgement.verdict, judgement.failure, now) {
-            (Verdict::Violated, Some(broken), Some(now)) if now < broken.at => Found::HoldsUntil(broken.at),
-            (Verdict::Violated, Some(broken), _) => Found::Broken(broken.operation),
-            (Verdict::Holds, ..) => Found::Holds,
-            (Verdict::Violated | Verdict::Unknown, ..) => Found::Unknown,
+impl HistoryVerdict {
+    /// Returns the verdict at `now`, or of the whole history if `now` is `None`.
+    pub fn of(history: &HistoryView, now: Option<Position>) -> HistoryVerdict {
+        let Some(report) = &history.check else { return HistoryVerdict::NoModel };
+        match (report.verdict, report.failure, now) {
+            (Verdict::Violated, Some(violation), Some(now)) if now < violation.at => {
+                HistoryVerdict::HoldsUntil(violation.at)
+            }
+            (Verdict::Violated, Some(violation), _) => HistoryVerdict::Violated(violation.operation),
+            (Verdict::Holds, ..) => HistoryVerdict::Holds,
+            (Verdict::Violated | Verdict::Unknown, ..) => HistoryVerdict::Unknown,
         }
     }
 }
@@ -128,31 +132,23 @@ pub(super) mod tests {
         Position::at(Time(time))
     }
 
-    pub fn told(row: u32, called: u64, ended: Option<u64>, outcome: Outcome) -> OperationView {
-        let (asked, answered) = ("get x".to_owned(), "1".into());
-        OperationView {
-            row,
-            request: asked,
-            response: answered,
-            outcome,
-            invoked_at: at(called),
-            completed_at: ended.map(at),
-            entry: 7,
-        }
+    pub fn operation_view(row: u32, called: u64, ended: Option<u64>, outcome: Outcome) -> OperationView {
+        let (request, response) = ("get x".to_owned(), "1".into());
+        OperationView { row, request, response, outcome, invoked_at: at(called), completed_at: ended.map(at), entry: 7 }
     }
 
-    /// Two clients; the fourth operation cannot be placed, the fifth was open by then, the sixth came later.
-    pub fn hearing() -> HistoryView {
+    /// Two clients. Operation 3 is unexplained, operation 4 is pending at that time, and operation 5 comes later.
+    pub fn sample_history() -> HistoryView {
         let operations = vec![
-            told(0, 0, Some(10), Outcome::Ok),
-            told(1, 5, Some(20), Outcome::Ok),
-            told(0, 12, Some(18), Outcome::Failed),
-            told(0, 25, Some(40), Outcome::Ok),
-            told(1, 30, None, Outcome::Indeterminate),
-            told(0, 50, Some(60), Outcome::Ok),
+            operation_view(0, 0, Some(10), Outcome::Ok),
+            operation_view(1, 5, Some(20), Outcome::Ok),
+            operation_view(0, 12, Some(18), Outcome::Failed),
+            operation_view(0, 25, Some(40), Outcome::Ok),
+            operation_view(1, 30, None, Outcome::Indeterminate),
+            operation_view(0, 50, Some(60), Outcome::Ok),
         ];
         let row = |name: &str| HistoryRow { name: name.to_owned(), node: None };
-        let judgement = CheckView {
+        let report = CheckView {
             consistency: ConsistencyModel::Linearizable,
             model: "register".to_owned(),
             verdict: Verdict::Violated,
@@ -166,67 +162,69 @@ pub(super) mod tests {
         HistoryView {
             rows: vec![row("c1"), row("c2")],
             operations,
-            check: Some(judgement),
+            check: Some(report),
             event_count: 11,
             ..HistoryView::default()
         }
     }
 
     #[test]
-    fn each_operation_is_shown_in_the_first_order_that_has_it() {
-        let hearing = hearing();
-        let choice = Choice::new(&hearing);
-        let orders: Vec<Option<&[u32]>> = (0..6).map(|operation| choice.order(&hearing, operation)).collect();
+    fn each_operation_uses_the_first_order_that_contains_it() {
+        let sample_history = sample_history();
+        let orders_index = OrderIndex::new(&sample_history);
+        let orders: Vec<Option<&[u32]>> =
+            (0..6).map(|operation| orders_index.order_for(&sample_history, operation)).collect();
         let (first, second): (&[u32], &[u32]) = (&[1, 0], &[0, 1, 4]);
         assert_eq!(orders, [Some(first), Some(first), None, Some(first), Some(second), None]);
-        let standings: Vec<Standing> = (0..6).map(|operation| choice.standing(&hearing, operation)).collect();
+        let placements: Vec<Placement> =
+            (0..6).map(|operation| orders_index.placement(&sample_history, operation)).collect();
         assert_eq!(
-            standings,
+            placements,
             [
-                Standing::Placed { place: 2, of: 2 },
-                Standing::Placed { place: 1, of: 2 },
-                Standing::Refused,
-                Standing::Impossible,
-                Standing::Placed { place: 3, of: 3 },
-                Standing::Later,
+                Placement::Ordered { position: 2, total: 2 },
+                Placement::Ordered { position: 1, total: 2 },
+                Placement::Failed,
+                Placement::Unexplained,
+                Placement::Ordered { position: 3, total: 3 },
+                Placement::AfterViolation,
             ]
         );
-        assert_eq!(choice.standing(&hearing, 99), Standing::Unjudged);
+        assert_eq!(orders_index.placement(&sample_history, 99), Placement::Unchecked);
     }
 
     #[test]
-    fn what_nothing_comes_near_has_no_order() {
-        let mut hearing = hearing();
-        if let Some(judgement) = &mut hearing.check {
-            (judgement.partial_orders, judgement.orders) = (0, vec![vec![0]]);
+    fn an_unexplained_operation_without_a_partial_order_has_none() {
+        let mut sample_history = sample_history();
+        if let Some(report) = &mut sample_history.check {
+            (report.partial_orders, report.orders) = (0, vec![vec![0]]);
         }
-        assert_eq!(Choice::new(&hearing).order(&hearing, 3), None);
+        assert_eq!(OrderIndex::new(&sample_history).order_for(&sample_history, 3), None);
     }
 
     #[test]
-    fn points_stand_within_their_operations_and_in_turn() {
+    fn linearization_points_lie_within_their_operations() {
         let places = [(0.0, 100.0), (40.0, 60.0), (0.0, 45.0), (200.0, 300.0)];
         let place = |operation: u32| places[operation as usize];
-        // The order, and where its points are.
+        // An order and its expected points.
         for (order, expected) in [
             (&[][..], &[][..]),
             (&[0, 1, 3], &[0.0, 40.0, 200.0]),
             (&[1, 0, 3], &[40.0, 47.0, 200.0]),
-            // There is no room left: at its end.
+            // The gap does not fit, so the point is at the end of the operation.
             (&[1, 2], &[40.0, 45.0]),
-            // Only in each session's own order: back in time.
+            // Only sequentially consistent: the second point goes back in time.
             (&[3, 0], &[200.0, 100.0]),
         ] {
-            assert_eq!(points(order, 7.0, place), expected, "{order:?}");
+            assert_eq!(linearization_points(order, 7.0, place), expected, "{order:?}");
         }
     }
 
     #[test]
-    fn a_verdict_is_seen_from_an_instant() {
-        let hearing = hearing();
-        assert_eq!(Found::of(&hearing, Some(at(39))), Found::HoldsUntil(at(40)));
-        assert_eq!(Found::of(&hearing, Some(at(40))), Found::Broken(3));
-        assert_eq!(Found::of(&hearing, None), Found::Broken(3));
-        assert_eq!(Found::of(&HistoryView::default(), None), Found::Nothing);
+    fn the_verdict_depends_on_the_playhead() {
+        let sample_history = sample_history();
+        assert_eq!(HistoryVerdict::of(&sample_history, Some(at(39))), HistoryVerdict::HoldsUntil(at(40)));
+        assert_eq!(HistoryVerdict::of(&sample_history, Some(at(40))), HistoryVerdict::Violated(3));
+        assert_eq!(HistoryVerdict::of(&sample_history, None), HistoryVerdict::Violated(3));
+        assert_eq!(HistoryVerdict::of(&HistoryView::default(), None), HistoryVerdict::NoModel);
     }
 }

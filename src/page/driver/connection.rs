@@ -1,0 +1,162 @@
+//! The connection to the worker that simulates the run. Opening another system starts another worker. A worker that
+//! dies is replaced by one that resumes from the script.
+
+use std::cell::{Cell, RefCell};
+
+use wasm_bindgen_futures::spawn_local;
+use worker_api::{Reply, Request, RunSource};
+
+use super::{Driver, DriverEvent};
+use crate::browser::site;
+use crate::strings::Strings;
+use crate::workers::client::WorkerClient;
+
+#[derive(Default)]
+pub struct WorkerConnection {
+    pub worker: RefCell<Option<WorkerClient>>,
+    system: RefCell<String>,
+    /// The current branch's script, from which a replacement worker resumes.
+    pub script: RefCell<String>,
+    /// Set until the worker has opened its run. Requests are dropped meanwhile, since they refer to the previous run.
+    pub is_opening: Cell<bool>,
+    /// Incremented by each `open`, so that a slow translation download cannot open a superseded run.
+    open_generation: Cell<u32>,
+    crashes: Cell<u32>,
+    /// Added to the worker's timeline revisions. Each worker starts counting afresh, but the page needs unique numbers.
+    revision_offset: Cell<u32>,
+}
+
+const MAX_WORKER_CRASHES: u32 = 4;
+
+impl Driver {
+    /// Returns the name of the system that the current worker was started for.
+    pub fn system(&self) -> String {
+        self.connection.system.borrow().clone()
+    }
+
+    /// Sends a request to the worker, or drops it if a run is still being opened.
+    pub fn send(&self, request: Request) {
+        if !self.connection.is_opening.get() {
+            self.send_unchecked(request);
+        }
+    }
+
+    fn send_unchecked(&self, request: Request) {
+        if let Some(worker) = &mut *self.connection.worker.borrow_mut() {
+            worker.send(request);
+        }
+    }
+
+    /// Opens a run, first starting a worker for its system if necessary.
+    pub fn open(&self, source: RunSource) {
+        let system = match site::system_for(&source) {
+            Ok(Some(system)) => system,
+            // Any worker can reject a script that names no system, and report where the name is missing.
+            Ok(None) if !self.system().is_empty() => self.system(),
+            Ok(None) => site::system_for(&site::opening_scenario()).ok().flatten().unwrap_or_default(),
+            Err(error) => {
+                return self.emit(DriverEvent::Rejected { request: Box::new(Request::Open { source }), error });
+            }
+        };
+        let connection = &self.connection;
+        if connection.worker.borrow().is_none() || *connection.system.borrow() != system {
+            self.start_worker(&system);
+        }
+        let open_generation = connection.open_generation.get() + 1;
+        connection.open_generation.set(open_generation);
+        if self.services.translator.is_loaded(&system) {
+            return self.send_unchecked(Request::Open { source });
+        }
+        // Load the translation table first, so that the first reply is already translated.
+        connection.is_opening.set(true);
+        let weak = self.weak_self.clone();
+        spawn_local(async move {
+            let Some(driver) = weak.upgrade() else { return };
+            let is_loaded = driver.services.translator.load(&system).await;
+            if driver.connection.open_generation.get() == open_generation {
+                if !is_loaded {
+                    driver.emit(DriverEvent::TranslationUnavailable);
+                }
+                driver.send_unchecked(Request::Open { source });
+            }
+        });
+    }
+
+    /// Opens and plays the opening scenario.
+    pub fn open_default(&self) {
+        self.open(site::opening_scenario());
+        self.set_playing(true);
+    }
+
+    /// Switches the language and requests the displayed data again, to translate it.
+    pub fn set_language(&self, strings: &'static Strings) {
+        self.update_options(|options| options.strings = strings);
+        self.services.translator.set_language(strings);
+        let (weak, system) = (self.weak_self.clone(), self.system());
+        spawn_local(async move {
+            let Some(driver) = weak.upgrade() else { return };
+            if !driver.services.translator.is_loaded(&system) && !driver.services.translator.load(&system).await {
+                driver.emit(DriverEvent::TranslationUnavailable);
+            }
+            if let Some(view) = driver.view() {
+                driver.seek(view.frame.at);
+                driver.refetch();
+                driver.services.fuzzer.invalidate();
+            }
+        });
+    }
+
+    fn start_worker(&self, system: &str) {
+        let weak = self.weak_self.clone();
+        let worker = WorkerClient::start(system, move |bytes| {
+            if let Some(driver) = weak.upgrade() {
+                driver.on_worker_message(&bytes);
+            }
+        });
+        let connection = &self.connection;
+        let is_started = worker.is_some();
+        *connection.worker.borrow_mut() = worker;
+        system.clone_into(&mut connection.system.borrow_mut());
+        connection.is_opening.set(true);
+        connection.revision_offset.set(self.view().map_or(0, |view| view.timeline.revision));
+        self.reset_queries();
+        self.emit(if is_started { DriverEvent::WorkerStarting } else { DriverEvent::WorkerDead });
+    }
+
+    pub(super) fn offset_revision(&self, reply: &mut Reply) {
+        let revision = match reply {
+            Reply::View(view) => &mut view.timeline.revision,
+            Reply::Trace(part) => &mut part.revision,
+            Reply::History { revision, .. } => revision,
+            _ => return,
+        };
+        *revision += self.connection.revision_offset.get();
+    }
+
+    /// Replaces a dead worker, up to `MAX_WORKER_CRASHES` times. Call it on every animation frame.
+    pub(super) fn poll_worker(&self, elapsed_ms: f64) {
+        let connection = &self.connection;
+        let had_started = {
+            let mut worker = connection.worker.borrow_mut();
+            let Some(worker) = worker.as_mut() else { return };
+            if !worker.poll_failed(elapsed_ms) {
+                return;
+            }
+            worker.is_ready()
+        };
+        *connection.worker.borrow_mut() = None;
+        connection.crashes.set(connection.crashes.get() + 1);
+        self.set_playing(false);
+        if connection.crashes.get() > MAX_WORKER_CRASHES {
+            return self.emit(if had_started { DriverEvent::WorkerDead } else { DriverEvent::WorkerUnavailable });
+        }
+        let text = connection.script.borrow().clone();
+        match self.view() {
+            Some(view) if !text.is_empty() => {
+                self.open(RunSource::Resume { text, at: view.frame.at });
+                self.emit(DriverEvent::WorkerRestarted);
+            }
+            _ => self.emit(DriverEvent::NothingToResume),
+        }
+    }
+}

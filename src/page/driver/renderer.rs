@@ -1,0 +1,159 @@
+//! Repaints the stage and the drawer's canvas, and holds their render options.
+
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+use web_sys::HtmlCanvasElement;
+use worker_api::frame::Position;
+
+use super::Driver;
+use super::clock::is_quiescent;
+use super::instruments::Instruments;
+use super::playback::PlaybackMode;
+use crate::stage::draw::label::LabelLine;
+use crate::stage::paint::{Painter, RenderOptions};
+use crate::stage::palette::Palette;
+use crate::stage::placement::arrangement::Arrangement;
+use crate::stage::placement::hit_test::Hit;
+use crate::stage::placement::layout::Layout;
+
+/// Paints the drawer's canvas for a playhead position.
+pub type DrawAt = Rc<dyn Fn(Position)>;
+
+pub struct Renderer {
+    painter: RefCell<Option<Painter>>,
+    pub options: RefCell<RenderOptions>,
+    /// Whether the next animation frame must repaint.
+    pub is_dirty: Cell<bool>,
+    pub instruments: Instruments,
+    /// Called on every repaint while the drawer has a canvas.
+    pub draw_drawer: RefCell<Option<DrawAt>>,
+    /// The colours for the drawer's canvas, cached until the theme changes.
+    palette: RefCell<Option<Rc<Palette>>>,
+}
+
+impl Renderer {
+    pub fn new(options: RenderOptions) -> Renderer {
+        Renderer {
+            painter: RefCell::default(),
+            options: RefCell::new(options),
+            is_dirty: Cell::new(true),
+            instruments: Instruments::default(),
+            draw_drawer: RefCell::default(),
+            palette: RefCell::default(),
+        }
+    }
+}
+
+impl Renderer {
+    /// Returns an image of the stage, or an empty string if no canvas is attached.
+    pub fn to_data_url(&self) -> String {
+        self.painter.borrow().as_ref().map(Painter::to_data_url).unwrap_or_default()
+    }
+}
+
+impl Driver {
+    /// Applies `change` to the render options and schedules a repaint if they differ.
+    pub fn update_options(&self, change: impl FnOnce(&mut RenderOptions)) {
+        let mut update_options = self.renderer.options.borrow_mut();
+        let before = update_options.clone();
+        change(&mut update_options);
+        if *update_options != before {
+            self.renderer.is_dirty.set(true);
+        }
+    }
+
+    /// Returns the stage's layout, or `None` until a canvas is attached.
+    pub fn layout(&self) -> Option<Layout> {
+        Some(self.renderer.painter.borrow().as_ref()?.layout().clone())
+    }
+
+    /// Returns a counter that increases whenever the node labels change.
+    pub fn label_version(&self) -> u32 {
+        self.renderer.painter.borrow().as_ref().map_or(0, Painter::label_version)
+    }
+
+    /// Returns the text lines of the node labels, with their positions.
+    pub fn label_lines(&self) -> Vec<LabelLine> {
+        self.renderer.painter.borrow().as_ref().map(|painter| painter.label_lines().to_vec()).unwrap_or_default()
+    }
+
+    pub fn arrangement(&self) -> Arrangement {
+        self.renderer.options.borrow().arrangement.clone()
+    }
+
+    /// Returns the node or link under the pointer or with keyboard focus.
+    pub fn hover(&self) -> Option<Hit> {
+        self.renderer.options.borrow().hover
+    }
+
+    pub fn attach(&self, canvas: HtmlCanvasElement) {
+        *self.renderer.painter.borrow_mut() = Painter::new(canvas);
+        self.renderer.is_dirty.set(true);
+    }
+
+    pub fn resize(&self, width: f64, height: f64) {
+        if let Some(painter) = &mut *self.renderer.painter.borrow_mut() {
+            painter.resize(width, height, pixel_ratio());
+        }
+        self.redraw(0.0);
+    }
+
+    /// Matches the canvas resolution to the current screen, since the window can move between screens.
+    pub(super) fn sync_pixel_ratio(&self) {
+        if let Some(painter) = &mut *self.renderer.painter.borrow_mut()
+            && painter.set_pixel_ratio(pixel_ratio())
+        {
+            self.renderer.is_dirty.set(true);
+        }
+    }
+
+    pub fn palette(&self) -> Option<Rc<Palette>> {
+        let mut palette = self.renderer.palette.borrow_mut();
+        if palette.is_none() {
+            *palette = Palette::read().map(Rc::new);
+        }
+        palette.clone()
+    }
+
+    pub fn reload_theme(&self) {
+        *self.renderer.palette.borrow_mut() = None;
+        if let Some(painter) = &mut *self.renderer.painter.borrow_mut() {
+            painter.reload_theme();
+        }
+        self.renderer.is_dirty.set(true);
+    }
+
+    pub(super) fn redraw(&self, elapsed_ms: f64) {
+        let Some(view) = self.view() else { return };
+        let is_auto = self.speed().mode == PlaybackMode::Auto;
+        let is_at_rest = is_auto && is_quiescent(&view);
+        let is_moving = self.is_playing() && !is_at_rest;
+        let rate = self.speed().rate(&self.pace(&view));
+        self.renderer.options.borrow_mut().rate = if is_moving { rate } else { 0.0 };
+        let before = self.label_version();
+        if let Some(painter) = &mut *self.renderer.painter.borrow_mut() {
+            let is_animating = painter.paint(&view.frame, &self.renderer.options.borrow(), elapsed_ms);
+            self.renderer.is_dirty.set(is_animating);
+        }
+        // The glossary tooltips are DOM elements over the labels, so Yew must render them again.
+        if self.label_version() != before {
+            self.publisher.is_stale.set(true);
+        }
+        // The drawer reads its canvas size. Doing that before the instruments write to the DOM avoids a reflow.
+        let draw = self.renderer.draw_drawer.borrow().clone();
+        if let Some(draw) = draw {
+            draw(view.frame.at);
+        }
+        self.renderer.instruments.update(&view, (!is_at_rest).then_some(rate), is_moving && is_auto);
+    }
+
+    /// Schedules one repaint of the stage and the drawer for the next animation frame.
+    pub fn request_redraw(&self) {
+        self.renderer.is_dirty.set(true);
+    }
+}
+
+fn pixel_ratio() -> f64 {
+    web_sys::window().map_or(1.0, |window| window.device_pixel_ratio())
+}

@@ -1,0 +1,190 @@
+//! The verdict above a history, and the details of one operation below it.
+
+use worker_api::frame::Position;
+use worker_api::history::{Anomaly, ConsistencyModel, HistoryView, OperationView};
+use yew::{Callback, Html, html};
+
+use super::layout::operation_label;
+use super::order::{HistoryVerdict, Placement};
+use crate::intent::Intent;
+use crate::panels::icon;
+use crate::strings::format;
+use crate::strings::{Strings, fill};
+
+/// Returns the verdict as a sentence.
+pub fn verdict_text(strings: &'static Strings, history: &HistoryView, verdict: HistoryVerdict, is_run: bool) -> String {
+    let name = |operation: u32| history.operations.get(operation as usize).map(operation_label).unwrap_or_default();
+    let row = |operation: u32| {
+        let row = history
+            .operations
+            .get(operation as usize)
+            .and_then(|operation_view| history.rows.get(operation_view.row as usize));
+        row.map(|row| row.name.clone()).unwrap_or_default()
+    };
+    let is_checked_linearizable = checks_linearizability(history);
+    match verdict {
+        HistoryVerdict::NoModel => strings.no_consistency_model.to_owned(),
+        HistoryVerdict::Holds if is_checked_linearizable => strings.is_linearizable.to_owned(),
+        HistoryVerdict::Holds => strings.is_sequential.to_owned(),
+        HistoryVerdict::HoldsUntil(at) => fill(strings.holds_until, &[&position_text(at, is_run)]),
+        HistoryVerdict::Violated(operation) if is_checked_linearizable => {
+            fill(strings.not_linearizable, &[&row(operation), &name(operation)])
+        }
+        HistoryVerdict::Violated(operation) => fill(strings.not_sequential, &[&row(operation), &name(operation)]),
+        HistoryVerdict::Unknown => strings.verdict_unknown.to_owned(),
+    }
+}
+
+fn checks_linearizability(history: &HistoryView) -> bool {
+    history.check.as_ref().is_some_and(|report| report.consistency == ConsistencyModel::Linearizable)
+}
+
+/// Names the consistency model and the data model of the check, which may be stronger than the system's guarantee.
+pub fn checked_model_text(strings: &'static Strings, history: &HistoryView) -> Option<String> {
+    let property = if checks_linearizability(history) { strings.linearizable } else { strings.sequential };
+    let report = history.check.as_ref()?;
+    Some(fill(strings.checked_for, &[&property, &report.model]))
+}
+
+/// The verdict, any conflict behind it, and the number of operations. `on_first_error` is `None` if there is no error
+/// to show; `on_select` selects an operation.
+pub fn verdict_banner(
+    strings: &'static Strings,
+    history: &HistoryView,
+    visible_count: usize,
+    verdict: HistoryVerdict,
+    is_run: bool,
+    on_first_error: Option<Callback<()>>,
+    on_select: &Callback<u32>,
+) -> Html {
+    let (class, icon_name) = match verdict {
+        HistoryVerdict::NoModel | HistoryVerdict::Unknown => ("finding", "dot"),
+        HistoryVerdict::Holds => ("finding", "check"),
+        HistoryVerdict::HoldsUntil(_) => ("finding ahead", "check"),
+        HistoryVerdict::Violated(_) => ("finding bad", "warning"),
+    };
+    let mut counts = fill(strings.history_counts, &[&visible_count, &history.rows.len()]);
+    if !history.faults.is_empty() {
+        counts += &format!(" · {}: {}", strings.track_faults, history.faults.len());
+    }
+    let checked_model = checked_model_text(strings, history);
+    let conflict = history.check.as_ref().and_then(|report| report.conflict.as_ref());
+    html! {
+        <div {class} role="status">
+            { icon(icon_name) }
+            <div>
+                <p>{ verdict_text(strings, history, verdict, is_run) }</p>
+                if let Some(conflict) = conflict {
+                    { for conflict.messages.iter().map(|sentence| linked_sentence(strings, history, sentence, &conflict.operations, on_select)) }
+                }
+                <p class="dim">{ checked_model.map(|checked_model| format!("{checked_model} · ")) }{ counts }</p>
+            </div>
+            if let Some(on_first_error) = on_first_error {
+                <button class="outlined" title="E" onclick={on_first_error.reform(|_| ())}>{ strings.first_error }</button>
+            }
+        </div>
+    }
+}
+
+/// Renders a sentence about a conflict, with its line or entry number as a link to that operation.
+fn linked_sentence(
+    strings: &'static Strings,
+    history: &HistoryView,
+    sentence: &str,
+    operations: &[u32],
+    on_select: &Callback<u32>,
+) -> Html {
+    let location =
+        |operation: u32| Some(recording_location(strings, history, history.operations.get(operation as usize)?));
+    // The longest match wins, because "line 12" contains "line 1".
+    let candidates = operations.iter().filter_map(|&operation| Some((operation, location(operation)?)));
+    let candidates =
+        candidates.filter(|(_, location)| sentence.contains(location)).max_by_key(|(_, location)| location.len());
+    let Some((operation, location)) = candidates else { return html! { <p>{ sentence }</p> } };
+    let (before, after) = sentence.split_once(&location).unwrap_or((sentence, ""));
+    let on_select = on_select.reform(move |_| operation);
+    html! { <p class="conflict">{ before }<button class="place" onclick={on_select}>{ &location }</button>{ after }</p> }
+}
+
+/// An anomaly's name, and the part that each operation plays in it.
+pub fn anomaly_steps(strings: &'static Strings, history: &HistoryView, anomaly: &Anomaly) -> Html {
+    html! {
+        <div class="pad">
+            <p><b>{ anomaly.name.as_str() }</b></p>
+            <ol>
+                { for anomaly.steps.iter().filter_map(|step| {
+                    let operation_view = history.operations.get(step.operation as usize)?;
+                    let location = recording_location(strings, history, operation_view);
+                    Some(html! { <li><span class="dim">{ location }</span>{ " " }<code>{ operation_label(operation_view) }</code>{ " " }{ &step.description }</li> })
+                }) }
+            </ol>
+        </div>
+    }
+}
+
+/// The faults of an imported history, for screen readers.
+pub fn accessible_fault_list(strings: &'static Strings, history: &HistoryView) -> Html {
+    html! {
+        <ul class="unseen" aria-label={strings.track_faults}>
+            { for history.faults.iter().map(|bar| {
+                let to = bar.to.map(|to| to.0.to_string());
+                html! { <li>{ format!("{}: {} – {}", bar.label, bar.from.0, to.unwrap_or_default()) }</li> }
+            }) }
+        </ul>
+    }
+}
+
+/// The active operation's label, its times, and its position in the order shown.
+pub fn operation_details(
+    strings: &'static Strings,
+    history: &HistoryView,
+    active: Option<u32>,
+    placement: Option<Placement>,
+    is_run: bool,
+    on_show_messages: &Callback<u32>,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let operation_view = active.and_then(|active| Some((active, history.operations.get(active as usize)?)));
+    let Some(((active, operation_view), placement)) = operation_view.zip(placement) else {
+        return html! { <div class="particulars dim" role="status">{ strings.history_hint }</div> };
+    };
+    let row = history.rows.get(operation_view.row as usize).map(|row| row.name.clone());
+    let when = match operation_view.completed_at {
+        Some(ended) if is_run => {
+            format!("{} – {} s", position_text(operation_view.invoked_at, true), position_text(ended, true))
+        }
+        None if is_run => format!("{} s –", position_text(operation_view.invoked_at, true)),
+        _ => recording_location(strings, history, operation_view),
+    };
+    let sentence = match placement {
+        Placement::Unexplained => strings.unexplained_response.to_owned(),
+        Placement::Ordered { position, total } => fill(strings.order_position, &[&position, &total]),
+        Placement::Omitted => strings.omitted_from_order.to_owned(),
+        Placement::Failed => strings.failed_without_effect.to_owned(),
+        Placement::AfterViolation => strings.after_the_error.to_owned(),
+        Placement::Unchecked => String::new(),
+    };
+    let to = operation_view.invoked_at;
+    html! {
+        <div class={if placement == Placement::Unexplained { "particulars bad" } else { "particulars" }} role="status">
+            <p><b>{ row }</b><code>{ operation_label(operation_view) }</code><span class="dim mono">{ when }</span></p>
+            if !sentence.is_empty() { <p>{ sentence }</p> }
+            if is_run {
+                <p class="drawer-row">
+                    <button class="outlined" onclick={on_show_messages.reform(move |_| active)}>{ strings.show_messages }</button>
+                    <button class="plain" onclick={Intent::Seek(to).on_click(on_intent)}>{ strings.jump_to }</button>
+                </p>
+            }
+        </div>
+    }
+}
+
+/// Returns the operation's line or entry number in the imported file, such as `line 12`.
+pub fn recording_location(strings: &'static Strings, history: &HistoryView, operation_view: &OperationView) -> String {
+    fill(if history.uses_entry_numbers { strings.in_entry } else { strings.in_line }, &[&operation_view.entry])
+}
+
+/// Formats a position: a time for a run, or an event index for an imported history.
+pub fn position_text(at: Position, is_run: bool) -> String {
+    if is_run { format::timestamp(at.time) } else { at.time.0.to_string() }
+}

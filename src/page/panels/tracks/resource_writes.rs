@@ -1,0 +1,66 @@
+//! The track of writes to external resources, as squares that are labeled if there is space. Rejected writes are hollow
+//! and crossed.
+
+use describe::Admission;
+use yew::{Html, html};
+
+use super::markers::text_width;
+use crate::axis::TimeAxis;
+use crate::state::selection::node_name;
+use crate::state::shared_view::SharedView;
+use crate::strings::format;
+use crate::strings::{Strings, fill};
+
+const TICK_WIDTH_PX: f64 = 4.0;
+const LABEL_PADDING_PX: f64 = 6.0;
+
+pub fn resource_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Html {
+    let writes = &view.timeline.arrivals;
+    let mut squares = Vec::new();
+    let mut last = f64::MIN;
+    for (i, arrival) in writes.iter().enumerate() {
+        let x = axis.fraction_at(arrival.at) * width;
+        let next = writes.get(i + 1).map_or(f64::MAX, |next| axis.fraction_at(next.at) * width);
+        let stamp = &arrival.write;
+        let class = match stamp.admission {
+            Admission::Accepted => "taken",
+            Admission::Rejected => "refused",
+            Admission::Violation => "violating",
+        };
+        // Of overlapping writes, accepted ones are skipped so that the others stay visible.
+        if x - last < 2.0 && stamp.admission == Admission::Accepted {
+            continue;
+        }
+        let box_width = text_width(&stamp.label) + LABEL_PADDING_PX;
+        let has_room = next - x > box_width / 2.0 + TICK_WIDTH_PX && x - last > box_width / 2.0 + 2.0;
+        let box_width = if has_room { box_width } else { TICK_WIDTH_PX };
+        let description = stamp.reason.as_deref().unwrap_or(&stamp.title);
+        let title = format!(
+            "{}: {} · {description} · {} s",
+            node_name(&view.frame, arrival.node),
+            stamp.label,
+            format::timestamp(arrival.at)
+        );
+        squares.push(html! {
+            <g {class}>
+                <title>{ title }</title>
+                <rect x={format!("{:.1}", x - box_width / 2.0)} y="7" width={format!("{box_width:.1}")} height="16" rx="3" />
+                if has_room { <text x={format!("{x:.1}")} y="18.6">{ &stamp.label }</text> }
+                if class == "refused" { <path d={format!("M{:.1} 4l6 6m0-6l-6 6", x + box_width / 2.0 - 3.0)} /> }
+            </g>
+        });
+        last = x + box_width / 2.0;
+    }
+    html! { <svg class="arrivals" aria-hidden="true">{ for squares }</svg> }
+}
+
+/// Returns the track's name, which names the resource if there is only one.
+pub fn track_title(view: &SharedView, strings: &Strings) -> String {
+    let nodes = || view.timeline.arrivals.iter().map(|arrival| arrival.node);
+    match nodes().next() {
+        Some(first) if nodes().all(|node| node == first) => {
+            fill(strings.track_writes_to, &[&node_name(&view.frame, first)])
+        }
+        _ => strings.track_writes.to_owned(),
+    }
+}

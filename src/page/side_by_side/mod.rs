@@ -1,0 +1,21 @@
+//! The side-by-side page, at URLs that start with `#both`.
+//!
+//! Each `pane` has its own state, driver and stage. `controller` performs intents, and `sync` drives both runs with one
+//! clock and mirrors commands through `node_mapping`. `timeline` merges both timelines, and `diff_poller` feeds
+//! `diff_table`. The second tab is the CAP comparison: `cap_table` and its exported `cap_chart`.
+
+mod url;
+mod app;
+mod toolbars;
+mod diff_poller;
+mod sync;
+mod node_mapping;
+mod diff_table;
+mod pane;
+mod controller;
+mod cap_table;
+mod cap_chart;
+mod timeline;
+mod strings;
+
+pub use app::SideBySideApp;

@@ -1,0 +1,89 @@
+//! The menu of actions, arranged in an arc next to the selection.
+
+use worker_api::frame::NodeAction;
+use yew::{Callback, Html, Properties, component, html, use_effect_with, use_state_eq};
+
+use crate::hooks::use_media_query;
+use crate::intent::Intent;
+use crate::intent::actions::{self, split_primary};
+use crate::panels::action_button;
+use crate::panels::icon;
+use crate::stage::placement::layout::{Layout, Side};
+use crate::stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TOUCH_ROW_PITCH_PX};
+use crate::state::selection::Selection;
+use crate::state::shared_view::SharedView;
+use crate::strings::Strings;
+
+#[derive(Properties, PartialEq)]
+pub struct ActionMenuProps {
+    pub view: SharedView,
+    pub layout: Layout,
+    pub selection: Option<Selection>,
+    pub strings: &'static Strings,
+    pub on_intent: Callback<Intent>,
+}
+
+#[component]
+pub fn ActionMenu(props: &ActionMenuProps) -> Html {
+    let ActionMenuProps { view, layout, selection, strings, on_intent } = props;
+    let open = use_state_eq(|| false);
+    let coarse = use_media_query("(pointer: coarse)");
+    {
+        let open = open.setter();
+        use_effect_with(*selection, move |_| open.set(false));
+    }
+    let Some(selection) = *selection else { return Html::default() };
+    let (first, rest) = split_primary(&actions::for_selection(&view.frame, selection, strings));
+    if first.is_empty() && rest.is_empty() {
+        return Html::default();
+    }
+    let has_more = !rest.is_empty();
+    // A message's menu also has a "Why?" button.
+    let message_id = if let Selection::Message(number) = selection { Some(number) } else { None };
+    let more_at = first.len() + usize::from(message_id.is_some());
+    let closed = more_at + usize::from(has_more);
+    let pitch = if coarse { TOUCH_ROW_PITCH_PX } else { ROW_PITCH_PX };
+    let Some(menu) = MenuLayout::of(layout, &view.frame, selection, closed, pitch) else { return Html::default() };
+    let rest = if *open { rest } else { Vec::new() };
+    let row_style = |row: usize, label: &str| position_style(&menu, row, button_width(label), layout.width);
+    let more = {
+        let open = open.clone();
+        Callback::from(move |_| open.set(!*open))
+    };
+    let button = |(i, action): (usize, &NodeAction)| html! { <div class="halo-spot" key={i} style={row_style(i, &action.label)}>{ action_button(i, action, on_intent) }</div> };
+    html! {
+        <div class="halo" role="toolbar" aria-label={selection.to_text(&view.frame)}>
+            <>{ for first.iter().enumerate().map(button) }</>
+            if let Some(number) = message_id {
+                <div class="halo-spot" style={row_style(first.len(), strings.why)}>
+                    <button class="verb" onclick={Intent::ExplainMessage(number).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
+                </div>
+            }
+            if has_more {
+                <div class="halo-spot" style={row_style(more_at, strings.more)}>
+                    <button class="verb" aria-expanded={if *open { "true" } else { "false" }} onclick={more}>
+                        { icon("dots") }{ strings.more }
+                    </button>
+                </div>
+                <>{ for (closed..).zip(&rest).map(button) }</>
+            }
+        </div>
+    }
+}
+
+/// Returns the CSS that positions a row next to the menu's anchor, within the stage.
+fn position_style(menu: &MenuLayout, row: usize, button_width: f64, width: f64) -> String {
+    let (away, y) = menu.row(row);
+    let x = menu.anchor.centre.x;
+    match menu.anchor.side {
+        Side::Left if x - away < button_width => format!("left:6px;top:{y:.1}px"),
+        Side::Left => format!("right:{:.1}px;top:{y:.1}px", width - x + away),
+        Side::Right if x + away + button_width > width => format!("right:6px;top:{y:.1}px"),
+        Side::Right => format!("left:{:.1}px;top:{y:.1}px", x + away),
+    }
+}
+
+/// Estimates a button's width in pixels, including its icon and shortcut.
+fn button_width(label: &str) -> f64 {
+    60.0 + label.chars().map(|char| if char.is_ascii() { 7.2 } else { 13.0 }).sum::<f64>()
+}
