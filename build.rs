@@ -1,5 +1,5 @@
-//! Puts the site into the program. NETSPLIT_SITE names the folder where it is built already, or says `none`, as it does for those
-//! who work in a checkout (.cargo/config.toml). Without it, as for `cargo install --git`, the site is built here.
+//! Embeds the site in the binary. `NETSPLIT_SITE` is the folder of a built site, or `none`, which `.cargo/config.toml` sets for
+//! development. If it is unset, as under `cargo install --git`, this script builds the site.
 
 use std::{
     env,
@@ -17,7 +17,7 @@ const TARGET: &str = "wasm32-unknown-unknown";
 fn main() -> ExitCode {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed=NETSPLIT_SITE");
-    match packed(&PathBuf::from(env::var_os("OUT_DIR").expect("cargo says it"))) {
+    match embed_site(&PathBuf::from(env::var_os("OUT_DIR").expect("cargo says it"))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
             println!("cargo::error={reason}");
@@ -26,43 +26,43 @@ fn main() -> ExitCode {
     }
 }
 
-fn packed(out: &Path) -> Result<(), String> {
+fn embed_site(out: &Path) -> Result<(), String> {
     let site = match env::var_os("NETSPLIT_SITE") {
-        Some(word) if word == "none" => None,
+        Some(value) if value == "none" => None,
         Some(folder) => Some(PathBuf::from(folder)),
-        None => Some(built(out)?),
+        None => Some(build_site(out)?),
     };
     let mut list = String::from("&[");
     if let Some(site) = site {
         println!("cargo::rerun-if-changed={}", site.display());
-        pack(&site, &site, out, &mut list).map_err(|error| format!("{}: {error}", site.display()))?;
+        pack_folder(&site, &site, out, &mut list).map_err(|error| format!("{}: {error}", site.display()))?;
     }
     list.push(']');
     fs::write(out.join("site.rs"), list).map_err(|error| error.to_string())
 }
 
-/// By `cargo xtask build`, which leaves nothing in the checkout.
-fn built(out: &Path) -> Result<PathBuf, String> {
-    let asked = Command::new(env::var_os("RUSTC").expect("cargo says it"))
+/// Runs `cargo xtask build`, writing only under `out`.
+fn build_site(out: &Path) -> Result<PathBuf, String> {
+    let output = Command::new(env::var_os("RUSTC").expect("cargo says it"))
         .args(["--print", "target-libdir", "--target", TARGET])
         .output();
-    let library = asked.map(|asked| String::from_utf8_lossy(&asked.stdout).trim().to_owned()).unwrap_or_default();
+    let library = output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
     if !Path::new(&library).is_dir() {
         return Err(format!(
             "the page inside is built for {TARGET}, which is missing: `rustup target add {TARGET}` brings it"
         ));
     }
-    let (site, building) = (out.join("site"), out.join("building"));
+    let (site, target_dir) = (out.join("site"), out.join("building"));
     let mut xtask = Command::new(env::var_os("CARGO").expect("cargo says it"));
     xtask
         .args(["run", "--locked", "--package", "xtask", "--profile", "tool", "--", "build", "--quick", "--into"])
         .arg(&site);
-    // What cargo has said to this script is not meant for another call of it.
+    // Cargo sets these for this script; the nested build must not inherit them.
     for variable in ["CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_TARGET", "RUSTFLAGS"] {
         xtask.env_remove(variable);
     }
-    let status = xtask.env("CARGO_TARGET_DIR", &building).status().map_err(|error| error.to_string())?;
-    let _ = fs::remove_dir_all(&building);
+    let status = xtask.env("CARGO_TARGET_DIR", &target_dir).status().map_err(|error| error.to_string())?;
+    let _ = fs::remove_dir_all(&target_dir);
     if status.success() {
         Ok(site)
     } else {
@@ -70,19 +70,19 @@ fn built(out: &Path) -> Result<PathBuf, String> {
     }
 }
 
-fn pack(folder: &Path, site: &Path, out: &Path, list: &mut String) -> io::Result<()> {
+fn pack_folder(folder: &Path, site: &Path, out: &Path, list: &mut String) -> io::Result<()> {
     for entry in fs::read_dir(folder)? {
         let path = entry?.path();
         if path.is_dir() {
-            pack(&path, site, out, list)?;
+            pack_folder(&path, site, out, list)?;
             continue;
         }
         let name = path.strip_prefix(site).expect("it is below").to_string_lossy().replace('\\', "/");
-        let packed = out.join(name.replace('/', "+") + ".gz");
-        let mut into = GzEncoder::new(File::create(&packed)?, Compression::best());
-        io::copy(&mut File::open(&path)?, &mut into)?;
-        into.finish()?;
-        write!(list, "({name:?}, include_bytes!({packed:?})),").expect("a string takes it");
+        let gzipped = out.join(name.replace('/', "+") + ".gz");
+        let mut encoder = GzEncoder::new(File::create(&gzipped)?, Compression::best());
+        io::copy(&mut File::open(&path)?, &mut encoder)?;
+        encoder.finish()?;
+        write!(list, "({name:?}, include_bytes!({gzipped:?})),").expect("a string takes it");
     }
     Ok(())
 }

@@ -1,5 +1,5 @@
-//! Histories of one register judged by both. Stateright's tester has no memory of what it tried and no limit, so what it
-//! is given is small enough that it ends; unknown outcomes are left out, since its histories know only answers.
+//! Checks register histories with stateright and with Netsplit. Stateright's tester has no cache, no time limit and no
+//! indeterminate operations, so the histories are small and have none.
 
 use checkers::drawn::{Run, spoil};
 use checkers::history::{Entry, History, Phase};

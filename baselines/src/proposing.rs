@@ -1,4 +1,4 @@
-//! Raft's replication by both: five servers in memory commit and apply the same number of proposals, one after the other.
+//! Raft replication in both implementations: five servers commit and apply the same number of sequential proposals.
 //! TiKV's crate is called without disk, network or clock; Netsplit simulates all three, with a client that writes every millisecond.
 
 use std::collections::VecDeque;

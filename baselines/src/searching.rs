@@ -1,5 +1,5 @@
-//! Two-phase commit searched by both: stateright has the textbook's model, and netsplit its engine, whose states are
-//! counted as states of that model.
+//! Model-checks two-phase commit with both tools. Stateright checks the textbook model; Netsplit checks its
+//! implementation and projects the states onto that model.
 
 use engine::explore::Limits;
 use engine::system;

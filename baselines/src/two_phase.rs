@@ -25,7 +25,7 @@ pub enum Coordinator {
 pub struct State {
     participants: Vec<RmState>,
     coordinator: Coordinator,
-    /// Whose message that it is prepared was received, and whose was sent.
+    /// The participants whose Prepared message was received (`tmPrepared`), and was sent.
     received: u8,
     sent: u8,
     commit_sent: bool,

@@ -1,4 +1,4 @@
-//! Lists the scenario files, whose transcripts no program has.
+//! Embeds the scenario files in full. The systems themselves embed them without their transcripts.
 
 use std::{env, fmt::Write as _, fs, path::Path};
 
@@ -8,11 +8,11 @@ fn main() {
     let mut list = String::from("&[");
     let mut folders = vec![src];
     while let Some(folder) = folders.pop() {
-        let is_home = folder.ends_with("scenarios");
+        let has_scenarios = folder.ends_with("scenarios");
         for path in fs::read_dir(&folder).expect("a folder can be read").flatten().map(|entry| entry.path()) {
             if path.is_dir() {
                 folders.push(path);
-            } else if is_home {
+            } else if has_scenarios {
                 let path = path.canonicalize().expect("it is there");
                 let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
                 write!(list, "({name:?}, include_str!({path:?})),").expect("a string takes it");

@@ -1,5 +1,4 @@
-//! How fast the engines are in a browser: what `netsplit bench` measures natively. It judges nothing, so it runs only
-//! where it is asked for, by `cargo xtask bench`.
+//! The benchmarks of `netsplit bench`, in a browser. They assert nothing, so only `cargo xtask bench` runs them.
 
 use wasm_bindgen_test::{console_log, wasm_bindgen_test};
 

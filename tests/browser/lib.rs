@@ -1,4 +1,4 @@
-//! What only a browser can tell. Natively there is nothing here.
+//! Tests that run as wasm in a browser. On a native target this crate is empty.
 #![cfg(all(test, target_family = "wasm"))]
 
 mod figures;

@@ -1,4 +1,4 @@
-//! Runs come out as they do natively, and a crowd is painted.
+//! Runs in wasm match native runs, and a large cluster can be painted.
 
 use catalogue::SYSTEMS;
 use describe::{Epoch, Fill, Kind, MessageView, NodeId, NodeView, Reign, Shape, Standing};
@@ -21,7 +21,7 @@ fn the_tests_run_where_the_page_runs() {
 
 const FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
-/// The files were written by the native runner: the same text here is the same run.
+/// The transcripts were written by a native build, so equal text shows that runs are deterministic across targets.
 #[wasm_bindgen_test]
 fn every_scenario_gives_the_same_text_as_natively() {
     let listed: usize = SYSTEMS.iter().map(|system| system.scenarios().len()).sum();
@@ -51,7 +51,7 @@ fn a_seek_is_the_run_here_too() {
     assert_eq!(timeline.engine().fingerprint(), there);
 }
 
-/// As many nodes and messages as no system here has yet.
+/// Builds a frame of any size, without running a system.
 fn made_up(nodes: u16, flights: u64) -> Frame {
     let node = |id: u16| NodeFrame {
         id: NodeId(id),
@@ -98,7 +98,7 @@ const COLOURS: &str = "--paper:#fff;--wash:#eee;--line:#ddd;--line2:#ccc;--lane:
     --ink3:#666;--ink4:#888;--on-ink:#fff;--down:#888;--down-fill:#eee;--bad:#d50;--sans:sans-serif;--mono:monospace;\
     --e0:#666;--e1:#085;--e2:#28c;--e3:#b59;--e4:#069";
 
-/// The figures are for whoever reads the output: this build is not the one that is shipped.
+/// The timings are only informative, because this build is not optimized like the published one.
 #[wasm_bindgen_test]
 fn a_crowd_is_painted() {
     let window = web_sys::window().expect("a window");

@@ -1,10 +1,10 @@
-//! The experiment that the page is for, from the first write to the link, by clicks.
+//! The main user journey: from the first write, through injecting faults, to sharing a link.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
-/// The first seconds with the opening: a write is acknowledged, the clock runs.
-fn opened() -> Page {
-    let page = Page::open(View::DESKTOP).patient(40);
+/// Opens the replication scenario and waits for its first acknowledged write. The run keeps playing.
+fn open_after_first_write() -> Page {
+    let page = Page::open(Device::DESKTOP).with_timeout_secs(40);
     page.wait_until("n1 leads", |page| page.has("button", "n1, primary…"));
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     page
@@ -12,17 +12,17 @@ fn opened() -> Page {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_person_breaks_a_cluster_by_clicking_and_sends_the_link() {
-    let page = opened();
+fn faults_are_injected_by_clicking_and_shared_as_a_link() {
+    let page = open_after_first_write();
     page.screenshot("1-a-write-is-acknowledged");
 
-    // Crash the primary at an instant that is standing still.
+    // Pause, then crash the primary.
     page.click("button", "Pause");
     page.click("button", "n1, primary…");
     page.screenshot("2-the-primary-is-selected");
     page.click("button", "Crash");
     page.wait_until("n1 is down", |page| {
-        page.all("button").iter().any(|thing| thing.name.starts_with("n1,") && thing.name.ends_with("down"))
+        page.all("button").iter().any(|element| element.name.starts_with("n1,") && element.name.ends_with("down"))
     });
 
     // The operator promotes a backup.
@@ -40,28 +40,28 @@ fn a_person_breaks_a_cluster_by_clicking_and_sends_the_link() {
     page.wait_until("the link is cut", |page| page.has("button", "link n2 n3, cut"));
     page.screenshot("4-a-link-is-cut");
 
-    // Step back: before the cut there was none.
+    // Stepping back undoes the cut.
     page.press("ArrowLeft");
     page.wait_until("the cut lies ahead", |page| !page.has("button", "link n2 n3, cut"));
     page.press("ArrowRight");
     page.wait_until("the cut is back", |page| page.has("button", "link n2 n3, cut"));
 
-    // The link opens the same instant elsewhere, paused.
+    // The link opens the same position in another tab, paused.
     page.click("button", "Share");
     page.wait_until("the link is in the address", |page| page.address().contains("#v1."));
     let (instant, names) = (page.clock(), node_names(&page));
     let fragment = page.address().split_once('#').map(|(_, fragment)| format!("#{fragment}")).unwrap_or_default();
-    let other = Page::open_at(View::DESKTOP, &fragment).patient(40);
+    let other = Page::open_at(Device::DESKTOP, &fragment).with_timeout_secs(40);
     other.wait_until("the run is open", |page| page.has("button", "n1, …"));
     assert_eq!((other.clock(), node_names(&other)), (instant, names));
-    // What is still to come may be known there already, and a longer timeline has less room for flags: those that both have
-    // room for are the same. Those that stand too near to be pressed apart are no buttons, and so not among them.
-    let (here, there) = (marks(&page), marks(&other));
-    let also = |these: &[String], those: &[String]| -> Vec<String> {
+    // The other tab may have computed further, and a longer timeline has fewer clickable markers. So only the markers
+    // that both have are compared.
+    let (here, there) = (marker_names(&page), marker_names(&other));
+    let common = |these: &[String], those: &[String]| -> Vec<String> {
         these.iter().filter(|mark| those.contains(mark)).cloned().collect()
     };
-    assert_eq!(also(&here, &there), also(&there, &here));
-    assert!(also(&here, &there).len() > 3, "{here:?} and {there:?}");
+    assert_eq!(common(&here, &there), common(&there, &here));
+    assert!(common(&here, &there).len() > 3, "{here:?} and {there:?}");
     other.find("button", "link n2 n3, cut");
     assert!(other.has("button", "Play"), "a link opens paused");
     other.screenshot("5-the-same-instant-elsewhere");
@@ -73,18 +73,18 @@ fn node_names(page: &Page) -> Vec<String> {
             node.starts_with(['n', 'c']) && node.len() > 1 && node[1..].chars().all(|c| c.is_ascii_digit())
         })
     };
-    page.all("button").into_iter().map(|thing| thing.name).filter(|name| is_node(name)).collect()
+    page.all("button").into_iter().map(|element| element.name).filter(|name| is_node(name)).collect()
 }
 
-/// The timeline's, each with its time.
-fn marks(page: &Page) -> Vec<String> {
-    page.all("button").into_iter().map(|thing| thing.name).filter(|name| name.contains(" · ")).collect()
+/// Returns the names of the timeline's clickable markers, which include their times.
+fn marker_names(page: &Page) -> Vec<String> {
+    page.all("button").into_iter().map(|element| element.name).filter(|name| name.contains(" · ")).collect()
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn all_of_it_by_keyboard() {
-    let page = opened();
+fn faults_are_injected_by_keyboard() {
+    let page = open_after_first_write();
     page.press("Space");
     page.find("button", "n1, primary…").focus();
     page.press("Enter");
@@ -101,7 +101,7 @@ fn all_of_it_by_keyboard() {
     page.press("h");
     page.wait_until("all is mended", |page| !page.has("button", "link n1 n2, cut"));
     page.press("Escape");
-    // The focus is still on n1, for which Space is a press.
+    // The focus is still on n1, where Space would click it.
     page.find("button", "Play").focus();
     page.press("Space");
     page.wait_until("it plays", |page| page.has("button", "Pause"));
@@ -109,8 +109,8 @@ fn all_of_it_by_keyboard() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_mistake_has_a_place_and_a_hint_and_the_run_is_kept() {
-    let page = opened();
+fn a_script_error_has_a_location_and_a_hint_and_keeps_the_run() {
+    let page = open_after_first_write();
     page.press("Space");
     page.press("6");
     let script = page.find("textbox", "Script of this branch");
@@ -125,27 +125,27 @@ fn a_mistake_has_a_place_and_a_hint_and_the_run_is_kept() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_broken_link_says_so_and_the_page_opens_all_the_same() {
-    let page = Page::open_at(View::DESKTOP, "#v1.broken").patient(40);
+fn a_broken_link_is_reported_and_a_run_still_opens() {
+    let page = Page::open_at(Device::DESKTOP, "#v1.broken").with_timeout_secs(40);
     page.wait_for_text("This link cannot be opened");
     page.wait_until("a run is open", |page| page.has("button", "n1, …"));
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn on_a_phone_in_the_dark_the_verbs_are_at_hand() {
-    let page = Page::open(View::PHONE.dark()).patient(40);
+fn node_actions_are_reachable_on_a_phone() {
+    let page = Page::open(Device::PHONE.dark()).with_timeout_secs(40);
     page.wait_until("n1 leads", |page| page.has("button", "n1, primary…"));
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept") || page.has("button", "Pause"));
     page.click("button", "Pause");
     page.click("button", "n1, primary…");
     page.screenshot("7-phone-in-the-dark");
-    let verb = page.find("button", "Crash");
-    let [_, _, width, height] = verb.place();
+    let action = page.find("button", "Crash");
+    let [_, _, width, height] = action.bounds();
     assert!(width >= 44.0 && height >= 44.0, "{width} by {height}");
-    verb.click();
+    action.click();
     page.wait_until("n1 is down", |page| {
         node_names(page).iter().any(|name| name.starts_with("n1,") && name.ends_with("down"))
     });
-    page.fits();
+    page.assert_fits_width();
 }

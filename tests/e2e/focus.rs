@@ -1,55 +1,55 @@
-//! Where the keyboard is: it stays with what it acts on, goes back to where it was, and keeps inside a dialog.
+//! Keyboard focus: actions keep it, closing a panel restores it, and dialogs trap it.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
 fn focused(page: &Page) -> String {
     let name =
-        page.run("const e = document.activeElement; return e == document.body ? '' : e.ariaLabel || e.innerText");
+        page.run_js("const e = document.activeElement; return e == document.body ? '' : e.ariaLabel || e.innerText");
     name.as_str().unwrap_or_default().trim().to_string()
 }
 
 #[track_caller]
-fn is_at(page: &Page, name: &str) {
+fn wait_for_focus(page: &Page, name: &str) {
     page.wait_until(&format!("the focus is at {name}"), |page| focused(page).starts_with(name));
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn acting_keeps_the_focus() {
-    let page = Page::standing(View::DESKTOP);
+fn an_action_keeps_the_focus() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.find("button", "n2, …").focus();
     page.press("i");
     page.find("button", "link n1 n2, cut");
-    is_at(&page, "n2,");
+    wait_for_focus(&page, "n2,");
     page.press("Enter");
-    for (verb, after) in [("Crash", "Restart"), ("Reconnect", "Isolate"), ("Restart", "Crash")] {
-        page.find("button", verb).focus();
+    for (action, after) in [("Crash", "Restart"), ("Reconnect", "Isolate"), ("Restart", "Crash")] {
+        page.find("button", action).focus();
         page.press("Enter");
-        is_at(&page, after);
+        wait_for_focus(&page, after);
     }
     page.find("button", "More").focus();
     page.press("Enter");
-    is_at(&page, "More");
+    wait_for_focus(&page, "More");
     page.press("Tab");
     assert!(!["", "Crash", "Select"].contains(&focused(&page).as_str()), "what is more comes after it");
     page.find("button", "Clock drift +10%").focus();
     page.press("Enter");
-    is_at(&page, "Stop clock drift");
+    wait_for_focus(&page, "Stop clock drift");
     page.press("Escape");
-    is_at(&page, "n2,");
+    wait_for_focus(&page, "n2,");
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_closes_gives_the_focus_back() {
-    let page = Page::standing(View::DESKTOP);
+fn closing_a_panel_restores_the_focus() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.find("button", "n2, …").focus();
     page.press("Enter");
     page.find("button", "Views…").focus();
     page.press("Enter");
     page.find("button", "Logs").focus();
     page.press("Escape");
-    is_at(&page, "Views");
+    wait_for_focus(&page, "Views");
     page.find("toolbar", "n2");
     page.find("button", "Present").focus();
     page.press("Enter");
@@ -57,13 +57,13 @@ fn what_closes_gives_the_focus_back() {
     page.press("Escape");
     page.wait_until("nothing is selected", |page| !page.has("toolbar", "n2"));
     page.press("Escape");
-    is_at(&page, "Present");
+    wait_for_focus(&page, "Present");
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_dialog_keeps_the_focus_inside() {
-    let page = Page::standing(View::DESKTOP);
+fn a_dialog_traps_the_focus() {
+    let page = Page::open_paused(Device::DESKTOP);
     for (button, dialog) in
         [("Scenarios", "Scenarios"), ("Options", "Options"), ("Keys and glossary", "Keys and glossary")]
     {
@@ -73,18 +73,18 @@ fn a_dialog_keeps_the_focus_inside() {
         for _ in 0..40 {
             page.press("Tab");
             let inside =
-                page.run("const e = document.activeElement; return e == document.body || !!e.closest('dialog')");
+                page.run_js("const e = document.activeElement; return e == document.body || !!e.closest('dialog')");
             assert_eq!(inside, true, "{dialog}: {}", focused(&page));
         }
         page.press("Escape");
-        is_at(&page, button);
+        wait_for_focus(&page, button);
     }
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn several_nodes_are_isolated_together() {
-    let page = Page::standing(View::DESKTOP);
+    let page = Page::open_paused(Device::DESKTOP);
     for name in ["n2, …", "n3, …"] {
         page.find("button", name).focus();
         page.press("g");
@@ -98,19 +98,19 @@ fn several_nodes_are_isolated_together() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_is_spoken_is_what_is_so() {
-    let page = Page::standing(View::DESKTOP);
-    let spoken = |page: &Page| {
-        page.run("return document.querySelector('.unseen[role=status]').innerText")
+fn the_live_region_announces_the_current_state() {
+    let page = Page::open_paused(Device::DESKTOP);
+    let announcement = |page: &Page| {
+        page.run_js("return document.querySelector('.unseen[role=status]').innerText")
             .as_str()
             .unwrap_or_default()
             .to_string()
     };
-    page.wait_until("how things stand", |page| spoken(page).contains("n1 leads. "));
-    assert!(!spoken(&page).contains(".."), "{}", spoken(&page));
+    page.wait_until("how things stand", |page| announcement(page).contains("n1 leads. "));
+    assert!(!announcement(&page).contains(".."), "{}", announcement(&page));
     page.click("button", "n1, …");
     page.press("k");
-    page.wait_until("nobody leads", |page| !spoken(page).contains("leads"));
+    page.wait_until("nobody leads", |page| !announcement(page).contains("leads"));
     page.click("button", "中文");
-    page.wait_until("the other language", |page| spoken(page).starts_with("暂停于"));
+    page.wait_until("the other language", |page| announcement(page).starts_with("暂停于"));
 }

@@ -1,6 +1,6 @@
-//! What a hand does on the stage, by mouse, by keyboard and by finger; and that each gesture is a line of script.
+//! Mouse, keyboard and touch gestures on the stage, and the script lines that they produce.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
 fn script(page: &Page) -> String {
     page.press("6");
@@ -15,37 +15,37 @@ fn centre(page: &Page, name: &str) -> (i32, i32) {
     page.find("button", name).centre()
 }
 
-/// The middle between two things.
-fn between(page: &Page, one: &str, other: &str) -> (i32, i32) {
+/// Returns the point halfway between two buttons.
+fn midpoint(page: &Page, one: &str, other: &str) -> (i32, i32) {
     let ((ax, ay), (bx, by)) = (centre(page, one), centre(page, other));
     ((ax + bx) / 2, (ay + by) / 2)
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn dragging_a_node_moves_it_and_harms_nobody() {
-    let page = Page::standing(View::DESKTOP);
+fn dragging_a_node_moves_it_without_injecting_a_fault() {
+    let page = Page::open_paused(Device::DESKTOP);
     let before = script(&page);
     let from = centre(&page, "n2, …");
     let to = (from.0 - 130, from.1 + 60);
     page.drag(from, to);
-    page.wait_until("n2 stands where it was put", |page| near(centre(page, "n2, …"), to));
+    page.wait_until("n2 stands where it was put", |page| is_near(centre(page, "n2, …"), to));
     assert_eq!(script(&page), before, "moving is no line of script");
     page.double_click_at(to);
-    page.wait_until("n2 is back in its place", |page| near(centre(page, "n2, …"), from));
+    page.wait_until("n2 is back in its place", |page| is_near(centre(page, "n2, …"), from));
     page.drag(from, to);
     page.press("0");
-    page.wait_until("a key puts everything back", |page| near(centre(page, "n2, …"), from));
+    page.wait_until("a key puts everything back", |page| is_near(centre(page, "n2, …"), from));
 }
 
-fn near(one: (i32, i32), other: (i32, i32)) -> bool {
+fn is_near(one: (i32, i32), other: (i32, i32)) -> bool {
     (one.0 - other.0).abs() <= 3 && (one.1 - other.1).abs() <= 3
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_lasso_separates_from_the_rest() {
-    let page = Page::standing(View::DESKTOP);
+fn a_lasso_selection_can_be_partitioned() {
+    let page = Page::open_paused(Device::DESKTOP);
     let (x, y) = centre(&page, "n2, …");
     page.stroke(&[(x - 70, y - 70), (x + 70, y - 70), (x + 70, y + 70), (x - 70, y + 70), (x - 70, y - 60)]);
     page.wait_until("n2 alone is selected", |page| is_pressed(page, "n2, …"));
@@ -62,8 +62,8 @@ fn a_lasso_separates_from_the_rest() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_group_is_put_together_and_separated_by_keyboard() {
-    let page = Page::standing(View::DESKTOP);
+fn a_group_is_selected_and_partitioned_by_keyboard() {
+    let page = Page::open_paused(Device::DESKTOP);
     for name in ["n2, …", "n3, …"] {
         page.find("button", name).focus();
         page.press("g");
@@ -76,10 +76,10 @@ fn a_group_is_put_together_and_separated_by_keyboard() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_knife_cuts_what_it_crosses() {
-    let page = Page::standing(View::DESKTOP);
+fn the_cut_tool_cuts_the_links_it_crosses() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Cut links");
-    let ((x, y), (x1, y1)) = (between(&page, "n1, …", "n2, …"), centre(&page, "n1, …"));
+    let ((x, y), (x1, y1)) = (midpoint(&page, "n1, …", "n2, …"), centre(&page, "n1, …"));
     let (dx, dy) = (x - x1, y - y1);
     let length = f64::from(dx * dx + dy * dy).sqrt();
     let across = ((-f64::from(dy) / length * 24.0) as i32, (f64::from(dx) / length * 24.0) as i32);
@@ -89,7 +89,7 @@ fn the_knife_cuts_what_it_crosses() {
     page.click("button", "Select");
     page.press("h");
     page.wait_until("all is mended", |page| page.has("button", "link n1 n2"));
-    // The same with the key held down, all around the first node: that is a partition.
+    // Holding the key works like the tool. A stroke around a node is a partition.
     let (x, y) = (x1, y1);
     page.stroke_with("x", &[(x - 150, y + 10), (x - 90, y + 100), (x, y + 120), (x + 90, y + 100), (x + 150, y + 10)]);
     page.wait_until("n1 is alone", |page| page.has("button", "link n1 n3, cut"));
@@ -99,14 +99,14 @@ fn the_knife_cuts_what_it_crosses() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn scissors_and_ports_appear_on_a_link_at_hand() {
-    let page = Page::standing(View::DESKTOP);
-    page.hover_at(between(&page, "n1, …", "n3, …"));
+fn cut_buttons_appear_on_a_hovered_or_focused_link() {
+    let page = Page::open_paused(Device::DESKTOP);
+    page.hover_at(midpoint(&page, "n1, …", "n3, …"));
     page.find("button", "Cut n1 n3");
     page.screenshot("gesture-ports");
     page.click("button", "Cut n1 → n3, outbound from n1");
     page.wait_until("one direction is cut", |page| page.has("button", "link n1 n3, cut from n1 to n3"));
-    // By keyboard: the focus is as good as the pointer.
+    // The cut key applies to the focused link as it does to the hovered one.
     page.find("button", "link n1 n3, …").focus();
     page.press("x");
     page.wait_until("the other one, too", |page| page.has("button", "link n1 n3, cut"));
@@ -120,9 +120,9 @@ fn scissors_and_ports_appear_on_a_link_at_hand() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_wheel_zooms_with_control_and_the_keyboard_does() {
-    let page = Page::standing(View::DESKTOP);
-    let (plain, width) = (centre(&page, "n1, …"), |page: &Page| page.find("button", "n1, …").place()[2]);
+fn ctrl_wheel_and_keys_zoom() {
+    let page = Page::open_paused(Device::DESKTOP);
+    let (plain, width) = (centre(&page, "n1, …"), |page: &Page| page.find("button", "n1, …").bounds()[2]);
     let before = width(&page);
     page.wheel(plain, -300, true);
     page.wait_until("it is larger", |page| width(page) > before * 1.3);
@@ -138,12 +138,12 @@ fn the_wheel_zooms_with_control_and_the_keyboard_does() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn keys_work_on_what_is_under_the_pointer_and_never_in_a_field() {
-    let page = Page::standing(View::DESKTOP);
+fn shortcuts_apply_to_the_hovered_node_and_never_in_a_field() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.find("button", "n3, …").hover();
     page.press("z");
     page.wait_until("n3 is paused", |page| {
-        page.all("button").iter().any(|thing| thing.name.starts_with("n3,") && thing.name.ends_with("paused"))
+        page.all("button").iter().any(|element| element.name.starts_with("n3,") && element.name.ends_with("paused"))
     });
     page.press("z");
     page.click("button", "Command");
@@ -158,81 +158,80 @@ fn keys_work_on_what_is_under_the_pointer_and_never_in_a_field() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn right_click_and_long_press_open_the_verbs() {
-    let page = Page::standing(View::DESKTOP);
+fn right_click_and_long_press_open_the_actions() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.right_click_at(centre(&page, "n2, …"));
     page.find("toolbar", "n2");
     page.find("button", "Isolate");
     drop(page);
-    let page = Page::standing(View::PHONE);
+    let page = Page::open_paused(Device::PHONE);
     page.long_press(centre(&page, "n2, …"));
     page.find("toolbar", "n2");
-    let verb = page.find("button", "Isolate");
-    assert!(verb.place()[3] >= 44.0, "{:?}", verb.place());
+    let action = page.find("button", "Isolate");
+    assert!(action.bounds()[3] >= 44.0, "{:?}", action.bounds());
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_finger_on_a_link_selects_it_and_cuts_nothing() {
-    let page = Page::standing(View::PHONE);
-    // Nothing flies there yet.
+fn tapping_a_link_selects_it_without_cutting() {
+    let page = Page::open_paused(Device::PHONE);
+    // At the start, no message covers the link.
     page.press("Home");
     page.wait_until("it is at its start", |page| page.clock() == 0.0);
     let ((ax, ay), (bx, by)) = (centre(&page, "n1, …"), centre(&page, "n3, …"));
-    // Where its scissors appear.
+    // The position of the link's cut button.
     let snip = ((ax * 655 + bx * 345) / 1000, (ay * 655 + by * 345) / 1000);
     let is_selected = |page: &Page| is_pressed(page, "link n1 n3");
     page.swipe(&[snip]);
     page.wait_until("it is selected", is_selected);
     page.press("Escape");
-    // Where the focus is, scissors are at hand.
-    page.run("document.activeElement.blur()");
+    // A focused link shows its cut button.
+    page.run_js("document.activeElement.blur()");
     page.wait_until("nothing is at hand", |page| !page.has("button", "Cut n1 n3"));
     page.long_press(snip);
     page.wait_until("it is selected", is_selected);
     assert!(!script(&page).contains("cut"), "{}", script(&page));
-    // A second tap there is meant for the scissors.
+    // A second tap on the selected link hits the cut button.
     page.swipe(&[snip]);
     page.wait_until("it is cut", |page| page.has("button", "link n1 n3, cut"));
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn fingers_move_pinch_and_cut() {
-    let page = Page::standing(View::PHONE);
+fn touch_gestures_move_zoom_and_cut() {
+    let page = Page::open_paused(Device::PHONE);
     let from = centre(&page, "n2, …");
     let to = (from.0 - 20, from.1 - 60);
     page.swipe(&[from, to]);
-    page.wait_until("n2 stands where it was put", |page| near(centre(page, "n2, …"), to));
-    let width = |page: &Page| page.find("button", "n1, …").place()[2];
+    page.wait_until("n2 stands where it was put", |page| is_near(centre(page, "n2, …"), to));
+    let width = |page: &Page| page.find("button", "n1, …").bounds()[2];
     let before = width(&page);
     let middle = (195, 250);
     page.pinch(middle, 40, 90);
     page.wait_until("it is larger", |page| width(page) > before * 1.3);
-    page.run("document.activeElement.blur()");
+    page.run_js("document.activeElement.blur()");
     page.pinch(middle, 160, 40);
     page.click("button", "Cut links");
-    let (x, y) = between(&page, "n1, …", "n3, …");
+    let (x, y) = midpoint(&page, "n1, …", "n3, …");
     page.swipe(&[(x - 30, y - 4), (x, y), (x + 30, y + 4)]);
     page.swipe(&[(x - 4, y - 30), (x, y), (x + 4, y + 30)]);
     page.wait_until("the link is cut", |page| page.has("button", "link n1 n3, cut"));
-    page.fits();
+    page.assert_fits_width();
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_gesture_happens_at_the_instant_that_was_seen() {
-    let page = Page::open(View::DESKTOP).patient(40);
+fn a_fault_is_injected_at_the_displayed_time() {
+    let page = Page::open(Device::DESKTOP).with_timeout_secs(40);
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
-    // While the clock runs: what the script says afterwards is no later than the clock when it was pressed, and no
-    // earlier than what was read before.
+    // The run is playing, so the crash must be scheduled between the clock readings before and after the key press.
     page.find("button", "n3, …").hover();
     let before = page.clock();
     page.press("k");
     let after = page.clock();
     page.press("Space");
     page.wait_until("n3 is down", |page| {
-        page.all("button").iter().any(|thing| thing.name.starts_with("n3,") && thing.name.ends_with("down"))
+        page.all("button").iter().any(|element| element.name.starts_with("n3,") && element.name.ends_with("down"))
     });
     let text = script(&page);
     let at = text.lines().scan("", |at, line| {
@@ -246,7 +245,7 @@ fn a_gesture_happens_at_the_instant_that_was_seen() {
     assert!(before - 0.001 <= at && at <= after + 0.001, "{before} {at} {after}");
 }
 
-/// A script's `25.5011s`, in seconds.
+/// Parses a script duration such as `25.5011s` into seconds.
 fn seconds(text: &str) -> f64 {
     let digits: String = text.chars().filter(|c| c.is_ascii_digit() || *c == '.').collect();
     let value: f64 = digits.parse().unwrap_or_default();
@@ -257,11 +256,11 @@ fn seconds(text: &str) -> f64 {
     }
 }
 
-/// A run in which an operation was answered a moment ago, and another one waits.
-fn answered(view: View) -> Page {
+/// Opens a run in which one operation has just completed and another is pending.
+fn open_with_completed_and_pending_operation(view: Device) -> Page {
     let text =
         "system replication\nuntil backup joined x2\nc1 put x 1\nuntil c1 done\nrun 10ms\nc2 put y 2\nrun 2500us";
-    Page::open_script(view, text).patient(40)
+    Page::open_script(view, text).with_timeout_secs(40)
 }
 
 fn is_pressed(page: &Page, name: &str) -> bool {
@@ -270,58 +269,58 @@ fn is_pressed(page: &Page, name: &str) -> bool {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn an_operation_is_selected_by_hand_and_by_keyboard_and_travels_with_a_link() {
-    let page = answered(View::DESKTOP);
-    let (bubble, waits) = ("operation put x 1 of c1, ok", "operation put y 2 of c2, pending");
-    page.find("button", waits);
+fn an_operation_is_selected_by_pointer_or_keyboard_and_kept_in_a_link() {
+    let page = open_with_completed_and_pending_operation(Device::DESKTOP);
+    let (operation, pending) = ("operation put x 1 of c1, ok", "operation put y 2 of c2, pending");
+    page.find("button", pending);
     let before = script(&page);
-    page.click_at(centre(&page, waits));
+    page.click_at(centre(&page, pending));
     page.wait_until("it is selected", |page| {
-        is_pressed(page, waits) && page.find("region", "c2@1").text().contains("…")
+        is_pressed(page, pending) && page.find("region", "c2@1").text().contains("…")
     });
     page.screenshot("operation-waits");
-    page.click_at(centre(&page, bubble));
-    page.wait_until("it is selected", |page| is_pressed(page, bubble) && !is_pressed(page, waits));
+    page.click_at(centre(&page, operation));
+    page.wait_until("it is selected", |page| is_pressed(page, operation) && !is_pressed(page, pending));
     let inspector = |page: &Page| page.find("region", "c1@1").text();
     page.wait_until("its messages are told", |page| inspector(page).contains("c1 → n1"));
     page.screenshot("operation");
-    let told = inspector(&page);
-    for words in ["put x 1", "c1, ok", "Response", "ok", "Latency", "n1 → n2", "n2 → n1", "n1 → c1"] {
-        assert!(told.contains(words), "{words} in {told}");
+    let details = inspector(&page);
+    for text in ["put x 1", "c1, ok", "Response", "ok", "Latency", "n1 → n2", "n2 → n1", "n1 → c1"] {
+        assert!(details.contains(text), "{text} in {details}");
     }
     page.press("Escape");
-    page.wait_until("nothing is selected", |page| !is_pressed(page, bubble));
-    page.find("button", bubble).focus();
+    page.wait_until("nothing is selected", |page| !is_pressed(page, operation));
+    page.find("button", operation).focus();
     page.press("Enter");
-    page.wait_until("it is selected by keyboard", |page| is_pressed(page, bubble));
+    page.wait_until("it is selected by keyboard", |page| is_pressed(page, operation));
     assert_eq!(script(&page), before, "looking harms nobody");
     let opened = page.address();
     page.click("button", "Share");
     page.wait_until("a link was made", |page| page.address() != opened);
     let fragment = page.address().split_once('#').map(|(_, fragment)| format!("#{fragment}")).unwrap_or_default();
-    let other = Page::open_at(View::DESKTOP, &fragment).patient(40);
-    other.wait_until("the link selects it", |page| is_pressed(page, bubble));
+    let other = Page::open_at(Device::DESKTOP, &fragment).with_timeout_secs(40);
+    other.wait_until("the link selects it", |page| is_pressed(page, operation));
     other.wait_until("its messages are told there, too", |page| inspector(page).contains("n1 → c1"));
-    // From what it came to, step by step, to whoever asked for it.
+    // The causal chain leads from the completion back to the invocation.
     other.click("button", "Why?");
     other.find("application", "Space-time diagram…");
     other.wait_until("its causes are told", |page| page.text().contains("complete"));
     other.screenshot("operation-why");
     other.click("button", "History");
     other.wait_for_text("Position 1 of");
-    // Beside the drawer its client has no room for words.
+    // While the drawer is open, the client has no space for its operation's label.
     other.click("button", "Close");
     other.click_at(centre(&other, "c1, …"));
     other.find("region", "c1");
     other.click("button", "put x 1…");
-    other.wait_until("its client leads to it", |page| is_pressed(page, bubble));
+    other.wait_until("its client leads to it", |page| is_pressed(page, operation));
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_link_and_the_message_that_rests_on_it_can_each_be_clicked() {
+fn a_link_and_a_message_on_it_can_each_be_clicked() {
     let text = "system replication\nrun 1s\ncrash n1\nn2 promote\nrun 2350us";
-    let page = Page::open_script(View::DESKTOP, text).patient(40);
+    let page = Page::open_script(Device::DESKTOP, text).with_timeout_secs(40);
     for name in ["link n2 n3", "message LEAD p2, n2 to n3"] {
         page.click_at(centre(&page, name));
         page.wait_until(&format!("{name} is selected"), |page| is_pressed(page, name));
@@ -331,9 +330,9 @@ fn a_link_and_the_message_that_rests_on_it_can_each_be_clicked() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_message_says_why_it_flies() {
+fn a_message_shows_its_causes() {
     let text = "system replication\nuntil backup joined x2\nc1 put x 1\nuntil write committed\nrun 200us";
-    let page = Page::open_script(View::DESKTOP, text).patient(40);
+    let page = Page::open_script(Device::DESKTOP, text).with_timeout_secs(40);
     page.click_at(centre(&page, "message ok, n1 to c1"));
     page.find("toolbar", "#…");
     page.click("button", "Why?");
@@ -344,32 +343,32 @@ fn a_message_says_why_it_flies() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_a_selected_operation_causes_flies_as_slowly_as_at_first() {
+fn messages_of_the_selected_operation_play_slowly() {
     let text = "system replication\nuntil backup joined x2\nworkload c1 writes every 500ms\nrun 5s\nworkload c1 off\nrun 1s\n\
                 c1 put x 9\nrun 300us";
-    let page = Page::open_script(View::DESKTOP, text).patient(40);
+    let page = Page::open_script(Device::DESKTOP, text).with_timeout_secs(40);
     let slower = |page: &Page| {
         let text = page.text();
         let times = text.lines().find_map(|line| line.split_once(" × slower"));
         times.and_then(|(times, _)| times.parse::<f64>().ok()).unwrap_or_default()
     };
-    let bubble = "operation put x 9 of c1, pending";
-    page.find("button", bubble);
-    let worn = slower(&page);
-    page.click_at(centre(&page, bubble));
-    page.wait_until("it flies slowly", |page| slower(page) > worn * 4.0);
+    let operation = "operation put x 9 of c1, pending";
+    page.find("button", operation);
+    let usual = slower(&page);
+    page.click_at(centre(&page, operation));
+    page.wait_until("it flies slowly", |page| slower(page) > usual * 4.0);
     page.press("Escape");
-    page.wait_until("it flies as all others do", |page| slower(page) == worn);
+    page.wait_until("it flies as all others do", |page| slower(page) == usual);
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn on_a_phone_an_operation_is_picked_from_its_clients_list() {
-    let page = answered(View::PHONE);
+    let page = open_with_completed_and_pending_operation(Device::PHONE);
     let (x, y) = centre(&page, "c1, …");
     page.swipe(&[(x, y)]);
     page.click("button", "put x 1…");
     page.wait_until("it is selected", |page| page.text().contains("c1, ok"));
     page.screenshot("operation-phone");
-    page.fits();
+    page.assert_fits_width();
 }

@@ -1,11 +1,11 @@
-//! The opening's three hints wait for what they speak of, lead to more, and are not shown to those who know.
+//! The three hints of the tour: each waits for its event, and none is shown to returning users.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn three_hints_wait_for_their_events() {
-    let page = Page::open_at(View::DESKTOP, "").patient(60);
+    let page = Page::open_at(Device::DESKTOP, "").with_timeout_secs(60);
     page.wait_for_text("A write is committed. Crash the leader: select n5.");
     page.screenshot("hint-1-crash-the-leader");
     page.click("button", "Pause");
@@ -35,21 +35,21 @@ fn three_hints_wait_for_their_events() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn hints_can_be_skipped_and_a_link_has_none() {
-    let page = Page::open_at(View::PHONE, "").patient(60);
+    let page = Page::open_at(Device::PHONE, "").with_timeout_secs(60);
     page.wait_for_text("Crash the leader");
-    page.fits();
+    page.assert_fits_width();
     page.screenshot("hint-on-a-phone");
     page.click("button", "Skip");
     page.wait_until("it is gone", |page| !page.has("button", "Skip"));
-    let other = Page::open(View::DESKTOP).patient(40);
+    let other = Page::open(Device::DESKTOP).with_timeout_secs(40);
     other.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     assert!(!other.has("button", "Skip"));
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_hint_goes_with_its_story() {
-    let page = Page::open_at(View::DESKTOP, "").patient(60);
+fn opening_another_run_ends_the_hints() {
+    let page = Page::open_at(Device::DESKTOP, "").with_timeout_secs(60);
     page.wait_for_text("Crash the leader: select n5.");
     page.press("Space");
     page.press("6");

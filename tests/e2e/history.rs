@@ -1,4 +1,4 @@
-//! The history: what clients saw, whether an order explains it, and the way from what cannot be placed to its messages.
+//! The History view: verdicts, imported histories, and the link from an unexplained operation to its messages.
 
 use std::path::Path;
 
@@ -6,11 +6,11 @@ use checkers::generator::HistoryGenerator;
 use checkers::history::{HistoryEntry, Phase};
 use checkers::models::ModelKind;
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
-/// A run in which an answered write is gone, at its end: what a client read then cannot be explained.
-fn broken(view: View) -> Page {
-    let page = Page::open_at(view, "#replication/ack_before_sync").patient(40);
+/// Opens the history of a run that loses an acknowledged write, which makes a later read non-linearizable.
+fn open_non_linearizable_run(view: Device) -> Page {
+    let page = Page::open_at(view, "#replication/ack_before_sync").with_timeout_secs(40);
     page.wait_until("the run is known", |page| page.has("button", "Pause") || page.has("button", "Play"));
     if page.has("button", "Pause") {
         page.press("Space");
@@ -23,19 +23,19 @@ fn broken(view: View) -> Page {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_cannot_be_placed_leads_to_its_messages() {
-    let page = broken(View::DESKTOP);
+fn an_unexplained_operation_links_to_its_messages() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
     page.wait_for_text("Consistent so far");
     page.click("button", "First error");
     page.wait_for_text("Not linearizable: no order explains c2, get x → not found");
     page.wait_for_text("No order explains this response");
     page.screenshot("history-1-first-error");
-    // It can be let go, and clicked where it stands.
+    // Deselect the operation, then find it by clicking on the canvas.
     let canvas = page.find("application", "History: one row per client…");
     canvas.focus();
     page.press("Escape");
     page.wait_for_text("Point at an operation");
-    let [left, top, width, height] = canvas.place();
+    let [left, top, width, height] = canvas.bounds();
     let clicked = (0..20).flat_map(|step| [0.62, 0.72, 0.82, 0.92].map(|down| (step, down))).any(|(step, down)| {
         let place = (left + width * (0.95 - 0.04 * f64::from(step)), top + height * down);
         page.click_at((place.0 as i32, place.1 as i32));
@@ -49,30 +49,30 @@ fn what_cannot_be_placed_leads_to_its_messages() {
     page.screenshot("history-2-its-messages");
 }
 
-/// Half of a transfer contradicts the bank that clients believe to be talking to, a token that comes again the lock.
+/// A partial transfer violates the bank model, and a reused token violates the fenced-lock model.
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn transactions_locks_and_registries_are_judged() {
-    for (scenario, held_to, wrong) in [
+fn transactions_locks_and_registries_are_checked() {
+    for (scenario, model, violation) in [
         ("two_phase_commit/no_overlooked", ", bank model", "Not linearizable: no order explains c1, read a b"),
         ("mutex/unlock_by_anyone", ", mutex model", "Not linearizable: no order explains n1 t2, unlock a"),
         ("lock_queue/volatile_tokens", ", fenced-lock model", "Not linearizable: no order explains c3, lock printer"),
         ("nacos/own_registration", "Checked for: linearizable", "Not linearizable: no order explains c2"),
     ] {
-        let page = Page::open_at(View::DESKTOP, &format!("#{scenario}")).patient(40);
+        let page = Page::open_at(Device::DESKTOP, &format!("#{scenario}")).with_timeout_secs(40);
         page.wait_until("it plays or stands", |page| page.has("button", "Pause") || page.has("button", "Play"));
         page.press("8");
-        page.wait_for_text(held_to);
+        page.wait_for_text(model);
         page.press("End");
-        page.wait_for_text(wrong);
+        page.wait_for_text(violation);
         page.screenshot(&format!("history-held-{}", scenario.replace('/', "-")));
     }
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn it_is_read_by_keyboard() {
-    let page = broken(View::DESKTOP);
+fn the_history_is_navigated_by_keyboard() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
     let canvas = page.find("application", "History: one row per client…");
     canvas.focus();
     page.press("e");
@@ -81,7 +81,7 @@ fn it_is_read_by_keyboard() {
     page.wait_for_text("Position 1 of 1");
     page.press("ArrowDown");
     page.wait_for_text("No order explains this response");
-    // The list has the same in words.
+    // The list has the same operations as text.
     let lines: Vec<String> = page.all("option").iter().map(|line| line.name.clone()).collect();
     assert!(lines.iter().any(|line| line.contains("c2") && line.contains("get x → not found")), "{lines:?}");
     page.press("Enter");
@@ -90,37 +90,37 @@ fn it_is_read_by_keyboard() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_history_in_every_size_and_light() {
-    for (size, view) in [("desktop", View::DESKTOP), ("phone", View::PHONE)] {
-        let page = broken(view);
+fn the_history_fits_every_size_and_theme() {
+    for (size, view) in [("desktop", Device::DESKTOP), ("phone", Device::PHONE)] {
+        let page = open_non_linearizable_run(view);
         page.click("button", "First error");
         page.wait_for_text("No order explains this response");
-        page.fits();
-        assert!(page.nameless().is_empty(), "{:?}", page.nameless());
+        page.assert_fits_width();
+        assert!(page.unnamed_controls().is_empty(), "{:?}", page.unnamed_controls());
         page.screenshot(&format!("history-{size}-light"));
-        page.look(view.dark());
+        page.emulate(view.dark());
         page.screenshot(&format!("history-{size}-dark"));
-        // A longer one, with faults and clients at once.
+        // A longer history, with faults and concurrent clients.
         page.go("#zab/two_partitions_in_turn");
         page.wait_for_text("by 3 clients");
         page.press("End");
         page.wait_until("it stands at the end", |page| page.has("button", "Pause"));
         page.press("Space");
         page.screenshot(&format!("history-long-{size}-dark"));
-        page.look(view);
+        page.emulate(view);
         page.screenshot(&format!("history-long-{size}-light"));
     }
 }
 
-/// Hands a file to the page as a person does: by its input, or dropped.
-fn hand(page: &Page, name: &str, text: &str, dropped: bool) {
-    let act = if dropped {
+/// Gives the page a file, by dropping it or through the file input.
+fn open_file(page: &Page, name: &str, text: &str, is_dropped: bool) {
+    let act = if is_dropped {
         "window.dispatchEvent(new DragEvent('drop', { dataTransfer: data, cancelable: true, bubbles: true }))"
     } else {
         "const input = document.querySelector('input[type=file]');
          input.files = data.files; input.dispatchEvent(new Event('change', { bubbles: true }))"
     };
-    page.run(&format!("const data = new DataTransfer(); data.items.add(new File([{text:?}], {name:?})); {act}"));
+    page.run_js(&format!("const data = new DataTransfer(); data.items.add(new File([{text:?}], {name:?})); {act}"));
 }
 
 fn sample(name: &str) -> String {
@@ -130,10 +130,10 @@ fn sample(name: &str) -> String {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_recorded_history_is_judged() {
-    let page = broken(View::DESKTOP);
+fn a_recorded_history_is_checked() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
     let text = sample("knossos/cas-register-bad-rethink-fail-minimal.edn");
-    hand(&page, "minimal.edn", &text, false);
+    open_file(&page, "minimal.edn", &text, false);
     page.wait_for_text("Not linearizable: ");
     page.wait_for_text("Checked for: linearizable, register model");
     page.wait_for_text("minimal.edn");
@@ -141,23 +141,23 @@ fn a_recorded_history_is_judged() {
     page.wait_for_text("No order explains this response");
     assert!(!page.has("button", "Show messages"), "a recording has none");
     page.screenshot("history-3-recorded");
-    // Another model, and another file, which is dropped.
+    // Choose another model, then drop another file.
     page.choose("Model", "mutex");
     page.wait_for_text("the model has no function");
     page.choose("Model", "model: automatic");
     page.wait_for_text("Not linearizable: ");
-    hand(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
+    open_file(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
     page.wait_for_text(", key-value model");
     page.wait_for_text("Not linearizable: ");
     page.click("button", "First error");
     page.wait_for_text("No order explains this response");
     page.screenshot("history-4-many");
-    page.look(View::DESKTOP.dark());
+    page.emulate(Device::DESKTOP.dark());
     page.screenshot("history-4-many-dark");
-    page.look(View::PHONE);
-    page.fits();
+    page.emulate(Device::PHONE);
+    page.assert_fits_width();
     page.screenshot("history-4-many-phone");
-    page.look(View::DESKTOP);
+    page.emulate(Device::DESKTOP);
     page.click("button", "Back to the simulation");
     page.wait_until("the recording is gone", |page| !page.text().contains("many.txt"));
     page.wait_for_text("Checked for: linearizable");
@@ -165,29 +165,29 @@ fn a_recorded_history_is_judged() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_a_nemesis_did_is_seen() {
-    let page = broken(View::DESKTOP);
-    hand(&page, "cut.edn", &sample("knossos/cas-register-bad-cas-failure.edn"), true);
+fn nemesis_faults_are_shown() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
+    open_file(&page, "cut.edn", &sample("knossos/cas-register-bad-cas-failure.edn"), true);
     page.wait_for_text("Not linearizable: ");
     page.wait_for_text("Faults: 2");
     page.wait_for_text("start Cut off [:n3 #[:n4 :n5 :n1]");
     page.click("button", "First error");
     page.wait_for_text("No order explains this response");
     page.screenshot("history-8-faults");
-    page.look(View::PHONE.dark());
-    page.fits();
+    page.emulate(Device::PHONE.dark());
+    page.assert_fits_width();
     page.screenshot("history-8-faults-phone-dark");
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn format_and_initial_value_are_chosen() {
-    let page = broken(View::DESKTOP);
+    let page = open_non_linearizable_run(Device::DESKTOP);
     let text = "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 3}\n";
-    hand(&page, "one.edn", text, true);
+    open_file(&page, "one.edn", text, true);
     page.wait_for_text("Not linearizable: ");
     let initial = |page: &Page, text: &str| {
-        // Emptied by the keyboard, it is not changed twice.
+        // Selecting and overtyping fires one change event, whereas clearing first would fire two.
         page.find("textbox", "Initial value").focus();
         page.press("Control+a");
         page.type_text(text);
@@ -196,17 +196,17 @@ fn format_and_initial_value_are_chosen() {
     assert_eq!(page.find("textbox", "Initial value").attribute("placeholder").as_deref(), Some("initial value: nil"));
     initial(&page, "3");
     page.wait_for_text("Linearizable: one order explains all");
-    // What is wrong is told, with its place, and the last verdict stays.
+    // An invalid value is reported with its location, and the previous verdict stays.
     initial(&page, "[1 2x]");
     page.wait_for_text("Line 1, column 4");
     page.wait_for_text("invalid initial value: invalid number");
     page.wait_for_text("use plain digits");
     page.wait_for_text("Linearizable: one order explains all");
     page.screenshot("history-9-initial-value");
-    page.look(View::PHONE);
-    page.fits();
+    page.emulate(Device::PHONE);
+    page.assert_fits_width();
     page.screenshot("history-9-initial-value-phone");
-    page.look(View::DESKTOP);
+    page.emulate(Device::DESKTOP);
     initial(&page, "0");
     page.wait_for_text("Not linearizable: ");
     page.choose("Format", "jsonl");
@@ -216,8 +216,8 @@ fn format_and_initial_value_are_chosen() {
     page.wait_for_text("Not linearizable: ");
 }
 
-/// A recording that somebody could have made.
-fn made(run: &HistoryGenerator) -> String {
+/// Generates a history in Jepsen's EDN format.
+fn generate_edn(run: &HistoryGenerator) -> String {
     let line = |entry: &HistoryEntry| {
         let HistoryEntry { process, function, value, .. } = entry;
         let phase = match entry.phase {
@@ -233,15 +233,15 @@ fn made(run: &HistoryGenerator) -> String {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn ten_thousand_operations_are_judged_and_walked_through() {
-    let page = broken(View::DESKTOP);
+fn ten_thousand_operations_are_checked_and_scrolled() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
     let run =
         HistoryGenerator { kind: ModelKind::KeyValue, clients: 50, operations: 10_000, timeout_percent: 0, size: 10 };
-    hand(&page, "long.edn", &made(&run), true);
+    open_file(&page, "long.edn", &generate_edn(&run), true);
     page.wait_for_text("Checked for: linearizable, key-value model");
     page.wait_for_text("Linearizable");
     page.screenshot("history-6-ten-thousand");
-    page.run(
+    page.run_js(
         "window.worst = 0; let turn = 0, last = performance.now();
          const canvas = document.querySelector('.drawer canvas');
          const step = () => {
@@ -252,16 +252,16 @@ fn ten_thousand_operations_are_judged_and_walked_through() {
          requestAnimationFrame(step);",
     );
     page.wait_until("it was walked through", |page| {
-        page.run("return 'walked' in document.body.dataset").as_bool() == Some(true)
+        page.run_js("return 'walked' in document.body.dataset").as_bool() == Some(true)
     });
-    println!("ten thousand operations: the longest of sixty frames took {} ms", page.run("return window.worst"));
+    println!("ten thousand operations: the longest of sixty frames took {} ms", page.run_js("return window.worst"));
     page.screenshot("history-6-ten-thousand-later");
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_long_judgement_says_how_far_it_has_come_and_stops() {
-    let page = broken(View::DESKTOP);
+fn a_long_check_reports_progress_and_can_be_stopped() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
     let run = HistoryGenerator {
         kind: ModelKind::MultiRegister,
         clients: 30,
@@ -269,7 +269,7 @@ fn a_long_judgement_says_how_far_it_has_come_and_stops() {
         timeout_percent: 3,
         size: 10,
     };
-    hand(&page, "hard.edn", &made(&run), false);
+    open_file(&page, "hard.edn", &generate_edn(&run), false);
     page.wait_for_text("configurations tried, ");
     page.screenshot("history-7-judging");
     page.click("button", "Stop");
@@ -279,10 +279,10 @@ fn a_long_judgement_says_how_far_it_has_come_and_stops() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_damaged_file_says_where() {
-    let page = broken(View::DESKTOP);
+fn a_parse_error_has_a_location() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
     let text = sample("knossos/cas-register-bad-rethink-fail-minimal.edn");
-    hand(&page, "half.edn", &text[..text.len() / 2], false);
+    open_file(&page, "half.edn", &text[..text.len() / 2], false);
     page.wait_for_text("invalid keyword");
     page.wait_for_text("Line 7, column 24");
     page.screenshot("history-5-damaged");
@@ -290,15 +290,15 @@ fn a_damaged_file_says_where() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_verdict_names_what_stands_against_it() {
-    let page = broken(View::DESKTOP);
-    hand(&page, "locks.edn", &sample("knossos/mutex-bad-etcd.edn"), true);
+fn a_verdict_names_the_conflicting_operation() {
+    let page = open_non_linearizable_run(Device::DESKTOP);
+    open_file(&page, "locks.edn", &sample("knossos/mutex-bad-etcd.edn"), true);
     page.wait_for_text("process 3 has held the lock since line 1095");
-    // It leads to where the recording tells of it.
+    // The line number links to the conflicting operation.
     page.click("button", "line 1095");
     page.wait_for_text("in the order shown");
     page.screenshot("history-10-conflict");
-    hand(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
+    open_file(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
     page.wait_for_text("written by process 4 (line 2");
     page.click("button", "中文");
     page.choose("模型", "key-value");
@@ -307,62 +307,65 @@ fn a_verdict_names_what_stands_against_it() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_recording_has_the_page_and_the_run_waits_behind_it() {
-    for view in [View::DESKTOP, View::PHONE] {
-        let page = Page::open(view).patient(40);
+fn a_recording_fills_the_page_and_pauses_the_run() {
+    for view in [Device::DESKTOP, Device::PHONE] {
+        let page = Page::open(view).with_timeout_secs(40);
         page.wait_until("it plays", |page| page.has("button", "Pause"));
-        hand(&page, "locks.edn", &sample("knossos/mutex-bad-etcd.edn"), true);
+        open_file(&page, "locks.edn", &sample("knossos/mutex-bad-etcd.edn"), true);
         page.wait_for_text("Not linearizable: ");
-        let shown = page.run(
+        let shown = page.run_js(
             "const place = document.querySelector('.app > .drawer').getBoundingClientRect();
              const bar = document.querySelector('.bar').getBoundingClientRect();
              return [place.left, innerWidth - place.right, innerHeight - place.bottom, place.top - bar.bottom]",
         );
-        let apart: Vec<f64> = shown.as_array().expect("four").iter().filter_map(|side| side.as_f64()).collect();
-        assert!(apart.iter().all(|apart| apart.abs() < 1.5), "all below the bar: {apart:?}");
+        let margins: Vec<f64> = shown.as_array().expect("four").iter().filter_map(|side| side.as_f64()).collect();
+        assert!(margins.iter().all(|margins| margins.abs() < 1.5), "all below the bar: {margins:?}");
         assert!(!page.has("button", "Pause") && !page.has("button", "Play"), "the run is not to be seen");
         assert!(!page.text().contains("No invariant violated"), "{}", page.text());
-        let reading = || page.run("return document.querySelector('.reading').textContent");
+        let reading = || page.run_js("return document.querySelector('.reading').textContent");
         let before = reading();
-        // Its keys are not the run's.
+        // Playback keys do not reach the hidden run.
         page.press("Space");
         page.press("End");
         std::thread::sleep(std::time::Duration::from_millis(1_200));
         assert_eq!(reading(), before, "the clock stands");
-        page.fits();
-        page.screenshot(if view.phone { "history-11-whole-phone" } else { "history-11-whole" });
+        page.assert_fits_width();
+        page.screenshot(if view.is_phone { "history-11-whole-phone" } else { "history-11-whole" });
         page.click("button", "Back to the simulation");
         page.wait_until("it plays on", |page| page.has("button", "Pause"));
         page.wait_until("time goes by", |_| reading() != before);
-        assert!(page.run("return document.querySelector('.app > .drawer')").is_null(), "nothing lay beside the stage");
+        assert!(
+            page.run_js("return document.querySelector('.app > .drawer')").is_null(),
+            "nothing lay beside the stage"
+        );
     }
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_recording_travels_as_a_link() {
-    let page = Page::open(View::DESKTOP).patient(40);
+fn a_recording_is_shared_as_a_link() {
+    let page = Page::open(Device::DESKTOP).with_timeout_secs(40);
     page.wait_until("it plays", |page| page.has("button", "Pause"));
     let text = "{:process 0 :type :invoke :f :read}\n{:process 0 :type :ok :f :read :value 3}\n";
-    hand(&page, "one.edn", text, true);
+    open_file(&page, "one.edn", text, true);
     page.wait_for_text("no process had written 3 yet");
     page.find("textbox", "Initial value").focus();
     page.type_text("4");
     page.press("Enter");
     page.wait_until("it is judged again", |page| !page.text().contains("inferred from the history"));
-    page.run("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
+    page.run_js("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
     page.click("button", "Share");
     let link = page.find("textbox", "Link to this history").value();
     let (_, fragment) = link.split_once('#').expect("it has a fragment");
     assert!(fragment.starts_with("h1."), "{link}");
-    let other = Page::open_at(View::DESKTOP, &format!("#{fragment}")).patient(40);
+    let other = Page::open_at(Device::DESKTOP, &format!("#{fragment}")).with_timeout_secs(40);
     other.wait_for_text("no process had written 3 yet");
     other.wait_for_text("one.edn");
     assert_eq!(other.find("textbox", "Initial value").value(), "4");
     other.click("button", "Back to the simulation");
     other.wait_until("a run plays behind it", |page| page.has("button", "Pause"));
     assert_eq!(other.address(), "", "it is not opened again");
-    // One that is damaged says so, and one that is too long is not made.
+    // A damaged link is reported, and a history that is too long gets no link.
     other.go(&format!("#{}", &fragment[..fragment.len() - 5]));
     other.wait_for_text("This link cannot be opened");
     let mut noise = 7_u64;
@@ -375,7 +378,7 @@ fn a_recording_travels_as_a_link() {
             )
         })
         .collect();
-    hand(&other, "long.edn", &long, true);
+    open_file(&other, "long.edn", &long, true);
     other.wait_for_text("Linearizable");
     other.click("button", "Share");
     other.wait_for_text("This history is too long for a link");
@@ -385,15 +388,15 @@ fn a_recording_travels_as_a_link() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_verdict_is_saved_as_a_text() {
-    let page = broken(View::DESKTOP);
-    hand(&page, "locks.edn", &sample("knossos/mutex-bad-etcd.edn"), true);
+    let page = open_non_linearizable_run(Device::DESKTOP);
+    open_file(&page, "locks.edn", &sample("knossos/mutex-bad-etcd.edn"), true);
     page.wait_for_text("process 3 has held the lock since line 1095");
-    page.run(
+    page.run_js(
         "HTMLElement.prototype.click = function () { document.body.dataset.saved = this.download + '\\n' + decodeURIComponent(this.href) }",
     );
     page.find("button", "Save").focus();
     page.press("Enter");
-    let saved = || page.run("return document.body.dataset.saved").as_str().unwrap_or_default().to_owned();
+    let saved = || page.run_js("return document.body.dataset.saved").as_str().unwrap_or_default().to_owned();
     page.wait_until("it is saved", |_| !saved().is_empty());
     let saved = saved();
     for part in [

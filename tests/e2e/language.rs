@@ -1,52 +1,52 @@
-//! The page in Chinese, by its switch: no English sentence is left where people read, and the way back is as short.
+//! Switching to Chinese leaves no English sentence in the page, and switching back restores English.
 
 use std::cell::RefCell;
 
 use serde_json::Value;
 
 use crate::ownership::{PAUSED, commands, link};
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
-/// Whole sentences and phrases: names, lines of script and messages have no four English words in a row.
-const ENGLISH: &str = "
+/// Finds four English words in a row, which no name, script line or message name has.
+const FIND_ENGLISH_JS: &str = "
     const named = [...document.querySelectorAll('[aria-label], [aria-description], dfn[title]')];
     const names = named.flatMap((e) => ['aria-label', 'aria-description', 'title'].map((a) => e.getAttribute(a) ?? ''));
     const texts = [document.body.innerText, ...names].join('\\n');
     return texts.match(/[A-Za-z’']+(?: [a-z’']+){3,}/g) ?? [];";
 
-fn english(page: &Page) -> Vec<Value> {
-    page.run(ENGLISH).as_array().cloned().unwrap_or_default()
+fn english_phrases(page: &Page) -> Vec<Value> {
+    page.run_js(FIND_ENGLISH_JS).as_array().cloned().unwrap_or_default()
 }
 
-/// Once the worker owes no translation.
-fn no_english(page: &Page, place: &str) {
+/// Polls, because translations load asynchronously.
+fn assert_no_english(page: &Page, part: &str) {
     let left = RefCell::default();
-    page.wait_until(&format!("{place} in Chinese"), |page| {
-        let now = english(page);
+    page.wait_until(&format!("{part} in Chinese"), |page| {
+        let now = english_phrases(page);
         let done = now.is_empty();
         if *left.borrow() != now {
-            eprintln!("{place}: {now:?}");
+            eprintln!("{part}: {now:?}");
             *left.borrow_mut() = now;
         }
         done
     });
 }
 
-fn to_chinese(page: &Page) {
-    assert!(!english(page).is_empty(), "English is recognized");
+fn switch_to_chinese(page: &Page) {
+    assert!(!english_phrases(page).is_empty(), "English is recognized");
     page.click("button", "中文");
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn an_election_is_told_in_chinese() {
-    let page = Page::open_at(View::DESKTOP, "").patient(30);
+fn an_election_is_shown_in_chinese() {
+    let page = Page::open_at(Device::DESKTOP, "").with_timeout_secs(30);
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     page.click("button", "Pause");
-    to_chinese(&page);
-    no_english(&page, "the stage");
+    switch_to_chinese(&page);
+    assert_no_english(&page, "the stage");
     page.click("button", "n5，Leader…");
-    no_english(&page, "the inspector");
+    assert_no_english(&page, "the inspector");
     page.screenshot("chinese-inspector");
     page.click("button", "崩溃");
     page.wait_for_text("已崩溃");
@@ -54,7 +54,7 @@ fn an_election_is_told_in_chinese() {
     for key in ["1", "2", "3", "4", "5", "7", "8", "9"] {
         page.press(key);
         page.wait_until("all is fetched", |page| !page.text().contains("加载中"));
-        no_english(&page, &format!("view {key}"));
+        assert_no_english(&page, &format!("view {key}"));
     }
     page.press("4");
     page.wait_for_text("每个 epoch 至多产生一个正式的 Leader");
@@ -62,13 +62,13 @@ fn an_election_is_told_in_chinese() {
     page.press("Escape");
     page.click("button", "选项");
     page.wait_for_text("tickTime：各项超时的基本单位");
-    no_english(&page, "the options");
+    assert_no_english(&page, "the options");
     page.press("Escape");
     page.click("button", "场景");
     page.wait_for_text("基于消息队列的分布式锁");
-    page.run("document.querySelectorAll('.menu details').forEach((system) => system.open = true)");
+    page.run_js("document.querySelectorAll('.menu details').forEach((system) => system.open = true)");
     page.wait_for_text("ZooKeeper 五节点集群的 Leader 选举");
-    no_english(&page, "the menu");
+    assert_no_english(&page, "the menu");
     page.press("Escape");
 
     page.click("button", "English");
@@ -81,16 +81,16 @@ fn an_election_is_told_in_chinese() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_lock_is_told_in_chinese() {
-    let page = Page::open_at(View::DESKTOP, &link(commands(PAUSED), 4_000_000)).patient(30);
+fn a_lock_is_shown_in_chinese() {
+    let page = Page::open_at(Device::DESKTOP, &link(commands(PAUSED), 4_000_000)).with_timeout_secs(30);
     page.wait_for_text("Two clients claim the lock");
-    to_chinese(&page);
+    switch_to_chinese(&page);
     page.wait_for_text("两个客户端都自认持锁");
-    no_english(&page, "the stage");
+    assert_no_english(&page, "the stage");
     page.click("button", "c1，…");
-    no_english(&page, "the inspector");
+    assert_no_english(&page, "the inspector");
     page.screenshot("chinese-lock");
     page.press("3");
     page.wait_until("all is fetched", |page| !page.text().contains("加载中"));
-    no_english(&page, "the events");
+    assert_no_english(&page, "the events");
 }

@@ -1,9 +1,8 @@
-//! The built page, end to end: the site as any static host would serve it, in a real Chromium.
+//! End-to-end tests: the built site on a static file server, in a real Chromium.
 //!
-//! `cargo xtask e2e` builds the page and runs these; a plain `cargo test` leaves them out.
-//! The vocabulary is in `page`: open, find, click, press, wait for, screenshot.
+//! `cargo xtask e2e` builds the page and runs them; a plain `cargo test` ignores them. The test harness is in `page`.
 
-mod axe;
+mod accessibility;
 mod election;
 mod etcd;
 mod experiment;
@@ -12,23 +11,23 @@ mod focus;
 mod gestures;
 mod hints;
 mod history;
-mod hunt;
-mod kept;
+mod fuzz;
+mod navigation;
 mod language;
 mod narrow;
 mod opening;
 mod ownership;
 mod page;
-mod pair;
-mod present;
+mod side_by_side;
+mod presentation;
 mod published;
 mod services;
-mod setup;
+mod options;
 mod shots;
 mod site;
-mod telling;
+mod exports;
 mod timeline;
-mod vocabulary;
+mod harness;
 mod webdriver;
 mod why;
-mod words;
+mod glossary;

@@ -1,4 +1,4 @@
-//! The first seconds with the page.
+//! Loading and reloading the page.
 
 use std::fs;
 
@@ -6,12 +6,12 @@ use catalogue::OPENING;
 use engine::system::RecordOptions;
 use sim::Settings;
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 use crate::site::dist;
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_cluster_is_there_before_any_program() {
+fn the_cluster_is_drawn_before_any_wasm_loads() {
     let page = fs::read_to_string(dist().join("index.html")).expect("index.html is text");
     let (_, first) = page.split_once("id=\"first\"").expect("it has a place for the first picture");
     let (first, _) = first.split_once("id=\"loading\"").expect("and says that more comes");
@@ -26,7 +26,7 @@ fn the_cluster_is_there_before_any_program() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_page_opens_and_its_worker_answers() {
-    let page = Page::open(View::DESKTOP);
+    let page = Page::open(Device::DESKTOP);
     page.find("heading", "Netsplit");
     page.find("button", "n1, …");
     page.wait_until("the loading notices are gone", |page| {
@@ -37,14 +37,14 @@ fn the_page_opens_and_its_worker_answers() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_file_from_the_command_line_is_opened() {
-    let page = Page::open_at(View::DESKTOP, "?given=an%20incident.txt");
+    let page = Page::open_at(Device::DESKTOP, "?given=an%20incident.txt");
     page.wait_for_text("n1: write rejected");
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_manual_is_behind_the_question_mark() {
-    let page = Page::standing(View::DESKTOP);
+    let page = Page::open_paused(Device::DESKTOP);
     page.press("?");
     let address = page.find("link", "Manual").attribute("href").expect("a link leads somewhere");
     page.go(&address);
@@ -55,14 +55,14 @@ fn the_manual_is_behind_the_question_mark() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn loaded_again_it_shows_the_same_instant_as_the_person_likes_it() {
-    let page = Page::open(View::DESKTOP).patient(40);
+fn a_reload_keeps_the_run_theme_and_language() {
+    let page = Page::open(Device::DESKTOP).with_timeout_secs(40);
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     page.press("Space");
     page.find("button", "n3, …").focus();
     page.press("k");
     let is_down = |page: &Page, word: &str| {
-        page.all("button").iter().any(|thing| thing.name.starts_with("n3") && thing.name.ends_with(word))
+        page.all("button").iter().any(|element| element.name.starts_with("n3") && element.name.ends_with(word))
     };
     page.wait_until("n3 is down", |page| is_down(page, "down"));
     let before = page.find("timer", "…").text();
@@ -71,7 +71,7 @@ fn loaded_again_it_shows_the_same_instant_as_the_person_likes_it() {
     page.reload();
     page.wait_until("n3 is down still", |page| is_down(page, "宕机"));
     assert_eq!(page.find("timer", "…").text().lines().next(), before.lines().next());
-    assert_eq!(page.run("return document.documentElement.dataset.theme"), "dark");
+    assert_eq!(page.run_js("return document.documentElement.dataset.theme"), "dark");
     page.go("index.html");
     page.wait_until("another visit begins with the opening", |page| page.has("button", "n5…"));
 }
@@ -79,15 +79,21 @@ fn loaded_again_it_shows_the_same_instant_as_the_person_likes_it() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn it_fits_a_phone_and_a_desktop_in_light_and_dark() {
-    let page = Page::open(View::PHONE);
-    for view in [View::PHONE, View::PHONE.dark(), View::DESKTOP, View::DESKTOP.dark(), View::DESKTOP.still()] {
-        page.look(view);
+    let page = Page::open(Device::PHONE);
+    for view in
+        [Device::PHONE, Device::PHONE.dark(), Device::DESKTOP, Device::DESKTOP.dark(), Device::DESKTOP.reduced_motion()]
+    {
+        page.emulate(view);
         page.find("heading", "Netsplit");
-        page.fits();
-        assert_eq!(page.run("return innerWidth"), view.width, "{view:?}");
-        assert_eq!(page.run("return devicePixelRatio"), view.density, "{view:?}");
-        assert_eq!(page.run("return matchMedia('(prefers-color-scheme: dark)').matches"), view.dark, "{view:?}");
-        assert_eq!(page.run("return matchMedia('(prefers-reduced-motion)').matches"), view.still, "{view:?}");
+        page.assert_fits_width();
+        assert_eq!(page.run_js("return innerWidth"), view.width, "{view:?}");
+        assert_eq!(page.run_js("return devicePixelRatio"), view.density, "{view:?}");
+        assert_eq!(page.run_js("return matchMedia('(prefers-color-scheme: dark)').matches"), view.dark, "{view:?}");
+        assert_eq!(
+            page.run_js("return matchMedia('(prefers-reduced-motion)').matches"),
+            view.reduced_motion,
+            "{view:?}"
+        );
     }
-    assert!(page.nameless().is_empty());
+    assert!(page.unnamed_controls().is_empty());
 }

@@ -1,4 +1,4 @@
-//! The words in which a test speaks of the page: what a person sees, and what a person does.
+//! The test harness. Tests find elements by ARIA role and accessible name, and use real mouse, keyboard and touch input.
 
 use std::{
     fmt::Write as _,
@@ -17,78 +17,81 @@ use worker_api::share;
 
 use crate::{
     site::{Site, is_published},
-    webdriver::{Session, pictures},
+    webdriver::{Session, screenshot_folder},
 };
 
-/// How long a person would wait before doubting.
-const PATIENCE: Duration = Duration::from_secs(15);
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(15);
 /// Polling takes CPU time from the page, so its interval grows from the first value to the second.
 const POLL_INTERVAL: (Duration, Duration) = (Duration::from_millis(40), Duration::from_millis(200));
-/// The name under which WebDriver sends elements.
-const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
+/// The JSON key of a WebDriver element reference.
+const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
 
 /// Limits animation to about 20 frames per second. Without a GPU, drawing takes most of the tests' CPU time; the page's clock
 /// does not depend on the frame rate. The published site is tested at the full rate.
-const SLOW_DISPLAY: &str = "{
+const THROTTLE_FRAMES_JS: &str = "{
     const request = window.requestAnimationFrame.bind(window);
     window.requestAnimationFrame = (draw) => setTimeout(() => request(draw), 36);
 }";
 
-/// What the page is looked at with.
+/// An emulated screen and its media preferences.
 #[derive(Clone, Copy, Debug)]
-pub struct View {
+pub struct Device {
     pub width: u32,
     pub height: u32,
     pub density: u32,
-    pub phone: bool,
+    pub is_phone: bool,
     pub dark: bool,
-    pub still: bool,
+    pub reduced_motion: bool,
 }
 
-impl View {
-    pub const DESKTOP: View = View { width: 1440, height: 900, density: 1, phone: false, dark: false, still: false };
-    pub const PHONE: View = View { width: 390, height: 844, density: 2, phone: true, dark: false, still: false };
-    pub const PROJECTOR: View = View { width: 1920, height: 1080, ..View::DESKTOP };
+impl Device {
+    pub const DESKTOP: Device =
+        Device { width: 1440, height: 900, density: 1, is_phone: false, dark: false, reduced_motion: false };
+    pub const PHONE: Device =
+        Device { width: 390, height: 844, density: 2, is_phone: true, dark: false, reduced_motion: false };
+    pub const PROJECTOR: Device = Device { width: 1920, height: 1080, ..Device::DESKTOP };
 
-    pub fn dark(self) -> View {
-        View { dark: true, ..self }
+    pub fn dark(self) -> Device {
+        Device { dark: true, ..self }
     }
 
-    /// With the wish for reduced motion.
-    pub fn still(self) -> View {
-        View { still: true, ..self }
+    /// Returns the same device with `prefers-reduced-motion`.
+    pub fn reduced_motion(self) -> Device {
+        Device { reduced_motion: true, ..self }
     }
 }
 
-/// An open page. Dropping it fails the test if the page complained on its console; in a failing test it leaves a picture.
+/// An open tab. Dropping it fails the test if the console has errors, and saves a screenshot if the test is failing.
 pub struct Page {
     session: Session,
     site: String,
-    patience: Duration,
-    complaints_expected: bool,
+    timeout: Duration,
+    expects_console_errors: bool,
 }
 
-/// One thing on the page.
-pub struct Thing<'a> {
+/// A node of the accessibility tree.
+pub struct Element<'a> {
     page: &'a Page,
-    /// The browser's own number for it.
+    /// The DevTools backend node id.
     node: Value,
+    /// The accessible name.
     pub name: String,
 }
 
 impl Page {
-    /// With the smallest system, which has a leader from its first moment.
-    pub fn open(view: View) -> Page {
-        Page::open_at(view, "#replication/opening")
+    /// Opens the smallest system, `replication`, which has a primary from the start.
+    pub fn open(device: Device) -> Page {
+        Page::open_at(device, "#replication/opening")
     }
 
-    /// The same, standing still after its first write. It goes there from beat to beat: nobody has to watch.
-    pub fn standing(view: View) -> Page {
-        let page = Page::open(view).patient(40);
+    /// Like [`Page::open`], but pauses and steps to the first acknowledged write, which is faster than playing. On a
+    /// phone it only pauses.
+    pub fn open_paused(device: Device) -> Page {
+        let page = Page::open(device).with_timeout_secs(40);
         page.find("button", "n1, …");
         page.click("button", "Pause");
         page.wait_until("it stands still", |page| page.has("button", "Play"));
-        let is_written = |page: &Page| page.text().contains("1 kept") || view.phone;
+        let is_written = |page: &Page| page.text().contains("1 kept") || device.is_phone;
         page.wait_until("a write is acknowledged", |page| {
             is_written(page) || {
                 page.press("Shift+ArrowRight");
@@ -98,66 +101,69 @@ impl Page {
         page
     }
 
-    /// A run at the end of its script, standing still.
-    pub fn open_script(view: View, text: &str) -> Page {
+    /// Opens a script, paused at its end.
+    pub fn open_script(device: Device, text: &str) -> Page {
         let script = Script::parse(text).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
         let end = catalogue::play(&script, RecordOptions::default())
             .unwrap_or_else(|problem| panic!("{text}: {problem:?}"))
             .end;
-        Page::open_at(view, &format!("#{}", share::pack(&format!("{text}\nplayhead {}us #{}\n", end.time.0, end.seq))))
+        Page::open_at(
+            device,
+            &format!("#{}", share::pack(&format!("{text}\nplayhead {}us #{}\n", end.time.0, end.seq))),
+        )
     }
 
-    /// `address` is what follows the site's own: `?a=b`, `#run`, `index.html`.
-    pub fn open_at(view: View, address: &str) -> Page {
+    /// Opens `address`, which is relative to the site: `?a=b`, `#run` or `index.html`.
+    pub fn open_at(device: Device, address: &str) -> Page {
         static SITE: OnceLock<Site> = OnceLock::new();
         let Site { origin, address: site } = SITE.get_or_init(Site::start);
-        let _ = fs::remove_file(failure_picture());
+        let _ = fs::remove_file(failure_screenshot());
         let page = Page {
             session: Session::start(origin),
             site: site.clone(),
-            patience: PATIENCE,
-            complaints_expected: false,
+            timeout: DEFAULT_TIMEOUT,
+            expects_console_errors: false,
         };
         if !is_published() {
-            page.tool("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": SLOW_DISPLAY }));
+            page.cdp("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": THROTTLE_FRAMES_JS }));
         }
-        page.look(view);
+        page.emulate(device);
         page.go(address);
         page
     }
 
-    /// Changes what the page is looked at with, while it is open.
-    pub fn look(&self, view: View) {
+    /// Switches the open page to another device.
+    pub fn emulate(&self, device: Device) {
         let metrics = json!({
-            "width": view.width, "height": view.height, "deviceScaleFactor": view.density, "mobile": view.phone,
+            "width": device.width, "height": device.height, "deviceScaleFactor": device.density, "mobile": device.is_phone,
         });
-        self.tool("Emulation.setDeviceMetricsOverride", &metrics);
-        self.tool("Emulation.setTouchEmulationEnabled", &json!({ "enabled": view.phone, "maxTouchPoints": 5 }));
-        let scheme = if view.dark { "dark" } else { "light" };
-        let motion = if view.still { "reduce" } else { "no-preference" };
+        self.cdp("Emulation.setDeviceMetricsOverride", &metrics);
+        self.cdp("Emulation.setTouchEmulationEnabled", &json!({ "enabled": device.is_phone, "maxTouchPoints": 5 }));
+        let scheme = if device.dark { "dark" } else { "light" };
+        let motion = if device.reduced_motion { "reduce" } else { "no-preference" };
         let features = json!({ "features": [
             { "name": "prefers-color-scheme", "value": scheme }, { "name": "prefers-reduced-motion", "value": motion },
         ] });
-        self.tool("Emulation.setEmulatedMedia", &features);
+        self.cdp("Emulation.setEmulatedMedia", &features);
     }
 
-    /// Sees the page with a deficiency of vision, as the browser names it: `achromatopsia`, `deuteranopia`, `none`.
-    pub fn eyes(&self, deficiency: &str) {
-        self.tool("Emulation.setEmulatedVisionDeficiency", &json!({ "type": deficiency }));
+    /// Emulates a vision deficiency, by its DevTools name: `achromatopsia`, `deuteranopia` or `none`.
+    pub fn emulate_vision(&self, deficiency: &str) {
+        self.cdp("Emulation.setEmulatedVisionDeficiency", &json!({ "type": deficiency }));
     }
 
-    /// Waiting takes this long at most from here on.
-    pub fn patient(mut self, seconds: u64) -> Page {
-        self.patience = Duration::from_secs(seconds);
+    /// Sets the timeout of all later waits.
+    pub fn with_timeout_secs(mut self, seconds: u64) -> Page {
+        self.timeout = Duration::from_secs(seconds);
         self
     }
 
-    /// For a test that provokes complaints: they then do not fail it.
-    pub fn expect_complaints(&mut self) {
-        self.complaints_expected = true;
+    /// Keeps console errors from failing a test that provokes them.
+    pub fn expect_console_errors(&mut self) {
+        self.expects_console_errors = true;
     }
 
-    // Going somewhere.
+    // Navigation.
 
     pub fn go(&self, address: &str) {
         self.post("url", &json!({ "url": format!("{}{address}", self.site) }));
@@ -171,42 +177,42 @@ impl Page {
         self.post("back", &json!({}));
     }
 
-    /// What follows the site's own address.
+    /// Returns the current URL, relative to the site.
     pub fn address(&self) -> String {
         let url = self.session.get("url").expect("a page has an address");
         url.as_str().unwrap_or_default().trim_start_matches(&self.site).to_string()
     }
 
-    // Seeing.
+    // Queries.
 
-    /// All things of that role, in the order of the page, as assistive technology is told of them.
-    pub fn all(&self, role: &str) -> Vec<Thing<'_>> {
+    /// Returns all elements with this ARIA role, in document order.
+    pub fn all(&self, role: &str) -> Vec<Element<'_>> {
         self.try_all(role).unwrap_or_else(|error| panic!("things of role {role}: {error}"))
     }
 
-    /// The first thing of that role and accessible name, as soon as it is there. A name may end in "…": `n3, …`.
+    /// Waits for the first element with this role and accessible name. A name that ends in "…" is a prefix: `n3, …`.
     #[track_caller]
-    pub fn find(&self, role: &str, name: &str) -> Thing<'_> {
-        let mut there = Vec::new();
+    pub fn find(&self, role: &str, name: &str) -> Element<'_> {
+        let mut names = Vec::new();
         self.wait(|| {
-            // The page may change between two looks at it; then the next look decides.
-            let things = self.try_all(role).unwrap_or_default();
-            there = things.iter().map(|thing| thing.name.clone()).collect();
-            things.into_iter().find(|thing| is_called(&thing.name, name))
+            // A query can fail if the page changes during it, and is then retried.
+            let elements = self.try_all(role).unwrap_or_default();
+            names = elements.iter().map(|element| element.name.clone()).collect();
+            elements.into_iter().find(|element| name_matches(&element.name, name))
         })
-        .unwrap_or_else(|| panic!("no {role} \"{name}\" within {:?}; there are {there:?}", self.patience))
+        .unwrap_or_else(|| panic!("no {role} \"{name}\" within {:?}; there are {names:?}", self.timeout))
     }
 
     pub fn has(&self, role: &str, name: &str) -> bool {
-        self.try_all(role).unwrap_or_default().iter().any(|thing| is_called(&thing.name, name))
+        self.try_all(role).unwrap_or_default().iter().any(|element| name_matches(&element.name, name))
     }
 
-    /// The visible text.
+    /// Returns the visible text.
     pub fn text(&self) -> String {
-        self.run("return document.body.innerText").as_str().unwrap_or_default().to_string()
+        self.run_js("return document.body.innerText").as_str().unwrap_or_default().to_string()
     }
 
-    /// The virtual time on the page, in seconds.
+    /// Returns the displayed virtual time, in seconds.
     #[track_caller]
     pub fn clock(&self) -> f64 {
         let text = self.find("timer", "virtual time").text();
@@ -217,44 +223,44 @@ impl Page {
 
     #[track_caller]
     pub fn wait_for_text(&self, text: &str) {
-        let mut seen = String::new();
+        let mut page_text = String::new();
         let found = self.wait(|| {
-            seen = self.text();
-            seen.contains(text).then_some(())
+            page_text = self.text();
+            page_text.contains(text).then_some(())
         });
-        assert!(found.is_some(), "no \"{text}\" within {:?}; the page says:\n{seen}", self.patience);
+        assert!(found.is_some(), "no \"{text}\" within {:?}; the page says:\n{page_text}", self.timeout);
     }
 
     #[track_caller]
-    pub fn wait_until(&self, what: &str, condition: impl Fn(&Page) -> bool) {
+    pub fn wait_until(&self, description: &str, condition: impl Fn(&Page) -> bool) {
         let held = self.wait(|| condition(self).then_some(()));
-        assert!(held.is_some(), "not within {:?}: {what}; the page says:\n{}", self.patience, self.text());
+        assert!(held.is_some(), "not within {:?}: {description}; the page says:\n{}", self.timeout, self.text());
     }
 
-    /// Nothing that overflows sideways.
+    /// Asserts that the page does not scroll horizontally.
     #[track_caller]
-    pub fn fits(&self) {
-        let widths = self.run("const e = document.documentElement; return [e.scrollWidth, e.clientWidth]");
+    pub fn assert_fits_width(&self) {
+        let widths = self.run_js("const e = document.documentElement; return [e.scrollWidth, e.clientWidth]");
         assert!(widths[0].as_u64() <= widths[1].as_u64(), "the page is wider than its window: {widths}");
     }
 
-    /// The controls that have no accessible name: nobody could ask for them.
-    pub fn nameless(&self) -> Vec<String> {
+    /// Returns the roles that have a control without an accessible name.
+    pub fn unnamed_controls(&self) -> Vec<String> {
         let roles = ["button", "link", "checkbox", "radio", "textbox", "combobox", "slider", "spinbutton", "tab"];
-        let nameless = |role: &&str| self.all(role).iter().any(|thing| thing.name.is_empty());
-        roles.iter().filter(|role| nameless(role)).map(|role| role.to_string()).collect()
+        let has_unnamed = |role: &&str| self.all(role).iter().any(|element| element.name.is_empty());
+        roles.iter().filter(|role| has_unnamed(role)).map(|role| role.to_string()).collect()
     }
 
-    // Doing.
+    // Input.
 
     #[track_caller]
     pub fn click(&self, role: &str, name: &str) {
-        let mut refusal = String::new();
-        let clicked = self.wait(|| self.find(role, name).try_click().map_err(|error| refusal = error).ok());
-        assert!(clicked.is_some(), "{role} \"{name}\" cannot be clicked: {refusal}");
+        let mut last_error = String::new();
+        let clicked = self.wait(|| self.find(role, name).try_click().map_err(|error| last_error = error).ok());
+        assert!(clicked.is_some(), "{role} \"{name}\" cannot be clicked: {last_error}");
     }
 
-    /// Replaces what a field holds.
+    /// Replaces the text of a field.
     #[track_caller]
     pub fn fill(&self, role: &str, name: &str, text: &str) {
         let field = self.find(role, name);
@@ -262,7 +268,7 @@ impl Page {
         field.command("value", &json!({ "text": text }));
     }
 
-    /// Takes one of a list's choices.
+    /// Selects the option with the value `choice` in a drop-down list.
     #[track_caller]
     pub fn choose(&self, name: &str, choice: &str) {
         let list = self.find("combobox", name);
@@ -272,7 +278,7 @@ impl Page {
         ));
     }
 
-    /// Keys as on the keyboard: `k`, `Space`, `Escape`, `Shift+ArrowRight`.
+    /// Presses a key or a chord: `k`, `Space`, `Escape`, `Shift+ArrowRight`.
     pub fn press(&self, keys: &str) {
         let names: Vec<&str> = if keys == "+" { vec!["+"] } else { keys.split('+').collect() };
         let down = names.iter().map(|name| json!({ "type": "keyDown", "value": key(name) }));
@@ -281,7 +287,7 @@ impl Page {
         self.post("actions", &json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": actions }] }));
     }
 
-    /// Types into whatever has the focus.
+    /// Types into the focused element.
     pub fn type_text(&self, text: &str) {
         let actions: Vec<Value> = text
             .chars()
@@ -290,118 +296,120 @@ impl Page {
         self.post("actions", &json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": actions }] }));
     }
 
-    /// Presses at one place of the window, moves to another and lets go there.
+    /// Drags the mouse between two points of the window.
     pub fn drag(&self, from: (i32, i32), to: (i32, i32)) {
         let middle = ((from.0 + to.0) / 2, (from.1 + to.1) / 2);
         let mut actions = vec![move_to(from, 0), json!({ "type": "pointerDown", "button": 0 })];
-        actions.extend([middle, to].map(|place| move_to(place, 60)));
+        actions.extend([middle, to].map(|position| move_to(position, 60)));
         actions.push(json!({ "type": "pointerUp", "button": 0 }));
-        self.point(&actions);
+        self.pointer_actions(&actions);
     }
 
-    pub fn click_at(&self, place: (i32, i32)) {
+    pub fn click_at(&self, position: (i32, i32)) {
         let press = ["pointerDown", "pointerUp"].map(|kind| json!({ "type": kind, "button": 0 }));
-        self.point(&[&[move_to(place, 0)][..], &press].concat());
+        self.pointer_actions(&[&[move_to(position, 0)][..], &press].concat());
     }
 
-    pub fn hover_at(&self, place: (i32, i32)) {
-        self.point(&[move_to(place, 0)]);
+    pub fn hover_at(&self, position: (i32, i32)) {
+        self.pointer_actions(&[move_to(position, 0)]);
     }
 
-    pub fn double_click_at(&self, place: (i32, i32)) {
+    pub fn double_click_at(&self, position: (i32, i32)) {
         let press = ["pointerDown", "pointerUp"].map(|kind| json!({ "type": kind, "button": 0 }));
-        self.point(&[&[move_to(place, 0)][..], &press, &press].concat());
+        self.pointer_actions(&[&[move_to(position, 0)][..], &press, &press].concat());
     }
 
-    pub fn right_click_at(&self, place: (i32, i32)) {
+    pub fn right_click_at(&self, position: (i32, i32)) {
         let press = ["pointerDown", "pointerUp"].map(|kind| json!({ "type": kind, "button": 2 }));
-        self.point(&[&[move_to(place, 0)][..], &press].concat());
+        self.pointer_actions(&[&[move_to(position, 0)][..], &press].concat());
     }
 
-    /// Presses at the first place, goes through the others and lets go at the last.
-    pub fn stroke(&self, places: &[(i32, i32)]) {
-        self.point(&stroke(places));
+    /// Drags the mouse through `positions`.
+    pub fn stroke(&self, positions: &[(i32, i32)]) {
+        self.pointer_actions(&stroke(positions));
     }
 
-    /// The same with a key held down.
-    pub fn stroke_with(&self, held: &str, places: &[(i32, i32)]) {
-        self.hold(held, true);
-        self.stroke(places);
-        self.hold(held, false);
+    /// Like [`Page::stroke`], with a key held down.
+    pub fn stroke_with(&self, held: &str, positions: &[(i32, i32)]) {
+        self.set_key_down(held, true);
+        self.stroke(positions);
+        self.set_key_down(held, false);
     }
 
-    fn hold(&self, name: &str, down: bool) {
+    fn set_key_down(&self, name: &str, down: bool) {
         let action = json!({ "type": if down { "keyDown" } else { "keyUp" }, "value": key(name) });
         self.post("actions", &json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": [action] }] }));
     }
 
-    /// Turns the wheel by pixels, with the control key or without.
-    pub fn wheel(&self, place: (i32, i32), by: i32, control: bool) {
-        let turn =
-            json!({ "type": "scroll", "x": place.0, "y": place.1, "deltaX": 0, "deltaY": by, "origin": "viewport" });
+    /// Scrolls the wheel by `by` pixels, optionally with Control held down.
+    pub fn wheel(&self, position: (i32, i32), by: i32, control: bool) {
+        let turn = json!({ "type": "scroll", "x": position.0, "y": position.1, "deltaX": 0, "deltaY": by, "origin": "viewport" });
         if control {
-            self.hold("Control", true);
+            self.set_key_down("Control", true);
         }
         self.post("actions", &json!({ "actions": [{ "type": "wheel", "id": "wheel", "actions": [turn] }] }));
         if control {
-            self.hold("Control", false);
+            self.set_key_down("Control", false);
         }
     }
 
-    /// A finger along places.
-    pub fn swipe(&self, places: &[(i32, i32)]) {
-        self.post("actions", &json!({ "actions": [finger("finger", &stroke(places))] }));
+    /// Moves a finger through `positions`. A single position is a tap.
+    pub fn swipe(&self, positions: &[(i32, i32)]) {
+        self.post("actions", &json!({ "actions": [touch_actions("finger", &stroke(positions))] }));
     }
 
-    /// A finger that rests for a second.
-    pub fn long_press(&self, place: (i32, i32)) {
+    /// Touches a point for one second.
+    pub fn long_press(&self, position: (i32, i32)) {
         let rest = json!({ "type": "pause", "duration": 1000 });
         let [down, up] = ["pointerDown", "pointerUp"].map(|kind| json!({ "type": kind, "button": 0 }));
-        self.post("actions", &json!({ "actions": [finger("finger", &[move_to(place, 0), down, rest, up])] }));
+        self.post("actions", &json!({ "actions": [touch_actions("finger", &[move_to(position, 0), down, rest, up])] }));
     }
 
-    /// Two fingers beside a place, from so far off to so far off.
+    /// Moves two fingers, left and right of `middle`, from the distance `from` to the distance `to`.
     pub fn pinch(&self, middle: (i32, i32), from: i32, to: i32) {
         let side = |way: i32| stroke(&[from, to].map(|off| (middle.0 + way * off, middle.1)));
-        self.post("actions", &json!({ "actions": [finger("left", &side(-1)), finger("right", &side(1))] }));
+        self.post(
+            "actions",
+            &json!({ "actions": [touch_actions("left", &side(-1)), touch_actions("right", &side(1))] }),
+        );
     }
 
-    /// Runs the body of a function in the page: the last resort.
+    /// Runs a JavaScript function body in the page. Prefer the other methods, which behave like a user.
     #[track_caller]
-    pub fn run(&self, script: &str) -> Value {
+    pub fn run_js(&self, script: &str) -> Value {
         self.post("execute/sync", &json!({ "script": script, "args": [] }))
     }
 
-    /// The same for a function that answers its last argument, a callback.
+    /// Like [`Page::run_js`], for a script that passes its result to its last argument, a callback.
     #[track_caller]
-    pub fn run_async(&self, script: &str) -> Value {
+    pub fn run_js_async(&self, script: &str) -> Value {
         self.post("execute/async", &json!({ "script": script, "args": [] }))
     }
 
-    // Keeping.
+    // Artifacts.
 
-    /// A picture of what is in the window, as target/e2e/<name>.png.
+    /// Saves a screenshot as `target/e2e/<name>.png`.
     pub fn screenshot(&self, name: &str) {
-        let picture = self.session.get("screenshot").expect("a page can be pictured");
-        let bytes = STANDARD.decode(picture.as_str().unwrap_or_default()).expect("a picture comes as base64");
-        fs::write(pictures().join(format!("{name}.png")), bytes).expect("a picture can be written");
+        let screenshot = self.session.get("screenshot").expect("a page can be pictured");
+        let bytes = STANDARD.decode(screenshot.as_str().unwrap_or_default()).expect("a picture comes as base64");
+        fs::write(screenshot_folder().join(format!("{name}.png")), bytes).expect("a picture can be written");
     }
 
-    /// What the page complained of since the last look: errors, refused files, breaches of the policy.
-    pub fn complaints(&self) -> Vec<String> {
+    /// Returns the console errors since the last call, including failed requests and CSP violations.
+    pub fn console_errors(&self) -> Vec<String> {
         let log = self.session.post("se/log", &json!({ "type": "browser" })).unwrap_or_default();
         let entries = log.as_array().cloned().unwrap_or_default();
         let severe = entries.iter().filter(|entry| entry["level"] == "SEVERE");
         severe.map(|entry| entry["message"].as_str().unwrap_or_default().to_string()).collect()
     }
 
-    // Beneath the words.
+    // Implementation.
 
-    fn wait<T>(&self, mut look: impl FnMut() -> Option<T>) -> Option<T> {
+    fn wait<T>(&self, mut probe: impl FnMut() -> Option<T>) -> Option<T> {
         let started = Instant::now();
-        let deadline = started + self.patience;
+        let deadline = started + self.timeout;
         loop {
-            if let Some(found) = look() {
+            if let Some(found) = probe() {
                 return Some(found);
             }
             if Instant::now() > deadline {
@@ -411,15 +419,17 @@ impl Page {
         }
     }
 
-    fn try_all(&self, role: &str) -> Result<Vec<Thing<'_>>, String> {
-        let document = self.session.tool("DOM.getDocument", &json!({ "depth": 0 }))?;
+    fn try_all(&self, role: &str) -> Result<Vec<Element<'_>>, String> {
+        let document = self.session.cdp("DOM.getDocument", &json!({ "depth": 0 }))?;
         let root = &document["root"]["backendNodeId"];
-        let tree = self.session.tool("Accessibility.queryAXTree", &json!({ "backendNodeId": root, "role": role }))?;
+        let tree = self.session.cdp("Accessibility.queryAXTree", &json!({ "backendNodeId": root, "role": role }))?;
         let nodes = tree["nodes"].as_array().cloned().unwrap_or_default();
         let shown = nodes.into_iter().filter(|node| node["ignored"] != json!(true));
-        // White space around a label's words is heard by nobody, and browsers differ in it.
+        // Browsers differ in the white space around a name, and screen readers ignore it.
         let name = |node: &Value| node["name"]["value"].as_str().unwrap_or_default().trim().to_string();
-        Ok(shown.map(|node| Thing { page: self, name: name(&node), node: node["backendDOMNodeId"].clone() }).collect())
+        Ok(shown
+            .map(|node| Element { page: self, name: name(&node), node: node["backendDOMNodeId"].clone() })
+            .collect())
     }
 
     #[track_caller]
@@ -428,17 +438,17 @@ impl Page {
     }
 
     #[track_caller]
-    fn tool(&self, command: &str, params: &Value) -> Value {
-        self.session.tool(command, params).unwrap_or_else(|error| panic!("{command} {params}: {error}"))
+    fn cdp(&self, command: &str, params: &Value) -> Value {
+        self.session.cdp(command, params).unwrap_or_else(|error| panic!("{command} {params}: {error}"))
     }
 
-    fn point(&self, actions: &[Value]) {
+    fn pointer_actions(&self, actions: &[Value]) {
         let pointer = json!({ "type": "pointer", "id": "pointer", "actions": actions });
         self.post("actions", &json!({ "actions": [pointer] }));
     }
 }
 
-impl Thing<'_> {
+impl Element<'_> {
     pub fn click(&self) {
         self.try_click().unwrap_or_else(|error| panic!("\"{}\" cannot be clicked: {error}", self.name));
     }
@@ -472,103 +482,103 @@ impl Thing<'_> {
         self.script(script) == json!(true)
     }
 
-    /// Left, top, width and height in the window.
-    pub fn place(&self) -> [f64; 4] {
-        let place = self.script("const r = arguments[0].getBoundingClientRect(); return [r.x, r.y, r.width, r.height]");
-        [0, 1, 2, 3].map(|index| place[index].as_f64().unwrap_or_default())
+    /// Returns left, top, width and height, relative to the window.
+    pub fn bounds(&self) -> [f64; 4] {
+        let rect = self.script("const r = arguments[0].getBoundingClientRect(); return [r.x, r.y, r.width, r.height]");
+        [0, 1, 2, 3].map(|index| rect[index].as_f64().unwrap_or_default())
     }
 
     pub fn centre(&self) -> (i32, i32) {
-        let [left, top, width, height] = self.place();
+        let [left, top, width, height] = self.bounds();
         ((left + width / 2.0) as i32, (top + height / 2.0) as i32)
     }
 
     fn try_click(&self) -> Result<(), String> {
-        self.page.session.post(&format!("element/{}/click", self.element()?), &json!({})).map(drop)
+        self.page.session.post(&format!("element/{}/click", self.webdriver_id()?), &json!({})).map(drop)
     }
 
-    /// The browser's tools and WebDriver name an element differently; the page itself hands it over.
-    fn element(&self) -> Result<String, String> {
+    /// Converts the DevTools node id into a WebDriver element id, by passing the element through a global variable.
+    fn webdriver_id(&self) -> Result<String, String> {
         let session = &self.page.session;
-        let object = session.tool("DOM.resolveNode", &json!({ "backendNodeId": self.node }))?;
+        let object = session.cdp("DOM.resolveNode", &json!({ "backendNodeId": self.node }))?;
         let hand_over = json!({
             "objectId": object["object"]["objectId"], "functionDeclaration": "function () { window.__found = this }",
         });
-        session.tool("Runtime.callFunctionOn", &hand_over)?;
+        session.cdp("Runtime.callFunctionOn", &hand_over)?;
         let take = json!({ "script": "return window.__found", "args": [] });
-        let element = session.post("execute/sync", &take)?;
-        Ok(element[ELEMENT].as_str().ok_or("it is no element")?.to_string())
+        let webdriver_id = session.post("execute/sync", &take)?;
+        Ok(webdriver_id[ELEMENT_KEY].as_str().ok_or("it is no element")?.to_string())
     }
 
     #[track_caller]
     fn command(&self, command: &str, body: &Value) -> Value {
-        self.page.post(&format!("element/{}/{command}", self.there()), body)
+        self.page.post(&format!("element/{}/{command}", self.expect_id()), body)
     }
 
     #[track_caller]
     fn script(&self, script: &str) -> Value {
-        self.page.post("execute/sync", &json!({ "script": script, "args": [{ ELEMENT: self.there() }] }))
+        self.page.post("execute/sync", &json!({ "script": script, "args": [{ ELEMENT_KEY: self.expect_id() }] }))
     }
 
     #[track_caller]
-    fn there(&self) -> String {
-        self.element().unwrap_or_else(|error| panic!("\"{}\" is gone: {error}", self.name))
+    fn expect_id(&self) -> String {
+        self.webdriver_id().unwrap_or_else(|error| panic!("\"{}\" is gone: {error}", self.name))
     }
 }
 
-/// "n3, …" is any name that begins so.
-fn is_called(name: &str, wanted: &str) -> bool {
+/// A `wanted` name that ends in "…" matches as a prefix.
+fn name_matches(name: &str, wanted: &str) -> bool {
     name == wanted || wanted.strip_suffix('…').is_some_and(|beginning| name.starts_with(beginning))
 }
 
 impl Drop for Page {
     fn drop(&mut self) {
-        let complaints = self.complaints();
+        let console_errors = self.console_errors();
         if thread::panicking() {
-            if let Ok(picture) = self.session.get("screenshot")
-                && let Ok(bytes) = STANDARD.decode(picture.as_str().unwrap_or_default())
+            if let Ok(screenshot) = self.session.get("screenshot")
+                && let Ok(bytes) = STANDARD.decode(screenshot.as_str().unwrap_or_default())
             {
-                let file = failure_picture();
+                let file = failure_screenshot();
                 let _ = fs::write(&file, bytes);
                 eprintln!("the page as it was: {}", file.display());
             }
-            for complaint in complaints {
-                eprintln!("the page complained: {complaint}");
+            for error in console_errors {
+                eprintln!("the page complained: {error}");
             }
-        } else if !self.complaints_expected && !complaints.is_empty() {
+        } else if !self.expects_console_errors && !console_errors.is_empty() {
             let mut text = String::from("the page complained:");
-            for complaint in complaints {
-                let _ = write!(text, "\n  {complaint}");
+            for error in console_errors {
+                let _ = write!(text, "\n  {error}");
             }
             panic!("{text}");
         }
     }
 }
 
-fn failure_picture() -> PathBuf {
+fn failure_screenshot() -> PathBuf {
     let test = thread::current().name().unwrap_or("test").replace("::", "-");
-    pictures().join(format!("failed-{test}.png"))
+    screenshot_folder().join(format!("failed-{test}.png"))
 }
 
-fn stroke(places: &[(i32, i32)]) -> Vec<Value> {
-    let mut actions = vec![move_to(places[0], 0), json!({ "type": "pointerDown", "button": 0 })];
-    for pair in places.windows(2) {
+fn stroke(positions: &[(i32, i32)]) -> Vec<Value> {
+    let mut actions = vec![move_to(positions[0], 0), json!({ "type": "pointerDown", "button": 0 })];
+    for pair in positions.windows(2) {
         let middle = ((pair[0].0 + pair[1].0) / 2, (pair[0].1 + pair[1].1) / 2);
-        actions.extend([middle, pair[1]].map(|place| move_to(place, 40)));
+        actions.extend([middle, pair[1]].map(|position| move_to(position, 40)));
     }
     actions.push(json!({ "type": "pointerUp", "button": 0 }));
     actions
 }
 
-fn finger(id: &str, actions: &[Value]) -> Value {
+fn touch_actions(id: &str, actions: &[Value]) -> Value {
     json!({ "type": "pointer", "id": id, "parameters": { "pointerType": "touch" }, "actions": actions })
 }
 
-fn move_to(place: (i32, i32), milliseconds: u32) -> Value {
-    json!({ "type": "pointerMove", "x": place.0, "y": place.1, "duration": milliseconds, "origin": "viewport" })
+fn move_to(position: (i32, i32), milliseconds: u32) -> Value {
+    json!({ "type": "pointerMove", "x": position.0, "y": position.1, "duration": milliseconds, "origin": "viewport" })
 }
 
-/// WebDriver has a private code point for each key that is no character.
+/// Returns WebDriver's value for a key. Special keys have private-use code points.
 fn key(name: &str) -> String {
     let code = match name {
         "Space" => return " ".into(),

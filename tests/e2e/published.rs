@@ -8,16 +8,16 @@ use catalogue::{OPENING, SYSTEMS};
 use crate::site::dist;
 
 /// The most that a visitor downloads, gzipped, until the first scenario plays. The fonts have a budget of their own.
-const FIRST_LOAD: usize = 1_300_000;
+const FIRST_LOAD_BUDGET_BYTES: usize = 1_300_000;
 /// gzip is deflate with a header of ten bytes and a trailer of eight.
-const GZIP_FRAME: usize = 18;
+const GZIP_OVERHEAD_BYTES: usize = 18;
 
-fn gzipped(file: &Path) -> usize {
+fn gzipped_size(file: &Path) -> usize {
     let bytes = fs::read(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
-    miniz_oxide::deflate::compress_to_vec(&bytes, 9).len() + GZIP_FRAME
+    miniz_oxide::deflate::compress_to_vec(&bytes, 9).len() + GZIP_OVERHEAD_BYTES
 }
 
-fn within(folder: &Path) -> Vec<PathBuf> {
+fn list_folder(folder: &Path) -> Vec<PathBuf> {
     let files = fs::read_dir(folder).unwrap_or_else(|error| panic!("{}: {error}", folder.display()));
     files.flatten().map(|file| file.path()).collect()
 }
@@ -25,31 +25,35 @@ fn within(folder: &Path) -> Vec<PathBuf> {
 #[test]
 #[ignore = "needs the published site: `cargo xtask e2e --published`"]
 fn the_first_scenario_plays_within_the_download_budget() {
-    let built = within(&dist().join("built"));
+    let built = list_folder(&dist().join("built"));
     let [built] = &built[..] else { panic!("there is one build: {built:?}") };
     let is_wasm = |path: &&PathBuf| path.extension().is_some_and(|kind| kind == "wasm");
-    let mut opening: Vec<PathBuf> = within(&dist()).into_iter().filter(|path| path.is_file()).collect();
-    let page = gzipped(opening.iter().find(is_wasm).expect("the page's wasm"));
+    let mut opening: Vec<PathBuf> = list_folder(&dist()).into_iter().filter(|path| path.is_file()).collect();
+    let page = gzipped_size(opening.iter().find(is_wasm).expect("the page's wasm"));
     for system in SYSTEMS {
-        let wasm = page + gzipped(&built.join(format!("{}_bg.wasm", system.name())));
-        assert!(wasm <= FIRST_LOAD, "the wasm of the page and of {} is {wasm} bytes gzipped", system.name());
+        let wasm = page + gzipped_size(&built.join(format!("{}_bg.wasm", system.name())));
+        assert!(
+            wasm <= FIRST_LOAD_BUDGET_BYTES,
+            "the wasm of the page and of {} is {wasm} bytes gzipped",
+            system.name()
+        );
     }
     let (system, _) = OPENING;
     let worker = ["start-worker.js".to_owned(), format!("{system}.js"), format!("{system}_bg.wasm")];
     opening.extend(worker.map(|file| built.join(file)));
-    let all: usize = opening.iter().map(|file| gzipped(file)).sum();
+    let all: usize = opening.iter().map(|file| gzipped_size(file)).sum();
     println!("the opening plays after {all} bytes");
-    assert!(all <= FIRST_LOAD);
+    assert!(all <= FIRST_LOAD_BUDGET_BYTES);
 }
 
-/// Two families in all weights, and no more than the Latin letters.
-const LETTERS: u64 = 90_000;
+/// Two families in all weights, with only the Latin subset.
+const FONT_BUDGET_BYTES: u64 = 90_000;
 
 #[test]
 #[ignore = "needs the published site: `cargo xtask e2e --published`"]
-fn letters_are_few() {
-    let fonts = within(&dist().join("fonts")).into_iter();
+fn fonts_are_within_their_budget() {
+    let fonts = list_folder(&dist().join("fonts")).into_iter();
     let sizes = fonts.filter(|file| file.extension().is_some_and(|kind| kind == "woff2"));
     let bytes: u64 = sizes.map(|file| file.metadata().map_or(0, |data| data.len())).sum();
-    assert!(bytes > 0 && bytes <= LETTERS, "{bytes} bytes of letters, more than {LETTERS}");
+    assert!(bytes > 0 && bytes <= FONT_BUDGET_BYTES, "{bytes} bytes of letters, more than {FONT_BUDGET_BYTES}");
 }

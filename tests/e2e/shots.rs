@@ -1,27 +1,27 @@
-//! Pictures for whoever works on the page: `cargo xtask shots`.
+//! Screenshots for reviewing the design: `cargo xtask shots`.
 
 use std::{env, thread, time::Duration};
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
-/// Long enough for the page to have drawn something worth a look.
-const SETTLES: Duration = Duration::from_millis(1500);
+/// Long enough for the page to load and draw.
+const SETTLE_TIME: Duration = Duration::from_millis(1500);
 
 #[test]
 #[ignore = "judges nothing: `cargo xtask shots`"]
 fn pictures() {
     let address = env::var("NETSPLIT_SHOTS").unwrap_or_default();
-    for (size, view) in [("desktop", View::DESKTOP), ("phone", View::PHONE)] {
+    for (size, view) in [("desktop", Device::DESKTOP), ("phone", Device::PHONE)] {
         let page = Page::open_at(view, &address);
-        thread::sleep(SETTLES);
+        thread::sleep(SETTLE_TIME);
         page.screenshot(&format!("{size}-light"));
-        page.look(view.dark());
-        thread::sleep(SETTLES / 3);
+        page.emulate(view.dark());
+        thread::sleep(SETTLE_TIME / 3);
         page.screenshot(&format!("{size}-dark"));
     }
 }
 
-/// Instants at which a person can see whether the drawing says what it should: a name, and a script that ends there.
+/// Scenes that stress the drawing, each as a name and a script that ends at the moment to capture.
 const SCENES: &[(&str, &str)] = &[
     ("votes", "system zab\noption jitter on\nrun 3ms"),
     ("final-wait", "system zab\nrun 114ms"),
@@ -101,32 +101,32 @@ const SCENES: &[(&str, &str)] = &[
     ),
 ];
 
-/// How others see it: in shades of grey, and without telling red from green.
-const EYES: [(&str, &str); 2] = [("grey", "achromatopsia"), ("deuteranopia", "deuteranopia")];
+/// The file suffix and the DevTools name of each emulated deficiency.
+const VISION_DEFICIENCIES: [(&str, &str); 2] = [("grey", "achromatopsia"), ("deuteranopia", "deuteranopia")];
 
 #[test]
 #[ignore = "judges nothing: `cargo xtask shots --scenes`"]
 fn pictures_of_scenes() {
     let wanted = env::var("NETSPLIT_SHOTS").unwrap_or_default();
     for (name, text) in SCENES.iter().filter(|(name, _)| name.contains(&wanted)) {
-        for (size, view) in [("desktop", View::DESKTOP), ("phone", View::PHONE)] {
+        for (size, view) in [("desktop", Device::DESKTOP), ("phone", Device::PHONE)] {
             let page = Page::open_script(view, text);
-            thread::sleep(SETTLES);
+            thread::sleep(SETTLE_TIME);
             page.screenshot(&format!("{name}-{size}-light"));
-            if !view.phone {
-                // The drawer leaves the stage less room.
+            if !view.is_phone {
+                // Also capture the narrower stage next to the drawer.
                 page.press("6");
-                thread::sleep(SETTLES);
+                thread::sleep(SETTLE_TIME);
                 page.screenshot(&format!("{name}-{size}-drawer"));
                 page.press("6");
             }
-            for (eyes, deficiency) in EYES.into_iter().filter(|_| !view.phone) {
-                page.eyes(deficiency);
-                page.screenshot(&format!("{name}-{size}-{eyes}"));
+            for (suffix, deficiency) in VISION_DEFICIENCIES.into_iter().filter(|_| !view.is_phone) {
+                page.emulate_vision(deficiency);
+                page.screenshot(&format!("{name}-{size}-{suffix}"));
             }
-            page.eyes("none");
-            page.look(view.dark());
-            thread::sleep(SETTLES / 3);
+            page.emulate_vision("none");
+            page.emulate(view.dark());
+            thread::sleep(SETTLE_TIME / 3);
             page.screenshot(&format!("{name}-{size}-dark"));
         }
     }

@@ -7,11 +7,11 @@ use std::{
     thread,
 };
 
-/// Not the root: the page must work wherever a host puts it.
-const BELOW: &str = "/some/where/";
+/// Not the root, because the site must work under any path.
+const BASE_PATH: &str = "/some/where/";
 
-/// What `netsplit open` serves beside the page when it is called with a file.
-const GIVEN: (&str, &[u8]) = ("given/an incident.txt", b"system replication\nc1 put x 17\nrun 2s\n");
+/// The extra file that `netsplit open FILE` would serve.
+const GIVEN_FILE: (&str, &[u8]) = ("given/an incident.txt", b"system replication\nc1 put x 17\nrun 2s\n");
 
 pub fn dist() -> PathBuf {
     let dist = Path::new(env!("CARGO_MANIFEST_DIR")).join(env::var("NETSPLIT_DIST").unwrap_or("dist".to_owned()));
@@ -35,12 +35,12 @@ pub struct Site {
 impl Site {
     /// Serves until the process ends.
     pub fn start() -> Site {
-        let mut site = netsplit::site_server::Site::of(&dist()).expect("dist/ can be read");
-        site.add(GIVEN.0.to_owned(), GIVEN.1).expect("memory takes it");
+        let mut site = netsplit::site_server::Site::from_folder(&dist()).expect("dist/ can be read");
+        site.add(GIVEN_FILE.0.to_owned(), GIVEN_FILE.1).expect("memory takes it");
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
         let port = listener.local_addr().expect("a bound socket has an address").port();
-        thread::spawn(move || site.serve(listener, BELOW));
+        thread::spawn(move || site.serve(listener, BASE_PATH));
         let origin = format!("http://127.0.0.1:{port}");
-        Site { address: format!("{origin}{BELOW}"), origin }
+        Site { address: format!("{origin}{BASE_PATH}"), origin }
     }
 }

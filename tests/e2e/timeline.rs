@@ -1,12 +1,12 @@
-//! The dock and the drawer: bars are dragged, branches switched, the trace is filtered, drawn and asked.
+//! The timeline and the drawer: editing faults, switching branches, and browsing the trace.
 
 use std::{thread, time::Duration};
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
-/// A partition that is healed, its whole course known, standing at its beginning.
-fn partitioned(view: View) -> Page {
-    let page = Page::open_at(view, "#replication/two_primaries").patient(40);
+/// Opens a run with a healed partition, waits until it is computed, and pauses near its start.
+fn open_partitioned_run(view: Device) -> Page {
+    let page = Page::open_at(view, "#replication/two_primaries").with_timeout_secs(40);
     page.wait_until("the run is known", |page| page.has("button", "partition n1 c1 | n2 n3 c2, …"));
     if page.has("button", "Pause") {
         page.press("Space");
@@ -17,13 +17,13 @@ fn partitioned(view: View) -> Page {
 
 fn bar(page: &Page) -> (String, [f64; 4]) {
     let bar = page.find("button", "partition n1 c1 | n2 n3 c2, …");
-    (bar.name.clone(), bar.place())
+    (bar.name.clone(), bar.bounds())
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_fault_is_dragged_by_the_mouse_and_taken_back() {
-    let page = partitioned(View::DESKTOP);
+fn a_fault_is_dragged_and_the_edit_undone() {
+    let page = open_partitioned_run(Device::DESKTOP);
     let (before, [left, top, width, height]) = bar(&page);
     let middle = ((left + width / 2.0) as i32, (top + height / 2.0) as i32);
     page.drag(middle, (middle.0 + 60, middle.1));
@@ -33,7 +33,7 @@ fn a_fault_is_dragged_by_the_mouse_and_taken_back() {
     page.click("button", "Undo");
     page.wait_until("it is where it was", |page| bar(page).0 == before);
 
-    // By its end: longer.
+    // Dragging the end resizes the fault.
     let end = ((left + width - 3.0) as i32, middle.1);
     page.drag(end, (end.0 - 80, end.1));
     page.wait_until("it ends sooner", |page| bar(page).0 != before);
@@ -41,8 +41,8 @@ fn a_fault_is_dragged_by_the_mouse_and_taken_back() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_fault_is_moved_and_taken_out_by_keyboard() {
-    let page = partitioned(View::DESKTOP);
+fn a_fault_is_moved_and_removed_by_keyboard() {
+    let page = open_partitioned_run(Device::DESKTOP);
     let (before, _) = bar(&page);
     page.find("button", "partition n1 c1 | n2 n3 c2, …").focus();
     page.press("ArrowRight");
@@ -52,7 +52,7 @@ fn a_fault_is_moved_and_taken_out_by_keyboard() {
     page.find("button", "partition n1 c1 | n2 n3 c2, …").focus();
     page.press("Delete");
     page.wait_until("it is gone", |page| !page.has("button", "partition n1 c1 | n2 n3 c2, …"));
-    // Branches are in the dock now, and in the drawer with what differs.
+    // The edits created branches, which the drawer can compare.
     page.press("7");
     page.click("button", "Differences");
     page.wait_for_text("First difference");
@@ -63,48 +63,48 @@ fn a_fault_is_moved_and_taken_out_by_keyboard() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_picked_fault_is_let_go_of_and_taken_out() {
-    let page = partitioned(View::DESKTOP);
+fn a_selected_fault_is_deselected_or_removed() {
+    let page = open_partitioned_run(Device::DESKTOP);
     let [left, top, width, height] = bar(&page).1;
     let middle = ((left + width / 2.0) as i32, (top + height / 2.0) as i32);
-    let is_picked = |page: &Page| page.has("button", "Remove this fault");
-    let pick = || {
+    let is_selected = |page: &Page| page.has("button", "Remove this fault");
+    let select = || {
         page.click_at(middle);
-        page.wait_until("it is picked out", is_picked);
+        page.wait_until("it is picked out", is_selected);
     };
-    let is_let_go = || page.wait_until("it is let go of", |page| !is_picked(page));
-    pick();
+    let wait_for_deselection = || page.wait_until("it is let go of", |page| !is_selected(page));
+    select();
     page.screenshot("timeline-7-a-picked-fault");
     page.press("Escape");
-    is_let_go();
-    pick();
+    wait_for_deselection();
+    select();
     page.click_at(middle);
-    is_let_go();
-    pick();
+    wait_for_deselection();
+    select();
     page.click_at((500, 500));
-    is_let_go();
-    pick();
+    wait_for_deselection();
+    select();
     page.press("Delete");
     page.wait_until("it is taken out", |page| !page.has("button", "partition n1 c1 | n2 n3 c2, …"));
-    assert!(!is_picked(&page));
+    assert!(!is_selected(&page));
     page.press("Control+z");
     page.wait_for_text("Undone");
     page.wait_until("it is back", |page| page.has("button", "partition n1 c1 | n2 n3 c2, …"));
-    pick();
+    select();
     page.click("button", "B without …");
-    is_let_go();
+    wait_for_deselection();
     page.click("button", "A original");
     page.wait_until("it is there again", |page| page.has("button", "partition n1 c1 | n2 n3 c2, …"));
-    pick();
+    select();
     page.go("#replication/available_under_partition");
-    is_let_go();
+    wait_for_deselection();
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn branches_have_lanes_in_a_dock_that_keeps_its_height() {
-    let page = partitioned(View::DESKTOP);
-    let height = || page.run("return document.querySelector('.dock').offsetHeight").as_f64();
+    let page = open_partitioned_run(Device::DESKTOP);
+    let height = || page.run_js("return document.querySelector('.dock').offsetHeight").as_f64();
     let before = height();
     for (node, key, name) in [("n3", "z", "B n3 is paused"), ("n2", "k", "C n2 crashes"), ("n1", "z", "D n1 is paused")]
     {
@@ -116,7 +116,7 @@ fn branches_have_lanes_in_a_dock_that_keeps_its_height() {
         page.click("button", "A original");
     }
     for name in ["A original", "B n3 is paused", "C n2 crashes", "D n1 is paused"] {
-        let [_, top, _, height] = page.find("button", name).place();
+        let [_, top, _, height] = page.find("button", name).bounds();
         assert!(top + height <= 900.0, "{name} is in sight");
     }
     page.screenshot("timeline-8-branches");
@@ -126,7 +126,7 @@ fn branches_have_lanes_in_a_dock_that_keeps_its_height() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_branch_is_named_by_keyboard() {
-    let page = partitioned(View::DESKTOP);
+    let page = open_partitioned_run(Device::DESKTOP);
     page.press("7");
     page.find("button", "Rename branch A").focus();
     page.press("Enter");
@@ -146,8 +146,8 @@ fn a_branch_is_named_by_keyboard() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_was_typed_over_a_script_is_kept() {
-    let page = partitioned(View::DESKTOP);
+fn a_script_draft_is_kept() {
+    let page = open_partitioned_run(Device::DESKTOP);
     page.press("6");
     let script = page.find("textbox", "Script of this branch").value();
     page.fill("textbox", "Script of this branch", &format!("{script}crsh n1\n"));
@@ -168,10 +168,10 @@ fn what_was_typed_over_a_script_is_kept() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_newest_sentence_is_in_sight_until_somebody_scrolls() {
-    let page = partitioned(View { height: 640, ..View::DESKTOP });
-    let in_sight = |page: &Page| {
-        page.run(
+fn the_newest_sentence_stays_visible_until_the_user_scrolls() {
+    let page = open_partitioned_run(Device { height: 640, ..Device::DESKTOP });
+    let is_visible = |page: &Page| {
+        page.run_js(
             "const all = document.querySelector('.sentences').getBoundingClientRect(); \
              const newest = document.querySelector('.sentences li:last-child').getBoundingClientRect(); \
              return newest.top >= all.top - 1 && newest.bottom <= all.bottom + 1",
@@ -181,24 +181,24 @@ fn the_newest_sentence_is_in_sight_until_somebody_scrolls() {
     page.wait_until("it plays on", |page| page.has("button", "Pause"));
     page.press("Space");
     let sentences = "document.querySelector('.sentences')";
-    assert!(page.run(&format!("return {sentences}.scrollHeight > {sentences}.clientHeight")) == true);
-    page.wait_until("the newest is in sight", in_sight);
+    assert!(page.run_js(&format!("return {sentences}.scrollHeight > {sentences}.clientHeight")) == true);
+    page.wait_until("the newest is in sight", is_visible);
     page.screenshot("timeline-9-the-newest-sentence");
-    page.run(&format!("{sentences}.scrollTop = -60"));
+    page.run_js(&format!("{sentences}.scrollTop = -60"));
     page.press("ArrowLeft");
     page.press("ArrowRight");
-    assert!(!in_sight(&page), "it stays where somebody scrolled to");
-    page.run(&format!("{sentences}.scrollTop = 0"));
-    assert!(in_sight(&page));
+    assert!(!is_visible(&page), "it stays where somebody scrolled to");
+    page.run_js(&format!("{sentences}.scrollTop = 0"));
+    assert!(is_visible(&page));
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_timeline_seeks_steps_and_measures() {
-    let page = partitioned(View::DESKTOP);
+    let page = open_partitioned_run(Device::DESKTOP);
     let slider = page.find("slider", "Timeline");
-    let [left, top, width, _] = slider.place();
-    let at = |share: f64| ((left + width * share) as i32, (top + 8.0) as i32);
+    let [left, top, width, _] = slider.bounds();
+    let at = |fraction: f64| ((left + width * fraction) as i32, (top + 8.0) as i32);
     let before = page.clock();
     page.click_at(at(0.5));
     page.wait_until("the clock went there", |page| page.clock() != before);
@@ -219,31 +219,30 @@ fn the_timeline_seeks_steps_and_measures() {
     page.screenshot("timeline-3-measured");
     page.press("m");
     page.wait_until("the cursors are gone", |page| !page.text().contains("messages,"));
-    // Over a fault's bar it measures as well, and a cursor is taken again.
+    // Measuring also works over a fault's bar, and a cursor can be dragged again.
     let (before, [left, top, width, height]) = bar(&page);
-    let over = |share: f64| ((left + width * share) as i32, (top + height / 2.0) as i32);
+    let over = |fraction: f64| ((left + width * fraction) as i32, (top + height / 2.0) as i32);
     page.press("m");
     page.drag(over(0.2), over(0.6));
     page.wait_for_text("messages,");
-    let measured = || page.run("return document.querySelector('.measured span').textContent");
+    let measured = || page.run_js("return document.querySelector('.measured span').textContent");
     let first = measured();
     page.drag(over(0.6), over(0.9));
     page.wait_until("the second cursor was carried", |_| measured() != first);
     assert_eq!(bar(&page).0, before, "the fault stays where it is");
     page.press("Escape");
     page.wait_until("the cursors are gone", |page| !page.text().contains("messages,"));
-    // By keyboard the second cursor goes with the playhead.
+    // With the keyboard, the second cursor follows the playhead.
     page.press("m");
     page.press("Shift+ArrowRight");
     page.wait_for_text("messages,");
     page.press("m");
 }
 
-/// Without a keyboard: from the menu.
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn axis_measuring_and_run_until_are_within_reach_of_the_thumb() {
-    let page = partitioned(View::PHONE);
+fn scale_measuring_and_run_until_are_in_the_phone_menu() {
+    let page = open_partitioned_run(Device::PHONE);
     let pressed = |page: &Page, name: &str| {
         page.click("button", "Menu");
         let pressed = page.find("button", name).attribute("aria-pressed");
@@ -252,7 +251,7 @@ fn axis_measuring_and_run_until_are_within_reach_of_the_thumb() {
     assert!(!pressed(&page, "Linear"));
     page.screenshot("timeline-phone-1-menu");
     for name in ["Stretched", "Linear", "Measure"] {
-        let [_, _, width, height] = page.find("button", name).place();
+        let [_, _, width, height] = page.find("button", name).bounds();
         assert!(width >= 44.0 && height >= 44.0, "{name}: {width} by {height}");
     }
     page.click("button", "Linear");
@@ -262,15 +261,15 @@ fn axis_measuring_and_run_until_are_within_reach_of_the_thumb() {
     assert!(!pressed(&page, "Measure"));
     page.click("button", "Measure");
     page.wait_for_text("Drag over the timeline to measure.");
-    page.fits();
-    let [left, top, width, height] = page.find("slider", "Timeline").place();
-    let place = |share: f64| ((left + width * share) as i32, (top + height + 24.0) as i32);
+    page.assert_fits_width();
+    let [left, top, width, height] = page.find("slider", "Timeline").bounds();
+    let place = |fraction: f64| ((left + width * fraction) as i32, (top + height + 24.0) as i32);
     page.swipe(&[place(0.2), place(0.4), place(0.8)]);
     page.wait_for_text("messages,");
     page.screenshot("timeline-phone-2-measured");
-    page.look(View::PHONE.dark());
+    page.emulate(Device::PHONE.dark());
     page.screenshot("timeline-phone-2-measured-dark");
-    page.look(View::PHONE);
+    page.emulate(Device::PHONE);
     assert!(pressed(&page, "Measure"));
     page.click("button", "Measure");
     page.wait_until("the cursors are gone", |page| !page.text().contains("messages,"));
@@ -283,18 +282,18 @@ fn axis_measuring_and_run_until_are_within_reach_of_the_thumb() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn events_are_filtered_and_gone_to() {
-    let page = partitioned(View::DESKTOP);
+fn events_are_filtered_and_clicking_one_seeks() {
+    let page = open_partitioned_run(Device::DESKTOP);
     page.press("3");
     page.wait_until("the trace is read", |page| !page.all("option").is_empty() && !page.text().contains("Loading …"));
     page.fill("searchbox", "Filter events", "promote");
     page.wait_until("few are left", |page| {
-        let counted = page.run("return document.querySelector('.events .caption').textContent.match(/\\d+/g)");
+        let counted = page.run_js("return document.querySelector('.events .caption').textContent.match(/\\d+/g)");
         let count = |nth: usize| counted[nth].as_str().and_then(|count| count.parse::<u32>().ok()).unwrap_or(0);
         (1..count(1)).contains(&count(0))
     });
     let before = page.clock();
-    page.run("document.querySelector('.event').click()");
+    page.run_js("document.querySelector('.event').click()");
     page.wait_until("the clock went there", |page| page.clock() != before);
     page.wait_for_text("Why?");
     page.screenshot("timeline-4-events");
@@ -302,8 +301,8 @@ fn events_are_filtered_and_gone_to() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_diagram_selects_what_is_clicked() {
-    let page = partitioned(View::DESKTOP);
+fn the_diagram_selects_events_by_keyboard_and_click() {
+    let page = open_partitioned_run(Device::DESKTOP);
     page.press("1");
     let canvas = page.find("application", "Space-time diagram…");
     page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
@@ -319,8 +318,8 @@ fn the_diagram_selects_what_is_clicked() {
     }
     page.wait_until("from event to event", |page| page.clock() < chosen);
     page.screenshot("timeline-5-space-time");
-    // A press beside everything lets go; one on an event's place selects it.
-    let [left, top, width, height] = canvas.place();
+    // Click down the first node's line until an event is hit.
+    let [left, top, width, height] = canvas.bounds();
     let found = (0..12).any(|step| {
         let place = ((left + 58.0) as i32, (top + height * (0.25 + 0.04 * f64::from(step))) as i32);
         page.click_at(place);
@@ -329,26 +328,26 @@ fn the_diagram_selects_what_is_clicked() {
     assert!(found && width > 300.0, "an event was found at a click");
 }
 
-/// The share of the diagram's pixels that are not as they were when this was called last.
-const CHANGED: &str = "const canvas = document.querySelector('.diagram canvas');
+/// Returns the fraction of the diagram's pixel data that has changed since the script last ran.
+const CHANGED_PIXELS_JS: &str = "const canvas = document.querySelector('.diagram canvas');
     const now = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data;
     const then = window.then || new Uint8ClampedArray(now.length);
     window.then = now;
     return now.filter((value, i) => Math.abs(value - then[i]) > 8).length / now.length";
 
-/// What is kept from frame to frame looks like what is drawn anew, wherever the playhead went in the meantime.
+/// Reopening the view discards the cache, so the picture must not change, wherever the playhead has been.
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_diagram_keeps_nothing_that_has_changed() {
-    let page = partitioned(View::DESKTOP);
+fn cached_diagram_tiles_match_a_fresh_drawing() {
+    let page = open_partitioned_run(Device::DESKTOP);
     page.press("1");
     page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
     let changed = || {
         thread::sleep(Duration::from_millis(300));
-        page.run(CHANGED).as_f64().expect("a share")
+        page.run_js(CHANGED_PIXELS_JS).as_f64().expect("a share")
     };
-    for way in [&["Home", "ArrowRight", "ArrowRight"][..], &["End", "Space"], &["Home", "Space", "Space"]] {
-        for key in way {
+    for keys in [&["Home", "ArrowRight", "ArrowRight"][..], &["End", "Space"], &["Home", "Space", "Space"]] {
+        for key in keys {
             page.press(key);
             thread::sleep(Duration::from_millis(700));
         }
@@ -357,15 +356,15 @@ fn the_diagram_keeps_nothing_that_has_changed() {
         page.wait_until("it is closed", |page| page.all("application").len() < 2);
         page.press("1");
         page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
-        let share = changed();
-        assert!(share < 0.001, "{share} of it after {way:?}");
+        let fraction = changed();
+        assert!(fraction < 0.001, "{fraction} of it after {keys:?}");
     }
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn charts_promises_and_a_hundred_seeds() {
-    let page = partitioned(View::DESKTOP);
+fn charts_properties_and_a_seed_sweep_are_shown() {
+    let page = open_partitioned_run(Device::DESKTOP);
     page.press("End");
     page.press("Space");
     page.wait_until("it stands", |page| page.has("button", "Play"));
@@ -383,15 +382,15 @@ fn charts_promises_and_a_hundred_seeds() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn it_runs_until_a_milestone() {
-    let page = partitioned(View::DESKTOP);
+    let page = open_partitioned_run(Device::DESKTOP);
     page.press("Home");
     let before = page.clock();
     let select = page.find("combobox", "Run until …");
-    page.run("const s = document.querySelector('.until'); s.value = 'promoted'; s.dispatchEvent(new Event('change', {bubbles: true}))");
+    page.run_js("const s = document.querySelector('.until'); s.value = 'promoted'; s.dispatchEvent(new Event('change', {bubbles: true}))");
     page.wait_until("it ran", |page| page.clock() != before);
     page.wait_for_text("n2 leads");
     assert!(select.value().is_empty());
-    // With the keyboard one goes through the choices, and Enter starts.
+    // With the keyboard, the arrows only choose and Enter starts.
     page.press("Home");
     page.wait_until("it is at its start", |page| page.clock() < 0.001);
     select.focus();
@@ -408,18 +407,18 @@ fn it_runs_until_a_milestone() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_whole_drawer_in_every_size_and_light() {
-    for (size, view) in [("desktop", View::DESKTOP), ("phone", View::PHONE)] {
-        let page = partitioned(view);
+fn every_drawer_view_fits_every_size_and_theme() {
+    for (size, view) in [("desktop", Device::DESKTOP), ("phone", Device::PHONE)] {
+        let page = open_partitioned_run(view);
         for key in ["1", "2", "3", "4", "5", "6", "7", "8", "9"] {
             page.press(key);
             page.wait_until("nothing is being read", |page| !page.text().contains("Loading …"));
             page.screenshot(&format!("drawer-{size}-{key}-light"));
-            page.look(view.dark());
+            page.emulate(view.dark());
             page.screenshot(&format!("drawer-{size}-{key}-dark"));
-            page.look(view);
-            page.fits();
-            assert!(page.nameless().is_empty(), "{:?}", page.nameless());
+            page.emulate(view);
+            page.assert_fits_width();
+            assert!(page.unnamed_controls().is_empty(), "{:?}", page.unnamed_controls());
         }
     }
 }

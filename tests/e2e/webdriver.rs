@@ -50,13 +50,13 @@ impl Session {
         let idle = IDLE.lock().expect("no test panics while holding it").pop();
         let mut session = Session { port, id: idle.unwrap_or_default(), origin: origin.to_owned() };
         if session.id.is_empty() {
-            let wanted = json!({ "capabilities": { "alwaysMatch": {
+            let capabilities = json!({ "capabilities": { "alwaysMatch": {
                 "browserName": "chrome",
                 "goog:chromeOptions": { "args": FLAGS },
                 "goog:loggingPrefs": { "browser": "ALL" },
                 "timeouts": { "script": 60_000, "pageLoad": 60_000, "implicit": 0 },
             } } });
-            let started = session.call("POST", "/session", Some(&wanted)).expect("the browser starts");
+            let started = session.call("POST", "/session", Some(&capabilities)).expect("the browser starts");
             session.id = started["sessionId"].as_str().expect("a session has an id").to_string();
         }
         session
@@ -74,7 +74,7 @@ impl Session {
             self.delete("window")?;
         }
         self.post("window", &json!({ "handle": new["handle"] }))?;
-        self.tool("Storage.clearDataForOrigin", &json!({ "origin": self.origin, "storageTypes": "local_storage" }))?;
+        self.cdp("Storage.clearDataForOrigin", &json!({ "origin": self.origin, "storageTypes": "local_storage" }))?;
         self.post("se/log", &json!({ "type": "browser" })).map(drop)
     }
 
@@ -90,14 +90,14 @@ impl Session {
         self.call("GET", &format!("/session/{}/{command}", self.id), None)
     }
 
-    /// A command of the browser's own tools: emulation, the accessibility tree.
-    pub fn tool(&self, command: &str, params: &Value) -> Result<Value, String> {
+    /// Runs a Chrome DevTools Protocol command, such as for emulation or the accessibility tree.
+    pub fn cdp(&self, command: &str, params: &Value) -> Result<Value, String> {
         self.post("goog/cdp/execute", &json!({ "cmd": command, "params": params }))
     }
 
     fn call(&self, method: &str, path: &str, body: Option<&Value>) -> Result<Value, String> {
-        let answer = self.exchange(method, path, body).map_err(|error| format!("{method} {path}: {error}"))?;
-        let value = answer["value"].clone();
+        let response = self.exchange(method, path, body).map_err(|error| format!("{method} {path}: {error}"))?;
+        let value = response["value"].clone();
         match value["error"].as_str() {
             Some(error) => {
                 let message = value["message"].as_str().unwrap_or_default();
@@ -145,8 +145,8 @@ impl Drop for Session {
     }
 }
 
-/// Where pictures go, those of a failed test too.
-pub fn pictures() -> PathBuf {
+/// Returns `target/e2e`, creating it if necessary.
+pub fn screenshot_folder() -> PathBuf {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("target").join("e2e");
     fs::create_dir_all(&folder).expect("target/e2e can be made");
     folder

@@ -1,16 +1,16 @@
-//! "Why?": what is missing, what a mend brings, and causes that are proven.
+//! Outages and "Why?": the missing requirement, the effect of healing, and causes tested by re-running.
 
-use super::page::{Page, View};
+use super::page::{Device, Page};
 
-/// Two of three are up, and cannot talk.
+/// Two of three servers are up, but the link between them is cut.
 const OUTAGE: &str =
     "system zab\noption voters 3\noption clients 1\nuntil established\ncrash n3\nuntil established\ncut n1 n2\nrun 60s";
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_is_missing_is_said_first_and_mended_by_a_button() {
-    for (view, picture) in [(View::DESKTOP, "why-1-missing"), (View::PHONE, "why-1-missing-phone")] {
-        let page = Page::open_script(view, OUTAGE).patient(40);
+fn an_outage_is_shown_first_and_healed_by_a_button() {
+    for (view, picture) in [(Device::DESKTOP, "why-1-missing"), (Device::PHONE, "why-1-missing-phone")] {
+        let page = Page::open_script(view, OUTAGE).with_timeout_secs(40);
         page.wait_for_text("No leader: n1 and n2 would be a quorum but cannot reach each other; n3 is down");
         page.wait_for_text("The link between n1 and n2 is cut");
         page.wait_until("it is known what a mend brings", |page| page.text().contains("leader after"));
@@ -24,8 +24,8 @@ fn what_is_missing_is_said_first_and_mended_by_a_button() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_cause_is_proven_and_each_proof_opens_as_a_branch() {
-    let page = Page::open_script(View::DESKTOP, OUTAGE).patient(40);
+fn a_cause_is_tested_and_its_rerun_opens_as_a_branch() {
+    let page = Page::open_script(Device::DESKTOP, OUTAGE).with_timeout_secs(40);
     page.wait_for_text("No leader:");
     page.press("w");
     page.find("region", "Why?");

@@ -64,7 +64,7 @@ impl Audit {
         Audit { catalog: catalog(systems), seen: BTreeSet::new(), untranslated: BTreeMap::new() }
     }
 
-    fn check(&mut self, value: &impl Serialize, place: &str, script_words: &BTreeSet<&str>) {
+    fn check(&mut self, value: &impl Serialize, location: &str, script_words: &BTreeSet<&str>) {
         let texts = Rc::new(RefCell::new(Vec::new()));
         let collected = Rc::clone(&texts);
         let collect = move |text: &Text| {
@@ -83,17 +83,17 @@ impl Audit {
                     }
                     _ => return,
                 };
-                self.untranslated.entry(finding).or_insert_with(|| format!("{place}: {text}"));
+                self.untranslated.entry(finding).or_insert_with(|| format!("{location}: {text}"));
             });
         }
     }
 
     fn findings(self) -> Vec<String> {
-        self.untranslated.into_iter().map(|(finding, place)| format!("{finding}    ({place})")).collect()
+        self.untranslated.into_iter().map(|(finding, location)| format!("{finding}    ({location})")).collect()
     }
 }
 
-/// What scenarios leave out.
+/// The faults that no scenario uses.
 const EVERY_FAULT: &str = "\
 system replication
 run 1s
@@ -112,30 +112,30 @@ heal
 run 1s
 ";
 
-/// A run of more events says the same again and again: of it the first of each kind is looked at, and nobody asks why.
-const MANY: u64 = 20_000;
+/// Longer runs are repetitive, so only the first mark of each kind is checked and "Why?" is skipped.
+const LONG_RUN_EVENTS: u64 = 20_000;
 
-fn played(place: &str, text: &str) -> Playback {
-    let script = Script::parse(text).unwrap_or_else(|problem| panic!("{place}: {problem:?}"));
-    catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{place}: {problem:?}"))
+fn play(location: &str, text: &str) -> Playback {
+    let script = Script::parse(text).unwrap_or_else(|error| panic!("{location}: {error:?}"));
+    catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|error| panic!("{location}: {error:?}"))
 }
 
 /// Checks the replies that a user gets by stepping through a run and opening its views.
 ///
 /// Forecasts and "Why?" re-run the simulation, so they are requested once per kind of outage and node state in `explained`.
-fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, script: &str, source: RunSource) {
+fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, location: &str, script: &str, source: RunSource) {
     let mut is_new = |situation: &Text| explained.insert(without_digits(situation));
     let commands =
-        script.lines().filter(|line| !["#", "say ", "expect ", "until "].iter().any(|it| line.starts_with(it)));
+        script.lines().filter(|line| !["#", "say ", "expect ", "until "].iter().any(|prefix| line.starts_with(prefix)));
     let script_words = commands.flat_map(|line| line.split(|char: char| !char.is_alphanumeric())).collect();
     let mut check = |reply: &Reply| {
-        assert!(!matches!(reply, Reply::Error(_)), "{place}: {reply:?}");
-        audit.check(reply, place, &script_words);
+        assert!(!matches!(reply, Reply::Error(_)), "{location}: {reply:?}");
+        audit.check(reply, location, &script_words);
     };
-    let run = played(place, script).engine;
-    let is_long = run.event_count() > MANY;
+    let run = play(location, script).engine;
+    let is_long = run.event_count() > LONG_RUN_EVENTS;
     let mut session = Session::new(SYSTEMS);
-    let Reply::View(view) = session.handle(Request::Open { source }) else { panic!("{place}") };
+    let Reply::View(view) = session.handle(Request::Open { source }) else { panic!("{location}") };
     let mut timeline = view.timeline;
     if is_long {
         let mut known = BTreeSet::new();
@@ -162,15 +162,15 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, place: &str, s
     if !is_long && script != EVERY_FAULT {
         let nodes = run.frame().nodes.into_iter().filter(|node| is_new(&node.view.label));
         for question in [Question::MostNotable].into_iter().chain(nodes.map(|node| Question::Node(node.id))) {
-            let answer = why::explain(played(place, script), None, &question, &mut |_| true);
-            check(&Reply::Explanation(Box::new(answer.unwrap_or_else(|problem| panic!("{place}: {problem:?}")))));
+            let answer = why::explain(play(location, script), None, &question, &mut |_| true);
+            check(&Reply::Explanation(Box::new(answer.unwrap_or_else(|error| panic!("{location}: {error:?}")))));
         }
     }
     let mut after = 0;
     loop {
         let part = session.handle(Request::Trace { after });
         check(&part);
-        let Reply::Trace(part) = part else { panic!("{place}") };
+        let Reply::Trace(part) = part else { panic!("{location}") };
         match part.entries.last() {
             Some(last) if part.has_more && !is_long => after = last.number,
             _ => break,
@@ -207,7 +207,7 @@ fn every_text_of_every_scenario_is_translated() {
 }
 
 /// The macros, functions and variants whose first string literal is a message.
-const TAKES_A_MESSAGE: [&str; 7] = ["text!", "note", "report", "mark_as", "positional", "Refused", "Unknown"];
+const MESSAGE_CALLEES: [&str; 7] = ["text!", "note", "report", "mark_as", "positional", "Refused", "Unknown"];
 
 /// Collects every string literal, and separately those that are messages.
 fn scan(tokens: TokenStream, strings: &mut BTreeSet<String>, messages: &mut BTreeSet<String>) {
@@ -218,7 +218,7 @@ fn scan(tokens: TokenStream, strings: &mut BTreeSet<String>, messages: &mut BTre
             TokenTree::Ident(name) => callee = name.to_string(),
             TokenTree::Punct(sign) if sign.as_char() == '!' => callee.push('!'),
             TokenTree::Group(group) => {
-                if TAKES_A_MESSAGE.contains(&std::mem::take(&mut callee).as_str()) {
+                if MESSAGE_CALLEES.contains(&std::mem::take(&mut callee).as_str()) {
                     messages.extend(group.stream().into_iter().find_map(string));
                 }
                 scan(group.stream(), strings, messages);
@@ -272,15 +272,15 @@ fn tables_are_well_formed_and_shipped() {
     for table in &tables {
         let mut keys = BTreeSet::new();
         for (key, translation) in Catalog::pairs(&table.text) {
-            let faults = [
+            let checks = [
                 (key.contains(is_chinese), "the lines are out of step"),
                 (names(key) != names(translation), "the placeholders differ"),
                 (has_latin_punctuation(translation), "Latin punctuation after Chinese"),
                 (!keys.insert(key), "it is there twice"),
                 (shipped.get(key).is_none(), "the page does not load it"),
             ];
-            let found = faults.into_iter().filter(|(is_so, _)| *is_so);
-            findings.extend(found.map(|(_, fault)| format!("{}: {fault}: {key} => {translation}", table.path)));
+            let found = checks.into_iter().filter(|(has_failed, _)| *has_failed);
+            findings.extend(found.map(|(_, failure)| format!("{}: {failure}: {key} => {translation}", table.path)));
         }
     }
     assert!(findings.is_empty(), "{}", findings.join("\n"));
@@ -294,12 +294,12 @@ fn has_latin_punctuation(text: &str) -> bool {
     text.chars().zip(text.chars().skip(1)).any(|(before, sign)| is_chinese(before) && ",;:".contains(sign))
 }
 
-/// Lines of a history by their functions and values, each answered with the second.
-fn asked(operations: &[(&str, &str, &str)]) -> String {
+/// Builds a sequential history from each operation's function, invocation value and response value.
+fn edn_history(operations: &[(&str, &str, &str)]) -> String {
     let line = |kind: &str, function: &str, value: &str| {
         format!("{{:process 0, :type :{kind}, :f :{function}, :value {value}}}\n")
     };
-    operations.iter().map(|(f, asked, answered)| line("invoke", f, asked) + &line("ok", f, answered)).collect()
+    operations.iter().map(|(f, request, response)| line("invoke", f, request) + &line("ok", f, response)).collect()
 }
 
 #[test]
@@ -310,9 +310,10 @@ fn errors_in_recorded_histories_are_translated() {
     let edn = |text: &str| bare(&(READ.to_owned() + text));
     let json = |text: &str| bare(&format!("{JSON}\n{text}"));
     let log = |text: &str| bare(&format!("INFO  jepsen.util - 0  :invoke  :read  nil\n{text}"));
-    let model = |model: &'static str, operations: &[(&str, &str, &str)]| (asked(operations).into_bytes(), model, "");
+    let model =
+        |model: &'static str, operations: &[(&str, &str, &str)]| (edn_history(operations).into_bytes(), model, "");
     let from = |model: &'static str, initial: &'static str| (READ.as_bytes().to_vec(), model, initial);
-    let wrong: Vec<(Vec<u8>, &str, &str)> = vec![
+    let invalid: Vec<(Vec<u8>, &str, &str)> = vec![
         (b"\x80".to_vec(), "", ""),
         (vec![0x1f, 0x8b, 8, 0], "", ""),
         (b"\x1f\x8b\x08\0\0\0\0\0\0\x03\xff\xff\xff".to_vec(), "", ""),
@@ -396,13 +397,13 @@ fn errors_in_recorded_histories_are_translated() {
     ];
     let mut audit = Audit::new(&[]);
     let some = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-    for (bytes, model, initial) in wrong {
-        let terms = CheckOptions { model: some(model), format: None, initial: some(initial) };
+    for (bytes, model, initial) in invalid {
+        let options = CheckOptions { model: some(model), format: None, initial: some(initial) };
         let input = format!("{} {model} {initial}", String::from_utf8_lossy(&bytes));
-        let Err(problem) = decode(bytes).and_then(|text| check_file(&text, &terms, &mut |_, _| true)) else {
+        let Err(error) = decode(bytes).and_then(|text| check_file(&text, &options, &mut |_, _| true)) else {
             panic!("no error for {input:?}");
         };
-        audit.check(&problem, &format!("{input:?}"), &input.split(|char: char| !char.is_alphanumeric()).collect());
+        audit.check(&error, &format!("{input:?}"), &input.split(|char: char| !char.is_alphanumeric()).collect());
     }
     let findings = audit.findings();
     assert!(findings.is_empty(), "{} texts are not translated:\n{}", findings.len(), findings.join("\n"));

@@ -1,4 +1,4 @@
-//! The native binary, as a person or a script meets it.
+//! Tests of the `netsplit` binary: its output, JSON and exit codes.
 
 use std::collections::BTreeMap;
 use std::process::{Command, Output};
@@ -15,14 +15,14 @@ pub fn json(args: &[&str]) -> (Value, Option<i32>) {
     (serde_json::from_str(&text).unwrap_or_else(|error| panic!("{args:?}: {error}\n{text}")), output.status.code())
 }
 
-pub fn script(name: &str, text: &str) -> String {
+pub fn write_script(name: &str, text: &str) -> String {
     let path = std::env::temp_dir().join(format!("netsplit-{}-{name}.txt", std::process::id()));
     std::fs::write(&path, text).expect("a temporary file can be written");
     path.to_string_lossy().into_owned()
 }
 
 #[test]
-fn list_tells_systems_options_flaws_and_scenarios() {
+fn list_reports_systems_options_bugs_and_scenarios() {
     let (list, code) = json(&["list", "--json"]);
     assert_eq!(code, Some(0));
     let system = &list[0];
@@ -99,8 +99,8 @@ fn play_reports_and_exits_by_its_expectations() {
     assert!(report["actions"].as_u64().is_some_and(|actions| actions > 10));
     assert_eq!(report["trace_hash"].as_str().map(str::len), Some(16));
 
-    let vain = script("vain", &format!("system {system}\nrun 1s\nexpect n1 is asleep\n"));
-    let (report, code) = json(&["play", &vain, "--json"]);
+    let failing = write_script("vain", &format!("system {system}\nrun 1s\nexpect n1 is asleep\n"));
+    let (report, code) = json(&["play", &failing, "--json"]);
     assert_eq!((code, &report["ok"]), (Some(1), &Value::Bool(false)));
 }
 
@@ -108,12 +108,12 @@ fn play_reports_and_exits_by_its_expectations() {
 fn bad_input_exits_2_with_file_line_column_and_hint() {
     let (list, _) = json(&["list", "--json"]);
     let system = list[0]["system"].as_str().expect("a name");
-    let bad = script("bad", &format!("system {system}\n\n  crsh n1\n"));
+    let bad = write_script("bad", &format!("system {system}\n\n  crsh n1\n"));
     let output = netsplit(&["play", &bad]);
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert_eq!(output.status.code(), Some(2), "{said}");
-    assert!(said.starts_with(&format!("{bad}:3:3: ")) && said.contains("did you mean `crash`?"), "{said}");
-    assert!(said.contains("3 |   crsh n1\n  |   ^^^^\n"), "{said}");
+    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert_eq!(output.status.code(), Some(2), "{stderr}");
+    assert!(stderr.starts_with(&format!("{bad}:3:3: ")) && stderr.contains("did you mean `crash`?"), "{stderr}");
+    assert!(stderr.contains("3 |   crsh n1\n  |   ^^^^\n"), "{stderr}");
     for args in [
         vec!["play", "nowhere/nothing"],
         vec!["play", "no-such-file.txt"],
@@ -130,9 +130,9 @@ fn bad_input_exits_2_with_file_line_column_and_hint() {
 }
 
 #[test]
-fn what_cannot_be_read_or_written_is_said() {
+fn io_errors_and_invalid_limits_exit_2() {
     let folder = std::env::temp_dir().to_string_lossy().into_owned();
-    for (args, says) in [
+    for (args, expected) in [
         (&["play", &folder][..], "cannot read"),
         (&["hunt", "replication", "--seeds", "1..3", "--resume", &folder], "cannot read"),
         (&["hunt", "replication", "--seeds", "1..3", "--resume", "/no/such/folder/state.json"], "cannot write"),
@@ -141,9 +141,9 @@ fn what_cannot_be_read_or_written_is_said() {
         (&["scorecard", "--clean", "18446744073709551615"], "--clean"),
     ] {
         let output = netsplit(args);
-        let said = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert_eq!(output.status.code(), Some(2), "{args:?}: {said}");
-        assert!(said.contains(says) && !said.contains("panicked"), "{args:?}: {said}");
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert_eq!(output.status.code(), Some(2), "{args:?}: {stderr}");
+        assert!(stderr.contains(expected) && !stderr.contains("panicked"), "{args:?}: {stderr}");
     }
 }
 
@@ -170,7 +170,7 @@ fn a_trace_names_causes_that_came_before() {
 }
 
 #[test]
-fn explore_counts_and_says_whether_that_was_all() {
+fn explore_reports_counts_and_completeness() {
     let (list, _) = json(&["list", "--json"]);
     let system = list[0]["system"].as_str().expect("a name");
     let (report, code) = json(&["explore", system, "--states", "2000", "--json"]);
@@ -181,7 +181,7 @@ fn explore_counts_and_says_whether_that_was_all() {
     assert!(report["complete"].is_boolean() && report["violations"].is_array());
 }
 
-/// As TLA+'s TwoPhase has them, and at the same depth.
+/// The state count and depth are those of the TLA+ specification `TwoPhase`.
 #[test]
 fn two_phase_commit_has_as_many_states_as_the_textbook() {
     for n in 1..=4_u32 {
@@ -204,17 +204,22 @@ fn a_counterexample_is_the_shortest_and_plays() {
     assert_eq!(code, Some(1), "{report}");
     let violations = report["violations"].as_array().expect("a list");
     let found = violations.iter().find(|found| found["property"] == "all_or_nothing").expect("the flaw's claim");
-    // Two promise, the coordinator hears of both and commits, the third refuses, one commits: with the first, eight states.
+    // Two vote yes, the coordinator receives both votes and commits, the third votes no, and one commits. With the
+    // initial state that makes eight states.
     assert_eq!(found["depth"], 8, "{found}");
     let text = found["script"].as_str().expect("a script");
-    let (played, code) = json(&["play", &script("majority", text), "--json"]);
+    let (played, code) = json(&["play", &write_script("majority", text), "--json"]);
     assert_eq!((code, &played["ok"]), (Some(0), &Value::Bool(true)), "{played}\n{text}");
-    assert!(played["violations"].as_array().is_some_and(|all| all.iter().any(|it| it["property"] == "all_or_nothing")));
+    assert!(
+        played["violations"]
+            .as_array()
+            .is_some_and(|all| all.iter().any(|violation| violation["property"] == "all_or_nothing"))
+    );
 }
 
-/// The broker delivers again after a broken connection, and the flaw takes that for the death of whoever has the lock.
+/// The broker redelivers after a connection reset, and the seeded bug mistakes that for the lock holder's death.
 #[test]
-fn a_torn_connection_is_found_where_it_is_the_cause() {
+fn a_bug_that_needs_a_connection_reset_is_found_only_with_resets() {
     let args = ["explore", "lock_queue", "--flaw", "redelivery_is_the_lock", "--option", "clients=2", "--timers", "1"];
     let args = [&args[..], &["--depth", "19", "--json"]].concat();
     let (report, code) = json(&args);
@@ -223,13 +228,13 @@ fn a_torn_connection_is_found_where_it_is_the_cause() {
     assert_eq!(code, Some(1), "{report}");
     let text = report["violations"][0]["script"].as_str().expect("a script");
     assert!(text.contains("\nreset b1 n1\n"), "{text}");
-    let (played, code) = json(&["play", &script("redelivery", text), "--json"]);
+    let (played, code) = json(&["play", &write_script("redelivery", text), "--json"]);
     assert_eq!((code, &played["ok"]), (Some(0), &Value::Bool(true)), "{played}\n{text}");
 }
 
-/// Threads decide neither what is counted nor which counterexample is shown.
+/// The number of threads affects neither the counts nor the choice of counterexample.
 #[test]
-fn a_search_reports_the_same_for_any_number_of_jobs() {
+fn explore_reports_the_same_for_any_number_of_jobs() {
     for line in [
         "lock_queue --option clients=2 --operations 2 --resets 1",
         "two_phase_commit --option participants=2 --crashes 1 --network unordered --states 5000",
@@ -248,24 +253,24 @@ fn a_search_reports_the_same_for_any_number_of_jobs() {
         let [one, two, three] = ["1", "2", "3"].map(report);
         assert_eq!(one, two, "{line}");
         assert_eq!(one, three, "{line}");
-        for (place, found) in one["violations"].as_array().into_iter().flatten().enumerate() {
+        for (index, found) in one["violations"].as_array().into_iter().flatten().enumerate() {
             let text = found["script"].as_str().expect("a script");
-            let (played, code) = json(&["play", &script(&format!("jobs-{place}"), text), "--json"]);
+            let (played, code) = json(&["play", &write_script(&format!("jobs-{index}"), text), "--json"]);
             assert_eq!((code, &played["ok"]), (Some(0), &Value::Bool(true)), "{line}: {played}\n{text}");
         }
     }
 }
 
 #[test]
-fn a_run_of_a_million_things_stays_small_and_its_seeks_short() {
+fn a_million_events_need_little_memory_and_short_seeks() {
     let output = netsplit(&["bench", "--run", "1000000"]);
     let text = String::from_utf8(output.stdout).expect("text");
     let numbers: Vec<u64> = text.split(|c: char| !c.is_ascii_digit()).filter_map(|word| word.parse().ok()).collect();
-    let [things, checkpoints, between, rest @ ..] = numbers.as_slice() else { panic!("{text}") };
-    assert!(*things >= 1_000_000 && *checkpoints <= 64, "{text}");
-    // At a microsecond a thing, which is slow, a seek executes again for less than 50 ms.
+    let [events, checkpoints, between, rest @ ..] = numbers.as_slice() else { panic!("{text}") };
+    assert!(*events >= 1_000_000 && *checkpoints <= 64, "{text}");
+    // Even at a slow 1 µs per event, a seek re-executes for less than 50 ms.
     assert!(*between <= 32_768, "{text}");
-    // Only where the system tells.
+    // Not every platform reports memory use.
     assert!(rest.first().is_none_or(|kilobytes| *kilobytes < 100_000), "{text}");
 }
 
@@ -284,12 +289,12 @@ fn a_trace_has_vector_clocks_for_shiviz() {
             assert!(clock[other].as_u64() >= count.as_u64(), "{line}");
         }
     }
-    let heard = clocks.values().filter(|clock| clock.as_object().is_some_and(|clock| clock.len() > 1)).count();
-    assert!(heard > 1, "messages carry clocks");
+    let merged = clocks.values().filter(|clock| clock.as_object().is_some_and(|clock| clock.len() > 1)).count();
+    assert!(merged > 1, "messages carry clocks");
 }
 
 #[test]
-fn rafts_steps_are_told_as_etcds_specification_reads_them() {
+fn raft_traces_have_the_format_of_etcds_trace_validation() {
     let output = netsplit(&["trace", "raft/split_vote", "--format", "etcd-raft"]);
     let text = String::from_utf8(output.stdout).expect("text");
     let lines: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("JSON")).collect();

@@ -1,4 +1,4 @@
-//! Faults as bars: what would end each alone, and what an edit of one leaves of the others.
+//! Faults on the timeline: their heal commands, edits of their intervals, and regressions under specific faults.
 
 use catalogue::SYSTEMS;
 use engine::script::Script;
@@ -8,7 +8,7 @@ use sim::{Span, Time};
 use worker_api::frame::Position;
 use worker_api::{FaultBar, Reply, Request, RunSource, ScheduleEdit, View};
 
-use crate::command_line::{netsplit, script};
+use crate::command_line::{netsplit, write_script};
 
 fn view(session: &mut Session, request: Request) -> View {
     match session.handle(request) {
@@ -17,7 +17,7 @@ fn view(session: &mut Session, request: Request) -> View {
     }
 }
 
-fn opened(text: &str) -> (Session, View) {
+fn open_script(text: &str) -> (Session, View) {
     let mut session = Session::new(SYSTEMS);
     let view = view(&mut session, Request::Open { source: RunSource::Script { text: text.to_owned() } });
     (session, view)
@@ -28,8 +28,8 @@ fn bar<'a>(view: &'a View, line: &str) -> &'a FaultBar {
 }
 
 #[test]
-fn a_remedy_names_the_nodes_that_were_meant() {
-    for (line, remedy) in [
+fn a_heal_command_names_the_resolved_nodes() {
+    for (line, heal_command) in [
         ("crash leader", "restart n5"),
         ("stop leader", "restart n5"),
         ("pause leader", "resume n5"),
@@ -40,11 +40,11 @@ fn a_remedy_names_the_nodes_that_were_meant() {
         ("slow-disk leader 20ms", "slow-disk n5 0s"),
         ("clock leader rate 200ppm", "clock n5 rate 0ppm"),
     ] {
-        let (mut session, begun) = opened(&format!("system zab\nuntil established\nrun 1s\n{line}\nrun 30s\n"));
-        let fault = bar(&begun, line);
-        assert_eq!((fault.to, fault.heal_command.as_str()), (None, remedy));
+        let (mut session, initial) = open_script(&format!("system zab\nuntil established\nrun 1s\n{line}\nrun 30s\n"));
+        let fault = bar(&initial, line);
+        assert_eq!((fault.to, fault.heal_command.as_str()), (None, heal_command));
         assert_eq!(fault.label, format!("{line}: n5"), "a bar says whom its line meant");
-        let at = Time(begun.timeline.end.0 - 1_000_000);
+        let at = Time(initial.timeline.end.0 - 1_000_000);
         let changes = vec![ScheduleEdit::Insert { at, line: fault.heal_command.clone() }];
         let ended = view(&mut session, Request::Edit { changes });
         assert_eq!(bar(&ended, line).to, Some(at), "{line}");
@@ -53,8 +53,8 @@ fn a_remedy_names_the_nodes_that_were_meant() {
 }
 
 #[test]
-fn an_edit_without_effect_says_so() {
-    let (mut session, opened) = opened("system zab\nuntil established\nrun 1s\ncrash n1\nrun 5s\n");
+fn an_ineffective_edit_is_reported() {
+    let (mut session, opened) = open_script("system zab\nuntil established\nrun 1s\ncrash n1\nrun 5s\n");
     let at = Time(opened.timeline.end.0 - 1_000_000);
     let edited =
         view(&mut session, Request::Edit { changes: vec![ScheduleEdit::Insert { at, line: "restart n2".to_owned() }] });
@@ -64,16 +64,16 @@ fn an_edit_without_effect_says_so() {
     assert!(edited.schedule.iter().any(|entry| entry.no_effect.is_some()), "ahead of what is shown");
 }
 
-/// One line ends three faults; each can be ended alone, earlier and later.
+/// One `heal` ends three faults. Each can be ended on its own, earlier or later.
 #[test]
-fn each_of_several_faults_has_a_remedy_of_its_own() {
+fn faults_with_a_shared_end_can_be_healed_separately() {
     let mut session = Session::new(SYSTEMS);
     let source = RunSource::Scenario { system: "two_phase_commit".to_owned(), name: "blocked".to_owned() };
-    let begun = view(&mut session, Request::Open { source });
+    let initial = view(&mut session, Request::Open { source });
     let healed = |bar: &&FaultBar| bar.ended_by.as_ref().is_some_and(|(line, _)| line == "heal");
-    let bars: Vec<FaultBar> = begun.timeline.faults.iter().filter(healed).cloned().collect();
-    let remedies: Vec<&str> = bars.iter().map(|bar| bar.heal_command.as_str()).collect();
-    assert_eq!(remedies, ["heal t1 n1", "heal t1 n2", "heal n1 n2 | n3"]);
+    let bars: Vec<FaultBar> = initial.timeline.faults.iter().filter(healed).cloned().collect();
+    let heal_commands: Vec<&str> = bars.iter().map(|bar| bar.heal_command.as_str()).collect();
+    assert_eq!(heal_commands, ["heal t1 n1", "heal t1 n2", "heal n1 n2 | n3"]);
     let (was, heal) = (bars[2].to.expect("it ends"), bars[2].ended_by.clone().expect("it ends").1);
     let insert = |at: Time, bar: &FaultBar| ScheduleEdit::Insert { at, line: bar.heal_command.clone() };
     let later = was + Span::millis(500);
@@ -96,7 +96,7 @@ fn each_of_several_faults_has_a_remedy_of_its_own() {
 #[test]
 fn a_crash_ends_a_pause() {
     let text = "system replication\nrun 1s\npause n1\nrun 1s\ncrash n1\nrun 1s\nrestart n1\nrun 1s\n";
-    let (_, view) = opened(text);
+    let (_, view) = open_script(text);
     let paused = bar(&view, "pause n1");
     assert_eq!(
         (paused.to, paused.ended_by.as_ref().map(|(line, _)| line.as_str())),
@@ -105,12 +105,12 @@ fn a_crash_ends_a_pause() {
     assert_eq!(bar(&view, "crash n1").to, Some(Time(3_000_000)));
 }
 
-/// The turns that fall into the hold are missed; those behind it are taken.
+/// Requests that fall into the hold are skipped; later ones keep their schedule.
 #[test]
-fn a_workload_goes_on_after_a_hold() {
-    for (text, asked) in [
+fn a_workload_resumes_after_a_hold() {
+    for (text, invoked_at) in [
         ("system replication\nworkload c1 writes every 2s\nrun 3s\nhold\nrun 10s\nrelease\nrun 5s\n", [2, 14, 16, 18]),
-        // On the grid when it is released.
+        // The release coincides with a scheduled request.
         ("system replication\nworkload c1 writes every 2s\nrun 3s\nhold\nrun 9s\nrelease\nrun 5s\n", [2, 12, 14, 16]),
     ] {
         let script = Script::parse(text).expect("reads");
@@ -118,22 +118,22 @@ fn a_workload_goes_on_after_a_hold() {
             catalogue::play(&script, RecordOptions { trace: true, ..RecordOptions::default() }).expect("plays");
         assert!(played.ok(), "{:?}", played.failures);
         let invoked = played.engine.trace().iter().filter(|line| line.kind == worker_api::TraceKind::Invoke);
-        assert_eq!(invoked.map(|line| line.at.time.0 / 1_000_000).collect::<Vec<_>>(), asked, "{text}");
+        assert_eq!(invoked.map(|line| line.at.time.0 / 1_000_000).collect::<Vec<_>>(), invoked_at, "{text}");
     }
 }
 
 #[test]
-fn an_accuser_that_crashes_in_the_same_step_is_not_blamed_for_a_right_suspicion() {
+fn a_correct_suspicion_is_no_violation_if_the_accuser_crashes_in_that_step() {
     let text = "system swim\nseed 71583\noption agents 4\nrun 1s\nn3 leave\ncrash n1 power before Ping #3\nisolate n4\nrun 10s\n";
     let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert_eq!(played.engine.first_violated(), None);
 }
 
 #[test]
-fn nobody_has_to_know_who_has_left_and_finds_no_seed_to_come_back_by() {
+fn a_member_that_left_and_cannot_rejoin_need_not_be_known() {
     let text = "system swim\noption agents 4\nn1 leave\ncrash n3 torn before Ping\nn2 leave\nn3 leave\nrun 30s\nrestart n3\nrun 363s\n\
                 expect n4 has left 3\nexpect the_living_are_known holds\n";
-    assert!(netsplit(&["play", &script("no seed", text)]).status.success());
+    assert!(netsplit(&["play", &write_script("no seed", text)]).status.success());
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn a_link_that_still_drains_its_backlog_is_not_healthy() {
                 c1 lock printer\nuntil session expired within 10s\n";
     let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert!(played.ok(), "{:?}", played.failures);
-    assert!(played.engine.properties().iter().all(|claim| claim.violation.is_none()));
+    assert!(played.engine.properties().iter().all(|property| property.violation.is_none()));
 }
 
 #[test]

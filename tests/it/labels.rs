@@ -1,4 +1,4 @@
-//! The words about nodes while a leader is elected: each node has some, and none lie over others, on every usual screen.
+//! During an election every server has a label and no labels overlap, on all common screen sizes.
 
 use describe::NodeKind;
 use engine::schedule::Schedule;
@@ -9,7 +9,7 @@ use page::stage::svg::label_boxes;
 use sim::{Settings, Time};
 use worker_api::frame::Position;
 
-/// The stage of a page and of a projector, in windows of 1280, 1440 and 1920 pixels.
+/// The desktop and projector stage sizes in windows that are 1280, 1440 and 1920 pixels wide.
 const STAGES: [(Screen, (f64, f64)); 6] = [
     (Screen::Desktop, (924.0, 499.0)),
     (Screen::Desktop, (1_040.0, 599.0)),
@@ -20,7 +20,7 @@ const STAGES: [(Screen, (f64, f64)); 6] = [
 ];
 
 #[test]
-fn everybody_who_votes_has_words_and_none_lie_over_others() {
+fn every_voter_has_a_label_and_none_overlap() {
     let zab = catalogue::find("zab").expect("it is there");
     for voters in [3, 5, 7] {
         let mut settings = Settings::defaults(zab.options());
@@ -30,16 +30,16 @@ fn everybody_who_votes_has_words_and_none_lie_over_others() {
             run.seek(Position { time: Time(step * 2_000), seq: u32::MAX }, u64::MAX);
             let frame = run.engine().frame();
             for (screen, size) in STAGES {
-                let words = label_boxes(&frame, screen, size);
-                let place = format!("{voters} voters at {} ms, {screen:?} {size:?}", step * 2);
-                for (i, (node, area)) in words.iter().enumerate() {
-                    for (other, theirs) in &words[i + 1..] {
-                        assert_eq!(area.overlap(theirs), 0.0, "{place}: {node:?} and {other:?}");
+                let labels = label_boxes(&frame, screen, size);
+                let case = format!("{voters} voters at {} ms, {screen:?} {size:?}", step * 2);
+                for (i, (node, area)) in labels.iter().enumerate() {
+                    for (other, theirs) in &labels[i + 1..] {
+                        assert_eq!(area.overlap(theirs), 0.0, "{case}: {node:?} and {other:?}");
                     }
                 }
                 let servers = frame.nodes.iter().filter(|node| node.kind != NodeKind::Client);
                 for server in servers {
-                    assert!(words.iter().any(|(node, _)| *node == server.id), "{place}: nothing of {}", server.name);
+                    assert!(labels.iter().any(|(node, _)| *node == server.id), "{case}: nothing of {}", server.name);
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! What docs/library.md shows: engines and judges in the tests of others.
+//! The example in docs/library.md, which uses Netsplit from another project's tests.
 
 use engine::{script::Script, system::RecordOptions};
 use recordings::{Kind, Verdict};

@@ -1,4 +1,4 @@
-//! What the manual says is so: its examples play, and all words are in it.
+//! The manual's examples play, and it documents every script keyword.
 
 use catalogue::SYSTEMS;
 use engine::command::VERBS;
@@ -7,17 +7,17 @@ use engine::system::RecordOptions;
 use lab::session::Session;
 use worker_api::{Reply, Request, RunSource};
 
-const SCRIPTS: &str = include_str!("../../docs/scripts.md");
+const SCRIPTS_PAGE: &str = include_str!("../../docs/scripts.md");
 
-/// The lines that its tables explain.
-fn lines() -> Vec<String> {
-    let rows = SCRIPTS.lines().filter_map(|line| line.strip_prefix("| `")?.split_once("` |"));
+/// Returns the example lines in the tables of docs/scripts.md.
+fn documented_lines() -> Vec<String> {
+    let rows = SCRIPTS_PAGE.lines().filter_map(|line| line.strip_prefix("| `")?.split_once("` |"));
     rows.map(|(code, _)| code.replace("\\|", "|")).collect()
 }
 
 #[test]
-fn every_word_of_the_language_has_an_example_that_reads() {
-    let lines = lines();
+fn every_keyword_has_an_example_that_parses() {
+    let lines = documented_lines();
     for line in &lines {
         let script = if line.starts_with("system") { line.clone() } else { format!("system replication\n{line}\n") };
         assert!(Script::parse(&script).is_ok(), "{line}: {:?}", Script::parse(&script));
@@ -28,8 +28,8 @@ fn every_word_of_the_language_has_an_example_that_reads() {
 }
 
 #[test]
-fn its_scripts_play() {
-    let pages = [SCRIPTS, include_str!("../../docs/tutorial.md")];
+fn the_example_scripts_play() {
+    let pages = [SCRIPTS_PAGE, include_str!("../../docs/tutorial.md")];
     let blocks = pages.iter().flat_map(|page| page.split("```netsplit\n").skip(1));
     let scripts: Vec<&str> = blocks.filter_map(|rest| rest.split("```").next()).collect();
     assert!(!scripts.is_empty());
@@ -39,7 +39,7 @@ fn its_scripts_play() {
     }
 }
 
-/// A link of the first format, as people have it in their notes.
+/// A link in the first released format, which users may have saved.
 #[test]
 fn an_old_link_opens() {
     let fragment = "v1.LcrBDcIwDAXQu6f4Egs0ldiEBUxiCUPiWHGittvDgevTu-FxdPjQxkMliOKKKQ1DvGrmqd1o2dSKJ-fPcry7mhScO-UEXxMn0n_8oHQTGsuQgrzy9RIuuG9bC_oC";

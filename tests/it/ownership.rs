@@ -1,4 +1,4 @@
-//! What a viewer is told of locks and transactions: who holds, who waits, who only believes, and for how long.
+//! The views of locks and transactions: holders, waiters, stale beliefs and their intervals.
 
 use catalogue::SYSTEMS;
 use describe::{Admission, Certainty, Time, TrackKind};
@@ -7,17 +7,17 @@ use text::Text;
 use worker_api::frame::{MetricValue, NodeFrame, Position};
 use worker_api::{Reply, Request, RunSource, View};
 
-/// A scenario's run, gone to its end, so that all of its timeline is known.
-fn played(system: &str, name: &str) -> (Session, View) {
+/// Opens a scenario and seeks to its end, so that the whole timeline is known.
+fn play_to_end(system: &str, name: &str) -> (Session, View) {
     let mut session = Session::new(SYSTEMS);
     let source = RunSource::Scenario { system: system.into(), name: name.into() };
-    let view = ask(&mut session, Request::Open { source });
+    let view = request_view(&mut session, Request::Open { source });
     let to = Position { time: view.timeline.end, seq: u32::MAX };
-    let view = ask(&mut session, Request::Seek { to });
+    let view = request_view(&mut session, Request::Seek { to });
     (session, view)
 }
 
-fn ask(session: &mut Session, request: Request) -> View {
+fn request_view(session: &mut Session, request: Request) -> View {
     match session.handle(request) {
         Reply::View(view) => *view,
         other => panic!("a view was expected: {other:?}"),
@@ -28,23 +28,23 @@ fn node<'a>(view: &'a View, name: &str) -> &'a NodeFrame {
     view.frame.nodes.iter().find(|node| node.name == name).unwrap_or_else(|| panic!("{name}"))
 }
 
-fn figure<'a>(view: &'a View, label: &str) -> &'a MetricValue {
-    let figures = &view.frame.stats.metrics;
-    &figures.iter().find(|figure| figure.label == label).unwrap_or_else(|| panic!("{label}")).value
+fn metric<'a>(view: &'a View, label: &str) -> &'a MetricValue {
+    let metrics = &view.frame.stats.metrics;
+    &metrics.iter().find(|metric| metric.label == label).unwrap_or_else(|| panic!("{label}")).value
 }
 
-/// When a mark with these words was made.
-fn marked(view: &View, words: &str) -> Position {
-    view.timeline.marks.iter().find(|mark| mark.text == words).unwrap_or_else(|| panic!("{words}")).at
+/// Returns the position of the first mark with this text.
+fn mark_position(view: &View, text: &str) -> Position {
+    view.timeline.marks.iter().find(|mark| mark.text == text).unwrap_or_else(|| panic!("{text}")).at
 }
 
 #[test]
 fn a_paused_holder_believes_while_the_next_one_holds() {
-    let (mut session, view) = played("lock_queue", "paused_holder");
-    let bars = |view: TrackKind, row: &str, tenures: &View| -> Vec<(Text, Certainty)> {
-        let bars = tenures.timeline.intervals.iter().map(|bar| &bar.value);
-        let wanted = bars.filter(|tenure| tenure.kind == view && tenure.track == row);
-        wanted.map(|tenure| (tenure.label.clone(), tenure.certainty)).collect()
+    let (mut session, view) = play_to_end("lock_queue", "paused_holder");
+    let bars = |view: TrackKind, row: &str, run_view: &View| -> Vec<(Text, Certainty)> {
+        let bars = run_view.timeline.intervals.iter().map(|bar| &bar.value);
+        let wanted = bars.filter(|interval| interval.kind == view && interval.track == row);
+        wanted.map(|interval| (interval.label.clone(), interval.certainty)).collect()
     };
     let truth = bars(TrackKind::Authoritative, "", &view);
     assert!(truth.contains(&("c1 #1".into(), Certainty::Settled)), "{truth:?}");
@@ -55,20 +55,20 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
     let trapped =
         view.timeline.faults.iter().find(|bar| bar.label == "c1 paused").expect("a trap that went off is a fault");
     assert!(trapped.to.is_some(), "it went on");
-    assert_eq!(*figure(&view, "Stale writes rejected"), MetricValue::Count(1));
-    assert_eq!(*figure(&view, "Stale writes accepted"), MetricValue::Count(0));
-    assert_eq!(*figure(&view, "Acquisitions"), MetricValue::Count(2));
-    let MetricValue::Duration { elapsed: passed, is_running: false } = figure(&view, "Two clients claim the lock")
-    else {
+    assert_eq!(*metric(&view, "Stale writes rejected"), MetricValue::Count(1));
+    assert_eq!(*metric(&view, "Stale writes accepted"), MetricValue::Count(0));
+    assert_eq!(*metric(&view, "Acquisitions"), MetricValue::Count(2));
+    let MetricValue::Duration { elapsed, is_running: false } = metric(&view, "Two clients claim the lock") else {
         panic!("it has ended")
     };
-    assert!(passed.0 > 0);
-    let strip = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
-    let last = strip.writes.last().expect("a stamp");
+    assert!(elapsed.0 > 0);
+    let writes = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
+    let last = writes.writes.last().expect("a stamp");
     assert_eq!((last.label.as_str(), last.admission), ("#1", Admission::Rejected));
     assert_eq!(last.reason.as_deref(), Some("stale #1 < #2: rejected"));
-    // At the instant of the pause c1 holds and c2 stands in line.
-    let view = ask(&mut session, Request::Seek { to: marked(&view, "c1 is set to pause before `WRITE`") });
+    // At the instant of the pause, c1 holds the lock and c2 is queued.
+    let view =
+        request_view(&mut session, Request::Seek { to: mark_position(&view, "c1 is set to pause before `WRITE`") });
     let queue = &node(&view, "n1").view.queues[0];
     assert_eq!((queue.resource.as_str(), queue.next_token.as_deref()), ("printer", Some("#2")));
     assert_eq!(queue.holders[0].token.as_deref(), Some("#1"));
@@ -78,25 +78,25 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
 }
 
 #[test]
-fn without_fencing_the_stale_write_is_marked_where_it_got_in() {
-    let (_, view) = played("lock_queue", "paused_holder_no_fencing");
-    let strip = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
-    let bad = strip.writes.iter().find(|stamp| stamp.admission == Admission::Violation).expect("it got in");
+fn without_fencing_the_stale_write_is_marked_as_a_violation() {
+    let (_, view) = play_to_end("lock_queue", "paused_holder_no_fencing");
+    let writes = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
+    let bad = writes.writes.iter().find(|write| write.admission == Admission::Violation).expect("it got in");
     assert_eq!(bad.reason.as_deref(), Some("stale #1 < #2: accepted anyway"));
-    assert_eq!(*figure(&view, "Stale writes accepted"), MetricValue::Count(1));
+    assert_eq!(*metric(&view, "Stale writes accepted"), MetricValue::Count(1));
 }
 
 #[test]
-fn what_came_to_a_resource_and_how_many_wait_is_known_over_time() {
-    let (_, view) = played("lock_queue", "paused_holder_no_fencing");
+fn the_timeline_has_resource_writes_and_queue_lengths() {
+    let (_, view) = play_to_end("lock_queue", "paused_holder_no_fencing");
     let arrivals = view.timeline.arrivals.iter();
     let arrivals: Vec<_> = arrivals.map(|arrival| (arrival.write.label.as_str(), arrival.write.admission)).collect();
     assert_eq!(arrivals, [("#2", Admission::Accepted), ("#1", Admission::Violation)]);
-    let (_, view) = played("lock_queue", "contention");
+    let (_, view) = play_to_end("lock_queue", "contention");
     let levels = view.timeline.intervals.iter().filter(|bar| bar.value.kind == TrackKind::Level);
     let mut levels: Vec<_> = levels.map(|bar| (bar.from, bar.value.label.as_str())).collect();
     levels.sort();
-    let levels: Vec<&str> = levels.into_iter().map(|(_, words)| words).collect();
+    let levels: Vec<&str> = levels.into_iter().map(|(_, text)| text).collect();
     assert_eq!(levels, ["1", "2", "3", "4", "3", "2", "1"]);
     assert!(
         view.timeline.intervals.iter().all(|bar| bar.value.kind != TrackKind::Level || bar.to.is_some()),
@@ -104,32 +104,32 @@ fn what_came_to_a_resource_and_how_many_wait_is_known_over_time() {
     );
 }
 
-/// A leader that was cut off performs its whole log before it looks for another one; what nobody agreed to holds nothing.
+/// An isolated leader applies its whole log before it starts an election. Uncommitted grants must not appear as holders.
 #[test]
-fn a_table_that_nobody_agreed_on_holds_nothing() {
-    let (_, view) = played("lock_service", "leader_cut_off");
+fn an_uncommitted_lock_table_has_no_holder() {
+    let (_, view) = play_to_end("lock_service", "leader_cut_off");
     let held = view.timeline.intervals.iter().filter(|bar| bar.value.kind == TrackKind::Authoritative);
     let mut held: Vec<_> = held.map(|bar| (bar.from, bar.value.label.as_str())).collect();
     held.sort();
-    let held: Vec<&str> = held.into_iter().map(|(_, words)| words).collect();
+    let held: Vec<&str> = held.into_iter().map(|(_, text)| text).collect();
     assert_eq!(held, ["c1 #1", "c1 #1", "c3 #2"], "offered, held, offered");
 }
 
 #[test]
-fn clients_in_a_circle_are_blocked_and_nobody_else_is() {
-    let (mut session, view) = played("lock_queue", "deadlock");
-    let view = ask(
+fn only_clients_in_a_wait_cycle_are_blocked() {
+    let (mut session, view) = play_to_end("lock_queue", "deadlock");
+    let view = request_view(
         &mut session,
         Request::Seek {
-            to: marked(&view, r#"n1: deadlock: c2 waits for lock "printer", c1 waits for lock "scanner""#),
+            to: mark_position(&view, r#"n1: deadlock: c2 waits for lock "printer", c1 waits for lock "scanner""#),
         },
     );
     let waits = &view.frame.waits;
     assert_eq!(waits.len(), 2, "{waits:?}");
-    let says = waits[0].blocked_reason.as_deref().expect("a circle");
-    assert!(says.starts_with("deadlock (c1 waits for lock "), "{says}");
-    assert_eq!(waits[1].blocked_reason.as_deref(), Some(says));
-    let (_, view) = played("lock_queue", "contention");
+    let description = waits[0].blocked_reason.as_deref().expect("a circle");
+    assert!(description.starts_with("deadlock (c1 waits for lock "), "{description}");
+    assert_eq!(waits[1].blocked_reason.as_deref(), Some(description));
+    let (_, view) = play_to_end("lock_queue", "contention");
     assert!(view.frame.waits.iter().all(|wait| wait.blocked_reason.is_none()));
 }
 
@@ -137,24 +137,24 @@ fn clients_in_a_circle_are_blocked_and_nobody_else_is() {
 fn servers_without_a_quorum_are_blocked_whether_cut_off_or_alone() {
     let mut session = Session::new(SYSTEMS);
     let text = "system zab\nuntil established\nrun 1s\ncrash n1\ncrash n2\nrun 1s\ncrash n3\nrun 20s\n";
-    let _opened = ask(&mut session, Request::Open { source: RunSource::Script { text: text.into() } });
+    let _opened = request_view(&mut session, Request::Open { source: RunSource::Script { text: text.into() } });
     let mut reasons_after = |seconds: u64| -> Vec<Text> {
         let to = Position { time: Time(seconds * 1_000_000), seq: u32::MAX };
-        let waits = ask(&mut session, Request::Seek { to }).frame.waits;
+        let waits = request_view(&mut session, Request::Seek { to }).frame.waits;
         waits.into_iter().filter_map(|wait| wait.blocked_reason).collect()
     };
     assert!(reasons_after(2).is_empty(), "three of five are a quorum");
     let reasons = reasons_after(22);
     assert_eq!(reasons.len(), 2, "{reasons:?}");
     assert!(
-        reasons.iter().all(|why| why == "only 2 of 5 servers (n4, n5) can take part, and a quorum needs 3"),
+        reasons.iter().all(|reason| reason == "only 2 of 5 servers (n4, n5) can take part, and a quorum needs 3"),
         "{reasons:?}"
     );
 }
 
 #[test]
-fn a_blocked_transaction_shows_who_could_free_it() {
-    let (mut session, view) = played("two_phase_commit", "blocked");
+fn a_blocked_transaction_names_the_nodes_that_could_resolve_it() {
+    let (mut session, view) = play_to_end("two_phase_commit", "blocked");
     let healed = view
         .timeline
         .marks
@@ -164,22 +164,26 @@ fn a_blocked_transaction_shows_who_could_free_it() {
         .at;
     let end = view;
     let before = Position { time: Time(healed.time.0 - 1), seq: u32::MAX };
-    let view = ask(&mut session, Request::Seek { to: before });
-    let emblem = node(&view, "n1").view.badge.as_ref().expect("in doubt");
-    assert_eq!((emblem.certainty, emblem.label.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
-    assert_eq!(emblem.detail, "locks 1, blocks 1");
-    assert!(emblem.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
+    let view = request_view(&mut session, Request::Seek { to: before });
+    let badge = node(&view, "n1").view.badge.as_ref().expect("in doubt");
+    assert_eq!((badge.certainty, badge.label.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
+    assert_eq!(badge.detail, "locks 1, blocks 1");
+    assert!(badge.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
     assert_eq!(node(&view, "n3").view.badge.as_ref().expect("it knows").certainty, Certainty::Settled);
-    let says = "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
+    let description = "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
                 n3 knows the outcome but is unreachable";
     let waits = &view.frame.waits;
-    assert_eq!(waits.iter().filter(|wait| wait.blocked_reason.as_deref() == Some(says)).count(), 2, "{waits:#?}");
+    assert_eq!(
+        waits.iter().filter(|wait| wait.blocked_reason.as_deref() == Some(description)).count(),
+        2,
+        "{waits:#?}"
+    );
     let behind = waits.iter().find(|wait| wait.waiter.name == "tx2").expect("tx2 waits as well");
     assert_eq!((behind.waiter.status.as_str(), behind.from[0].name.as_str()), ("needs a", "tx1 at n1"));
     let stuck = waits.iter().find(|wait| wait.waiter.name == "tx1 at n1").expect("as that one does");
     let from: Vec<&str> = stuck.from.iter().map(|party| party.status.as_str()).collect();
     assert_eq!(from, ["down", "unreachable"]);
-    assert_eq!(*figure(&view, "Locks held in doubt"), MetricValue::Count(2));
+    assert_eq!(*metric(&view, "Locks held in doubt"), MetricValue::Count(2));
     let row: Vec<(&str, Certainty)> =
         end.timeline.intervals.iter().map(|bar| (bar.value.label.as_str(), bar.value.certainty)).collect();
     assert!(row.contains(&("n1, n2 in doubt", Certainty::Uncertain)), "{row:?}");
@@ -191,34 +195,34 @@ fn a_blocked_transaction_shows_who_could_free_it() {
 fn rows_are_bounded_however_long_a_run() {
     let mut session = Session::new(SYSTEMS);
     let text = "system two_phase_commit\nworkload c1 mixed every 50ms\nworkload c2 mixed every 50ms\nrun 60s\n";
-    let _opened = ask(&mut session, Request::Open { source: RunSource::Script { text: text.into() } });
+    let _opened = request_view(&mut session, Request::Open { source: RunSource::Script { text: text.into() } });
     let to = Position { time: Time(60_000_000), seq: u32::MAX };
-    let mut view = ask(&mut session, Request::Seek { to });
+    let mut view = request_view(&mut session, Request::Seek { to });
     while view.frame.at.time < to.time {
-        view = ask(&mut session, Request::Seek { to });
+        view = request_view(&mut session, Request::Seek { to });
     }
     let lasting = view.timeline.intervals.iter().filter(|bar| bar.to.is_none()).count();
     assert!(view.timeline.intervals.len() <= 400 && lasting <= 8, "{lasting} last");
-    assert!(matches!(figure(&view, "Commit decisions"), MetricValue::Count(count) if *count > 100));
+    assert!(matches!(metric(&view, "Commit decisions"), MetricValue::Count(count) if *count > 100));
 }
 
 #[test]
 fn belief_outlives_a_change_of_leader() {
-    let (_, view) = played("lock_service", "two_believe");
+    let (_, view) = play_to_end("lock_service", "two_believe");
     assert_eq!(node(&view, "n2").view.queues[0].holders[0].name, "c2");
     assert!(node(&view, "n1").view.queues.is_empty(), "only who leads gives anything away");
     let bars = view.timeline.intervals.iter().map(|bar| &bar.value);
     let uncertain: Vec<_> = bars.filter(|bar| bar.certainty == Certainty::Uncertain).map(|bar| &*bar.track).collect();
     assert!(uncertain.contains(&"c1"), "{uncertain:?}");
-    assert_eq!(*figure(&view, "Stale writes rejected"), MetricValue::Count(1));
+    assert_eq!(*metric(&view, "Stale writes rejected"), MetricValue::Count(1));
 }
 
 #[test]
-fn a_thread_that_was_taken_for_dead_believes_on() {
-    let (_, view) = played("mutex", "slow_is_not_dead");
+fn a_thread_presumed_dead_still_believes_it_holds_the_lock() {
+    let (_, view) = play_to_end("mutex", "slow_is_not_dead");
     let bars = view.timeline.intervals.iter().map(|bar| &bar.value);
     let believed: Vec<_> = bars.filter(|bar| bar.kind == TrackKind::Belief).collect();
     let uncertain = |row: &str| believed.iter().any(|bar| bar.track == row && bar.certainty == Certainty::Uncertain);
     assert!(uncertain("n2's t1") && !uncertain("t1"), "{believed:?}");
-    assert_eq!(*figure(&view, "Lost updates"), MetricValue::Count(1));
+    assert_eq!(*metric(&view, "Lost updates"), MetricValue::Count(1));
 }

@@ -41,7 +41,7 @@ fn the_scenarios_of_every_release_still_play() {
             {
                 Ok(played) if played.ok() || is_corrected(commit, path) => {}
                 Ok(played) => failures.push(format!("{file}: {:?}", played.failures)),
-                Err(problem) => failures.push(format!("{file}: {problem:?}")),
+                Err(error) => failures.push(format!("{file}: {error:?}")),
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Every scenario file is a fixed point of its runner: what it says is what happens.
+//! Properties of all scenario files: transcripts, seeded bugs, property coverage and determinism.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -17,43 +17,47 @@ fn folder(system: &dyn System) -> PathBuf {
 }
 
 fn play_text(text: &str) -> (play::Playback, Script) {
-    let script = Script::parse(text).unwrap_or_else(|problem| panic!("{problem:?}"));
-    let played = catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{problem:?}"));
+    let script = Script::parse(text).unwrap_or_else(|error| panic!("{error:?}"));
+    let played = catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|error| panic!("{error:?}"));
     (played, script)
 }
 
 #[test]
-fn every_scenario_comes_out_as_it_is_written() {
+fn every_scenario_matches_its_transcript() {
     let update = std::env::var_os("UPDATE_EXPECT").is_some();
-    let mut wrong = Vec::new();
+    let mut failures = Vec::new();
     for system in SYSTEMS {
         for (name, _) in system.scenarios() {
             let path = folder(*system).join(format!("{name}.txt"));
             let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
             let script = match Script::parse(&text) {
                 Ok(script) => script,
-                Err(problem) => {
-                    wrong.push(format!("{name}: {problem:?}"));
+                Err(error) => {
+                    failures.push(format!("{name}: {error:?}"));
                     continue;
                 }
             };
             match catalogue::play(&script, RecordOptions::default()) {
-                Err(problem) => wrong.push(format!("{name}: {problem:?}")),
+                Err(error) => failures.push(format!("{name}: {error:?}")),
                 Ok(played) if !played.ok() => {
-                    wrong.push(format!("{name}: {:?}\n{}", played.failures, played.transcript));
+                    failures.push(format!("{name}: {:?}\n{}", played.failures, played.transcript));
                 }
                 Ok(played) if played.file_contents(&script) != text => {
                     if update {
                         fs::write(&path, played.file_contents(&script)).unwrap_or_else(|error| panic!("{error}"));
                     } else {
-                        wrong.push(format!("{name} comes out differently:\n{}", played.transcript));
+                        failures.push(format!("{name} comes out differently:\n{}", played.transcript));
                     }
                 }
                 Ok(_) => {}
             }
         }
     }
-    assert!(wrong.is_empty(), "{}\n\nUPDATE_EXPECT=1 rewrites transcripts, never expectations.", wrong.join("\n\n"));
+    assert!(
+        failures.is_empty(),
+        "{}\n\nUPDATE_EXPECT=1 rewrites transcripts, never expectations.",
+        failures.join("\n\n")
+    );
 }
 
 #[test]
@@ -80,88 +84,89 @@ fn another_seed_gives_another_trace() {
         };
         settings.seed = seed;
         system::set_option(system, &mut settings, "jitter", "on").expect("an option of every system");
-        let keep = RecordOptions { hash: true, ..RecordOptions::default() };
-        play::play_with(&script, system, settings, keep).expect("plays").engine.trace_hash()
+        let options = RecordOptions { hash: true, ..RecordOptions::default() };
+        play::play_with(&script, system, settings, options).expect("plays").engine.trace_hash()
     };
     assert_ne!(hash(1), hash(2));
 }
 
 #[test]
-fn each_flaw_is_caught_in_its_scenario_and_only_with_the_flaw() {
+fn each_seeded_bug_causes_the_violation_in_its_scenario() {
     for system in SYSTEMS {
-        for flaw in system.seeded_bugs() {
-            let text = system::scenario(*system, flaw.scenario).unwrap_or_else(|problem| panic!("{problem:?}"));
+        for bug in system.seeded_bugs() {
+            let text = system::scenario(*system, bug.scenario).unwrap_or_else(|error| panic!("{error:?}"));
             let violated = |text: &str| {
                 let engine = play_text(text).0.engine;
-                let is_broken = matches!(engine.property_status(flaw.violates), Some(PropertyStatus::Violated(_)));
+                let is_broken = matches!(engine.property_status(bug.violates), Some(PropertyStatus::Violated(_)));
                 is_broken
-                    || engine.properties().iter().any(|claim| claim.name == flaw.violates && claim.violation.is_some())
+                    || engine
+                        .properties()
+                        .iter()
+                        .any(|property| property.name == bug.violates && property.violation.is_some())
             };
-            assert!(violated(text), "{}: {} does not violate {}", system.name(), flaw.scenario, flaw.violates);
-            let mended = text.replace(&format!("flaw {}", flaw.name), "");
-            assert_ne!(mended, text, "{} does not switch {} on", flaw.scenario, flaw.name);
-            assert!(!violated(&mended), "{}: {} is violated without the flaw", system.name(), flaw.violates);
+            assert!(violated(text), "{}: {} does not violate {}", system.name(), bug.scenario, bug.violates);
+            let without_bug = text.replace(&format!("flaw {}", bug.name), "");
+            assert_ne!(without_bug, text, "{} does not switch {} on", bug.scenario, bug.name);
+            assert!(!violated(&without_bug), "{}: {} is violated without the flaw", system.name(), bug.violates);
         }
     }
 }
 
 #[test]
-fn every_claim_is_judged_somewhere() {
+fn every_invariant_is_exercised_by_a_scenario() {
     for system in SYSTEMS {
-        let mut judged: BTreeSet<&str> = BTreeSet::new();
+        let mut exercised: BTreeSet<&str> = BTreeSet::new();
         for (_, text) in system.scenarios() {
-            judged.extend(
+            exercised.extend(
                 play_text(text)
                     .0
                     .engine
                     .properties()
                     .into_iter()
-                    .filter(|claim| claim.times_exercised > 0)
-                    .map(|claim| claim.name),
+                    .filter(|property| property.times_exercised > 0)
+                    .map(|property| property.name),
             );
         }
         let eventual = play_text(system.scenarios()[0].1).0.engine.properties();
         let always: BTreeSet<&str> = eventual
             .into_iter()
-            .filter(|claim| claim.expectation != sim::Expectation::Eventually)
-            .map(|claim| claim.name)
+            .filter(|property| property.expectation != sim::Expectation::Eventually)
+            .map(|property| property.name)
             .collect();
-        let never: Vec<&&str> = always.difference(&judged).collect();
+        let never: Vec<&&str> = always.difference(&exercised).collect();
         assert!(never.is_empty(), "{}: nothing ever tested {never:?}", system.name());
     }
 }
 
-/// Determinism, and that recording for viewers does not change a run.
+/// Checks determinism, and that recording for the UI does not change a run.
 #[test]
-fn a_second_run_without_viewers_has_the_same_trace_and_state() {
+fn a_headless_run_has_the_same_trace_and_state() {
     for system in SYSTEMS {
         for (name, text) in system.scenarios() {
-            let come_to = |nothing: bool| {
+            let final_state = |headless: bool| {
                 let script = Script::parse(text).expect("reads");
-                let engine = catalogue::play(
-                    &script,
-                    RecordOptions { hash: true, headless: nothing, ..RecordOptions::default() },
-                )
-                .expect("plays")
-                .engine;
+                let engine =
+                    catalogue::play(&script, RecordOptions { hash: true, headless, ..RecordOptions::default() })
+                        .expect("plays")
+                        .engine;
                 assert_ne!(engine.trace_hash(), 0, "{name}");
-                let told = (engine.trace_hash(), engine.fingerprint(), engine.position(), engine.event_count());
-                (told, engine.properties(), engine.milestone_counts(), engine.ok_count(), engine.check_history())
+                let identity = (engine.trace_hash(), engine.fingerprint(), engine.position(), engine.event_count());
+                (identity, engine.properties(), engine.milestone_counts(), engine.ok_count(), engine.check_history())
             };
-            assert_eq!(come_to(false), come_to(true), "{}/{name}", system.name());
+            assert_eq!(final_state(false), final_state(true), "{}/{name}", system.name());
         }
     }
 }
 
-/// The stage has room for two columns of lines with so many characters (page/stage/legend.rs).
-const LONGEST_LEGEND: usize = 23;
+/// The stage fits two columns of legend lines of this length (see src/page/stage/legend.rs).
+const MAX_LEGEND_CHARS: usize = 23;
 
 #[test]
 fn the_lines_of_legends_are_short() {
     for system in SYSTEMS {
         let run = system.start(&Settings::defaults(system.options()), RecordOptions::default());
         for line in run.frame().legend {
-            assert!(line.label.chars().count() <= LONGEST_LEGEND, "{}: {}", system.name(), line.label);
+            assert!(line.label.chars().count() <= MAX_LEGEND_CHARS, "{}: {}", system.name(), line.label);
         }
     }
 }

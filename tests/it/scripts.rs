@@ -1,4 +1,4 @@
-//! What becomes of a script: its settings, its end, and what is wrong with it.
+//! Script semantics: settings, limits and diagnostics.
 
 use engine::command::{Command, NodeSelector};
 use engine::lexer::Lexer;
@@ -11,35 +11,35 @@ use text::Text;
 use worker_api::frame::Position;
 use worker_api::{Reply, Request, RunSource, share};
 
-fn failures(text: &str, most: u64) -> Vec<(u32, Text)> {
+fn failures(text: &str, max_events: u64) -> Vec<(u32, Text)> {
     let script = Script::parse(text).expect("reads");
     let (system, settings) = catalogue::settings(&script).expect("settles");
-    play_with_limit(&script, system, settings, RecordOptions::default(), most).expect("plays").failures
+    play_with_limit(&script, system, settings, RecordOptions::default(), max_events).expect("plays").failures
 }
 
 #[test]
-fn a_script_that_does_not_end_is_stopped_once() {
+fn the_event_limit_is_reported_once() {
     let text = "system replication\nworkload c1 writes every 1ms\nrun 1s\nrun 100s\nrun 100s\nuntil promoted\n";
     let failures = failures(text, 20_000);
     assert_eq!(failures, [(4, "stopped at the limit of 20000 events".into())]);
 }
 
 #[test]
-fn an_instant_that_is_over_is_no_silent_wait() {
+fn a_time_in_the_past_is_an_error() {
     let script = Script::parse("system replication\nrun 5s\nat 5s\n  at 1s\ncrash n1\nrun 1s\n").expect("reads");
-    let problem = catalogue::play(&script, RecordOptions::default()).map(|_| ()).expect_err("time goes backwards");
-    assert_eq!((problem.line, problem.column), (4, 3));
-    assert_eq!(problem.message, "1s is in the past: the run is already at 5.000 s");
+    let error = catalogue::play(&script, RecordOptions::default()).map(|_| ()).expect_err("time goes backwards");
+    assert_eq!((error.line, error.column), (4, 3));
+    assert_eq!(error.message, "1s is in the past: the run is already at 5.000 s");
 }
 
-/// The name of one claim is in the words of another failure.
+/// The failed expectation's text contains the violated property's name, which must not suppress the violation.
 #[test]
-fn a_violation_is_told_whatever_else_failed() {
+fn a_violation_is_reported_despite_other_failures() {
     let text = "system replication\noption mode asynchronous\nflaw ack_before_sync\nuntil backup joined x2\n\
         slow-disk n1 200ms\ncrash n1 power before APPEND\nc1 put x 1\nuntil c1 ok\nrestart n1\nrun 1s\n\
         expect c1 ok acknowledged_writes_survive\n";
     let failures = failures(text, MAX_EVENTS);
-    assert!(failures.iter().any(|(line, why)| *line == 0 && why.contains("is violated at")), "{failures:?}");
+    assert!(failures.iter().any(|(line, reason)| *line == 0 && reason.contains("is violated at")), "{failures:?}");
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn the_opening_is_in_the_catalogue() {
 }
 
 #[test]
-fn a_mistake_stands_where_its_word_does() {
+fn an_invalid_setting_is_reported_at_its_column() {
     for (text, line, column) in [
         ("# é\n  system  replicaton\n", 2, 11),
         ("# é\nsystem é\n", 2, 8),
@@ -57,8 +57,8 @@ fn a_mistake_stands_where_its_word_does() {
         ("system replication\noption latency  fast\n", 2, 17),
         ("system replication\n flaw  nothing on\n", 2, 8),
     ] {
-        let problem = catalogue::settings(&Script::parse(text).expect("reads")).err().expect(text);
-        assert_eq!((problem.line, problem.column), (line, column), "{text}: {problem:?}");
+        let error = catalogue::settings(&Script::parse(text).expect("reads")).err().expect(text);
+        assert_eq!((error.line, error.column), (line, column), "{text}: {error:?}");
     }
 }
 
@@ -66,19 +66,19 @@ fn a_mistake_stands_where_its_word_does() {
 fn an_unknown_name_is_reported_at_its_column() {
     for (line, column) in [("crash n9", 7), ("  cut n1 N9", 10), ("until promotd", 7), ("c1 push x", 4)] {
         let script = Script::parse(&format!("system replication\n{line}\n")).expect("parses");
-        let problem = catalogue::play(&script, RecordOptions::default()).map(|_| ()).expect_err(line);
-        assert_eq!(problem.column, column, "{line}: {problem:?}");
+        let error = catalogue::play(&script, RecordOptions::default()).map(|_| ()).expect_err(line);
+        assert_eq!(error.column, column, "{line}: {error:?}");
     }
 }
 
-fn problem(text: &str) -> (u32, String) {
-    let refused = Script::parse(text).and_then(|script| catalogue::play(&script, RecordOptions::default()).map(|_| ()));
-    let problem = refused.expect_err(text);
-    (problem.line, problem.hint.to_string())
+fn error(text: &str) -> (u32, String) {
+    let result = Script::parse(text).and_then(|script| catalogue::play(&script, RecordOptions::default()).map(|_| ()));
+    let error = result.expect_err(text);
+    (error.line, error.hint.to_string())
 }
 
 #[test]
-fn what_nothing_bears_is_a_mistake() {
+fn an_invalid_command_has_a_hint() {
     for (line, hint) in [
         ("crash primry", "did you mean `primary`?"),
         ("until leader promoted", "for example: until promoted"),
@@ -89,13 +89,13 @@ fn what_nothing_bears_is_a_mistake() {
         ("until c1 ok", "send a request before this line"),
         ("c1 put x 1; crash n1", "write one command per line"),
     ] {
-        assert_eq!(problem(&format!("system replication\n{line}\n")), (2, hint.to_owned()), "{line}");
+        assert_eq!(error(&format!("system replication\n{line}\n")), (2, hint.to_owned()), "{line}");
     }
-    assert_eq!(problem("system ZK\n"), (1, "did you mean `zookeeper`?".to_owned()));
+    assert_eq!(error("system ZK\n"), (1, "did you mean `zookeeper`?".to_owned()));
 }
 
 #[test]
-fn large_and_small_letters_are_the_same() {
+fn scripts_are_case_insensitive() {
     let text = "System Replication\nuntil Backup Joined x2\nCrash PRIMARY before append\nC1 put x 1\nuntil C1 Indeterminate\nexpect N1 is down\n";
     assert_eq!(failures(text, MAX_EVENTS), []);
 }
@@ -108,7 +108,7 @@ fn a_time_without_a_unit_is_in_milliseconds() {
 }
 
 #[test]
-fn a_command_without_effect_says_so() {
+fn an_ineffective_command_is_reported() {
     for line in [
         "slow n1 n2 0s",
         "lose n1 n2 0%",
@@ -120,13 +120,13 @@ fn a_command_without_effect_says_so() {
     ] {
         let script = Script::parse(&format!("system replication\n{line}\n")).expect("reads");
         let played =
-            catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{line}: {problem:?}"));
+            catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|error| panic!("{line}: {error:?}"));
         assert!(played.transcript.contains("no effect: "), "{line}: {}", played.transcript);
     }
 }
 
 #[test]
-fn a_promise_that_is_over_neither_holds_nor_is_violated() {
+fn a_voided_guarantee_neither_holds_nor_is_violated() {
     let text = "system replication\nuntil backup joined x2\nn2 promote\nuntil promoted\n\
         expect linearizable holds\nexpect linearizable violated\nexpect linearizable unchecked\n";
     let text = text.replacen('\n', "\noption mode asynchronous\n", 1);
@@ -139,8 +139,7 @@ fn a_promise_that_is_over_neither_holds_nor_is_violated() {
 /// Plays a script that must pass, and returns its transcript.
 fn transcript(text: &str) -> String {
     let script = Script::parse(text).expect("parses");
-    let played =
-        catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
+    let played = catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|error| panic!("{text}: {error:?}"));
     assert!(played.ok(), "{:?}\n{}", played.failures, played.transcript);
     played.transcript
 }

@@ -1,4 +1,4 @@
-//! The page's side of the wire, by loopback: every request answered once, bytes and all.
+//! The session behind the worker API, driven as the page drives it, through the wire encoding.
 
 use catalogue::{OPENING, SYSTEMS};
 use describe::{Fill, NodeId, NodeKind};
@@ -25,25 +25,25 @@ impl Page {
         (page, view)
     }
 
-    /// Through the encoding, as between page and worker.
-    fn ask(&mut self, body: Request) -> Reply {
+    /// Passes the request and the reply through the wire encoding.
+    fn send(&mut self, body: Request) -> Reply {
         self.number += 1;
         let sent = encode(&Envelope { id: self.number, body });
-        let Envelope { id: number, body } = decode::<Envelope<Request>>(&sent).expect("a request decodes");
-        let answered = encode(&Envelope { id: number, body: self.session.handle(body) });
+        let Envelope { id, body } = decode::<Envelope<Request>>(&sent).expect("a request decodes");
+        let answered = encode(&Envelope { id, body: self.session.handle(body) });
         decode::<Envelope<Reply>>(&answered).expect("a reply decodes").body
     }
 
     fn view(&mut self, request: Request) -> View {
-        match self.ask(request) {
+        match self.send(request) {
             Reply::View(view) => *view,
             other => panic!("a view was expected: {other:?}"),
         }
     }
 
-    fn refused(&mut self, request: Request) -> Diagnostic {
-        match self.ask(request) {
-            Reply::Error(problem) => problem,
+    fn expect_error(&mut self, request: Request) -> Diagnostic {
+        match self.send(request) {
+            Reply::Error(error) => error,
             other => panic!("a refusal was expected: {other:?}"),
         }
     }
@@ -59,13 +59,13 @@ impl Page {
     }
 }
 
-/// As the page does.
-fn packed(reply: Reply) -> String {
+/// Packs a link reply into a URL fragment, as the page does.
+fn link_fragment(reply: Reply) -> String {
     let Reply::Link { script } = reply else { panic!("a link") };
     worker_api::share::pack(&script)
 }
 
-/// By its own pace, as a person watches it. No clock of this machine is asked.
+/// Screen time is computed from the run's pace, so the test does not depend on the wall clock.
 #[test]
 fn the_opening_elects_within_twelve_seconds_of_screen_time() {
     let (mut page, _) = Page::open();
@@ -74,7 +74,7 @@ fn the_opening_elects_within_twelve_seconds_of_screen_time() {
         page.view(Request::Open { source: RunSource::Scenario { system: system.into(), name: name.into() } });
     let mut screen = 0.0;
     while view.frame.stats.leader.is_none() {
-        // A tenth of a second of screen at a time: the leader may be there long before a beat is over.
+        // Advance by 0.1 s of screen time, since the leader may be elected long before the burst ends.
         let to = view.pace.until.min(Time(view.frame.at.time.0 + view.pace.rate / 10));
         let to = to.max(Time(view.frame.at.time.0 + 1));
         screen += to.since(view.frame.at.time).0 as f64 / view.pace.rate as f64;
@@ -82,7 +82,7 @@ fn the_opening_elects_within_twelve_seconds_of_screen_time() {
         view = page.play_to(to);
     }
     assert!(screen > 3.0, "too quick to be seen: {screen:.1} s");
-    // From the first write on there is one every two seconds.
+    // After the first write there is one every two seconds.
     let view = page.play_to(Time(view.frame.at.time.0 + 9_000_000));
     assert!((4..=6).contains(&view.frame.stats.kept_writes), "{} writes", view.frame.stats.kept_writes);
 }
@@ -102,10 +102,10 @@ fn a_run_opens_at_its_beginning_and_plays() {
 }
 
 #[test]
-fn a_gesture_lands_at_the_instant_that_was_seen() {
+fn a_command_applies_at_the_displayed_instant() {
     let (mut page, _) = Page::open();
     let seen = page.play_to(Time::ZERO + Span::seconds(2)).frame.at;
-    // It has been watched for another second since.
+    // Play on for another second.
     for tenth in 1..=10 {
         page.play_to(seen.time + Span::millis(tenth * 100));
     }
@@ -116,7 +116,7 @@ fn a_gesture_lands_at_the_instant_that_was_seen() {
 }
 
 #[test]
-fn what_was_computed_beyond_the_screen_is_dropped_unseen() {
+fn undisplayed_events_are_discarded_without_a_branch() {
     let (mut page, _) = Page::open();
     page.view(Request::Execute { at: Position::default(), line: "say \"nothing after this\"".to_owned() });
     let end = page.play_to(Time::ZERO + Span::seconds(20));
@@ -130,18 +130,18 @@ fn what_was_computed_beyond_the_screen_is_dropped_unseen() {
 }
 
 #[test]
-fn undo_goes_back_to_the_instant_before_the_act() {
+fn undo_returns_to_the_instant_before_the_command() {
     let (mut page, _) = Page::open();
     let before = page.play_to(Time::ZERO + Span::seconds(2));
     let acted = page.view(Request::Execute { at: before.frame.at, line: "crash n1".to_owned() });
     assert_eq!(health(&acted, "n1"), Health::Crashed);
     let back = page.view(Request::Undo);
     assert_eq!(back.frame, before.frame);
-    page.refused(Request::Undo);
+    page.expect_error(Request::Undo);
 }
 
 #[test]
-fn what_followed_from_an_act_is_undone_with_it() {
+fn undo_removes_the_effects_of_a_command() {
     let (mut page, _) = Page::open();
     let before = page.play_to(Time::ZERO + Span::seconds(2));
     page.view(Request::Execute { at: before.frame.at, line: "crash n1".to_owned() });
@@ -153,7 +153,7 @@ fn what_followed_from_an_act_is_undone_with_it() {
 }
 
 #[test]
-fn a_branch_can_be_left_and_found_again() {
+fn switching_branches_round_trips() {
     let (mut page, _) = Page::open();
     let before = page.play_to(Time::ZERO + Span::seconds(2));
     for tenth in 21..=30 {
@@ -164,17 +164,17 @@ fn a_branch_can_be_left_and_found_again() {
     assert_eq!((health(&parent, "n1"), parent.timeline.branch), (Health::Up, 0));
     let again = page.view(Request::SwitchBranch { branch: 1 });
     assert_eq!(again.frame, child.frame);
-    page.refused(Request::SwitchBranch { branch: 7 });
+    page.expect_error(Request::SwitchBranch { branch: 7 });
 }
 
 #[test]
-fn a_branch_goes_by_the_name_that_a_person_gives_it() {
+fn a_branch_can_be_renamed() {
     let (mut page, _) = Page::open();
     let name = |name: &str| Request::RenameBranch { branch: 0, name: name.to_owned() };
     let named = page.view(name("  two leaders\n# at once  "));
     assert_eq!(named.timeline.branches[0].name, "two leaders # at once", "a line");
     let script = |page: &mut Page| {
-        let Reply::Script { text } = page.ask(Request::Script) else { panic!("the script") };
+        let Reply::Script { text } = page.send(Request::Script) else { panic!("the script") };
         text
     };
     assert!(script(&mut page).starts_with("# two leaders # at once\n"));
@@ -185,11 +185,11 @@ fn a_branch_goes_by_the_name_that_a_person_gives_it() {
     page.view(name(""));
     page.view(Request::SwitchBranch { branch: 0 });
     assert!(!script(&mut page).contains("leaders"));
-    page.refused(Request::RenameBranch { branch: 7, name: "none".to_owned() });
+    page.expect_error(Request::RenameBranch { branch: 7, name: "none".to_owned() });
 }
 
 #[test]
-fn steps_go_there_and_back() {
+fn stepping_is_reversible() {
     let (mut page, _) = Page::open();
     let here = page.play_to(Time::ZERO + Span::seconds(2));
     let ahead = page.view(Request::Step { events: 5 });
@@ -209,20 +209,20 @@ fn a_link_opens_at_the_same_instant_elsewhere() {
     let acted = page.view(Request::Execute { at: here.frame.at, line: "crash n1".to_owned() });
     let at = page.play_to(acted.frame.at.time + Span::millis(1_234));
     let link = Request::Link { at: at.frame.at, selection: Some("n2".to_owned()) };
-    let fragment = packed(page.ask(link));
+    let fragment = link_fragment(page.send(link));
     assert!(fragment.len() < 2_000, "{} characters", fragment.len());
     let mut colleague = Page { session: Session::new(SYSTEMS), number: 0 };
-    let theirs = colleague.view(Request::Open { source: RunSource::Link { fragment } });
-    assert_eq!(theirs.frame, at.frame);
-    assert_eq!(theirs.run.selection.as_deref(), Some("n2"));
-    assert_eq!(theirs.notice, None, "the same revision gives the same run");
+    let their_view = colleague.view(Request::Open { source: RunSource::Link { fragment } });
+    assert_eq!(their_view.frame, at.frame);
+    assert_eq!(their_view.run.selection.as_deref(), Some("n2"));
+    assert_eq!(their_view.notice, None, "the same revision gives the same run");
 }
 
 #[test]
-fn a_link_of_a_run_that_differs_says_from_when_on() {
+fn a_link_with_another_digest_reports_the_time_of_divergence() {
     let (mut page, _) = Page::open();
     let at = page.play_to(Time::ZERO + Span::seconds(4)).frame.at;
-    let fragment = packed(page.ask(Request::Link { at, selection: None }));
+    let fragment = link_fragment(page.send(Request::Link { at, selection: None }));
     let text = worker_api::share::unpack(&fragment).expect("unpacks");
     let (head, digest) = text.split_once("digest ").expect("a digest");
     let mut words: Vec<&str> = digest.split_whitespace().collect();
@@ -240,7 +240,7 @@ fn an_exported_script_is_the_same_run() {
     let here = page.play_to(Time::ZERO + Span::seconds(2));
     page.view(Request::Execute { at: here.frame.at, line: "crash n1".to_owned() });
     let there = page.play_to(Time::ZERO + Span::seconds(3));
-    let Reply::Script { text } = page.ask(Request::Script) else { panic!("a script") };
+    let Reply::Script { text } = page.send(Request::Script) else { panic!("a script") };
     let mut other = Page { session: Session::new(SYSTEMS), number: 0 };
     let resumed = other.view(Request::Open { source: RunSource::Resume { text, at: there.frame.at } });
     assert_eq!(resumed.frame, there.frame);
@@ -251,21 +251,21 @@ fn bad_requests_leave_the_run_as_it_was() {
     let (mut page, _) = Page::open();
     let here = page.play_to(Time::ZERO + Span::seconds(2));
     for line in ["crsh n1", "crash n99", "c1 fly to the moon", "deliver n1 -> n2 Nothing", "say hello", ""] {
-        let problem = page.refused(Request::Execute { at: here.frame.at, line: line.to_owned() });
-        assert!(!problem.message.is_empty() && problem.column > 0, "{line}: {problem:?}");
+        let error = page.expect_error(Request::Execute { at: here.frame.at, line: line.to_owned() });
+        assert!(!error.message.is_empty() && error.column > 0, "{line}: {error:?}");
     }
     for line in ["option latency fast", "option nothing 1", "flaw nothing on", "seed -1", "weather fine"] {
-        let problem = page.refused(Request::Configure { line: line.to_owned(), amend: false });
-        assert!(!problem.message.is_empty() && !problem.hint.is_empty(), "{line}: {problem:?}");
+        let error = page.expect_error(Request::Configure { line: line.to_owned(), amend: false });
+        assert!(!error.message.is_empty() && !error.hint.is_empty(), "{line}: {error:?}");
     }
-    page.refused(Request::Open { source: RunSource::Link { fragment: "v1.nonsense".to_owned() } });
-    page.refused(Request::Open { source: RunSource::Script { text: "system nowhere\n".to_owned() } });
-    page.refused(Request::Edit { changes: vec![ScheduleEdit::Remove { entry: 999 }] });
+    page.expect_error(Request::Open { source: RunSource::Link { fragment: "v1.nonsense".to_owned() } });
+    page.expect_error(Request::Open { source: RunSource::Script { text: "system nowhere\n".to_owned() } });
+    page.expect_error(Request::Edit { changes: vec![ScheduleEdit::Remove { entry: 999 }] });
     assert_eq!(page.view(Request::Advance { to: Time::ZERO }).frame, here.frame);
 }
 
 #[test]
-fn a_command_without_effect_says_so_and_stays() {
+fn an_ineffective_command_is_reported_and_stays_in_the_schedule() {
     let (mut page, _) = Page::open();
     let here = page.play_to(Time::ZERO + Span::seconds(2));
     page.view(Request::Execute { at: here.frame.at, line: "crash n1".to_owned() });
@@ -275,7 +275,7 @@ fn a_command_without_effect_says_so_and_stays() {
 }
 
 #[test]
-fn an_option_changes_the_conditions_of_the_same_schedule() {
+fn changing_an_option_creates_a_branch() {
     let (mut page, _) = Page::open();
     page.play_to(Time::ZERO + Span::seconds(2));
     let view = page.view(Request::Configure { line: "option latency 7ms".to_owned(), amend: false });
@@ -285,9 +285,9 @@ fn an_option_changes_the_conditions_of_the_same_schedule() {
 }
 
 #[test]
-fn what_is_set_in_one_visit_is_one_branch() {
+fn consecutive_setting_changes_share_a_branch() {
     let (mut page, opened) = Page::open_scenario("zab", "opening");
-    let mut set = |line: &str, again| page.view(Request::Configure { line: line.to_owned(), amend: again });
+    let mut set = |line: &str, amend| page.view(Request::Configure { line: line.to_owned(), amend });
     set("option voters 7", false);
     set("option latency 2ms", true);
     let view = set("option voters 3", true);
@@ -302,15 +302,15 @@ fn what_is_set_in_one_visit_is_one_branch() {
 }
 
 #[test]
-fn what_was_done_is_named_and_can_be_taken_back() {
+fn undo_names_the_last_command() {
     let (mut page, _) = Page::open_scenario("zab", "opening");
     let here = page.play_to(Time::ZERO + Span::seconds(2)).frame.at;
     assert_eq!(page.view(Request::Seek { to: here }).undo, None);
     let acted = page.view(Request::Execute { at: here, line: "crash n5".to_owned() });
     assert_eq!(acted.notice.as_deref(), Some("n5 crashes"));
     assert_eq!(acted.undo.as_deref(), Some("n5 crashes"));
-    let knife = page.view(Request::Execute { at: here, line: "cut n1 n2\ncut n1 n3\ncut n1 n4".to_owned() });
-    assert_eq!(knife.undo.as_deref(), Some("The link between n1 and n2 is cut, and 2 more"));
+    let cuts = page.view(Request::Execute { at: here, line: "cut n1 n2\ncut n1 n3\ncut n1 n4".to_owned() });
+    assert_eq!(cuts.undo.as_deref(), Some("The link between n1 and n2 is cut, and 2 more"));
     assert_eq!(page.view(Request::Undo).undo.as_deref(), Some("n5 crashes"));
 }
 
@@ -329,7 +329,7 @@ fn a_note_in_the_past_changes_nothing_of_the_run() {
 }
 
 #[test]
-fn pace_slows_for_flights_and_hurries_through_silence() {
+fn auto_pace_is_slow_in_bursts_and_fast_when_idle() {
     let (mut page, _) = Page::open();
     let mut slowest = u64::MAX;
     let mut quickest = 0;
@@ -350,12 +350,12 @@ impl Page {
         (page, view)
     }
 
-    /// The whole trace that is known, slice by slice.
+    /// Fetches all parts of the known trace.
     fn trace(&mut self) -> Vec<TraceLine> {
         let mut entries: Vec<TraceLine> = Vec::new();
         loop {
             let after = entries.last().map_or(0, |entry| entry.number);
-            let Reply::Trace(part) = self.ask(Request::Trace { after }) else { panic!("a part of the trace") };
+            let Reply::Trace(part) = self.send(Request::Trace { after }) else { panic!("a part of the trace") };
             assert!(encode(&part).len() < 200_000, "a part is small");
             entries.extend(part.entries);
             if !part.has_more {
@@ -365,10 +365,10 @@ impl Page {
     }
 }
 
-/// A decision is drawn halfway to its receiver while the worker has long delivered it. The receiver crashes at what the
-/// person sees: it never got it.
+/// A COMMIT is displayed halfway to its receiver, although the worker has already computed its delivery. If the user
+/// crashes the receiver at the displayed instant, it must not have been delivered.
 #[test]
-fn what_is_drawn_halfway_has_not_arrived() {
+fn a_message_drawn_in_flight_is_not_yet_delivered() {
     let (mut page, view) = Page::open_scenario("zab", "opening");
     let decides =
         |flight: &&InFlightMessage| flight.view.fill == Fill::Committed && flight.view.label.starts_with("COMMIT");
@@ -412,9 +412,9 @@ fn the_trace_is_read_in_slices_and_each_entry_names_its_instant() {
     assert_eq!((sent.kind, sent.detail), (TraceKind::Send, deliver.detail));
     let there = page.view(Request::Seek { to: deliver.at });
     assert_eq!(there.frame.at, deliver.at);
-    // From the middle, as after an edit.
+    // Fetch from the middle, as the page does after an edit.
     let after = entries[entries.len() / 2].number;
-    let Reply::Trace(part) = page.ask(Request::Trace { after }) else { panic!("a part") };
+    let Reply::Trace(part) = page.send(Request::Trace { after }) else { panic!("a part") };
     assert_eq!(part.entries[0], entries[after as usize]);
 }
 
@@ -438,14 +438,14 @@ fn a_fault_is_one_bar_named_by_its_line_and_can_be_dragged() {
     assert_eq!(moved.timeline.branches.len(), 2);
     let notice = moved.notice.expect("it says what changed");
     assert!(notice.contains("partition") && notice.contains("new branch"), "{notice}");
-    // Removed altogether, and taken back.
+    // Remove the fault, then undo that.
     let without = page.view(Request::Edit { changes: vec![ScheduleEdit::Remove { entry: there.entry }] });
     assert!(without.timeline.faults.iter().all(|bar| !bar.label.starts_with("partition")));
     assert_eq!(page.view(Request::Undo).timeline.faults[0].from, bar.from + later);
 }
 
 #[test]
-fn a_fault_that_lasts_can_be_given_an_end() {
+fn an_ongoing_fault_can_be_given_an_end() {
     let (mut page, _) = Page::open_scenario("zab", "opening");
     let here = page.play_to(Time::ZERO + Span::seconds(2));
     let acted = page.view(Request::Execute { at: here.frame.at, line: "crash n5".to_owned() });
@@ -458,7 +458,7 @@ fn a_fault_that_lasts_can_be_given_an_end() {
 }
 
 #[test]
-fn looking_for_something_stops_where_it_is_so() {
+fn until_stops_when_the_condition_holds() {
     let (mut page, view) = Page::open_scenario("zab", "opening");
     let mut until = |condition: &str| loop {
         let view = page.view(Request::RunUntil { condition: condition.to_owned() });
@@ -473,8 +473,8 @@ fn looking_for_something_stops_where_it_is_so() {
     assert_eq!(again.notice.as_deref(), Some("`no leader` is not reached in the next 600s"));
     assert_eq!(again.frame, led.frame, "back where it was");
     assert_eq!(until("violation").notice.as_deref(), Some("No property is violated in the next 600s"));
-    let problem = page.refused(Request::RunUntil { condition: "establishd".to_owned() });
-    assert!(problem.hint.contains("established"), "{problem:?}");
+    let error = page.expect_error(Request::RunUntil { condition: "establishd".to_owned() });
+    assert!(error.hint.contains("established"), "{error:?}");
 }
 
 #[test]
@@ -483,7 +483,7 @@ fn a_hundred_seeds_make_a_distribution() {
     let until = Time::ZERO + Span::seconds(2);
     let mut slices = 0;
     let outcomes: SeedOutcomes = loop {
-        let Reply::SeedOutcomes(outcomes) = page.ask(Request::SampleSeeds { until }) else { panic!("outcomes") };
+        let Reply::SeedOutcomes(outcomes) = page.send(Request::SampleSeeds { until }) else { panic!("outcomes") };
         slices += 1;
         if outcomes.completed == outcomes.total {
             break outcomes;
@@ -496,41 +496,37 @@ fn a_hundred_seeds_make_a_distribution() {
 }
 
 #[test]
-fn what_differs_is_found_between_two_branches() {
+fn comparing_branches_finds_the_first_divergence() {
     let (mut page, _) = Page::open_scenario("zab", "opening");
     let here = page.play_to(Time::ZERO + Span::seconds(3)).frame.at;
     for tenth in 1..=10 {
         page.play_to(here.time + Span::millis(tenth * 100));
     }
     page.view(Request::Execute { at: here, line: "crash n5".to_owned() });
-    let Reply::BranchComparison(compared) = page.ask(Request::CompareBranches { left: 0, right: 1 }) else {
+    let Reply::BranchComparison(compared) = page.send(Request::CompareBranches { left: 0, right: 1 }) else {
         panic!("a comparison")
     };
-    let BranchComparison {
-        first_divergence: Some([Some(left), Some(right)]),
-        summaries: balances,
-        is_complete: true,
-        ..
-    } = *compared.clone()
+    let BranchComparison { first_divergence: Some([Some(left), Some(right)]), summaries, is_complete: true, .. } =
+        *compared.clone()
     else {
         panic!("{compared:?}")
     };
     assert!(left.at.time >= here.time && right.at.time == here.time);
     assert_eq!((right.kind, right.text.as_str()), (TraceKind::Fault, "n5 crashes"));
-    assert_eq!(balances[0].leader.as_deref(), Some("n5"));
-    assert_ne!(balances[1].leader.as_deref(), Some("n5"));
-    let Reply::BranchComparison(same) = page.ask(Request::CompareBranches { left: 1, right: 1 }) else {
+    assert_eq!(summaries[0].leader.as_deref(), Some("n5"));
+    assert_ne!(summaries[1].leader.as_deref(), Some("n5"));
+    let Reply::BranchComparison(same) = page.send(Request::CompareBranches { left: 1, right: 1 }) else {
         panic!("a comparison")
     };
     assert_eq!(same.first_divergence, None);
 }
 
 #[test]
-fn what_differs_is_told_in_the_systems_own_figures() {
+fn a_comparison_has_the_systems_own_metrics() {
     let (mut page, view) = Page::open_scenario("two_phase_commit", "blocked");
     let heal = view.schedule.iter().position(|entry| entry.line == "heal").expect("a line") as u32;
     page.view(Request::Edit { changes: vec![ScheduleEdit::Remove { entry: heal }] });
-    let Reply::BranchComparison(compared) = page.ask(Request::CompareBranches { left: 0, right: 1 }) else {
+    let Reply::BranchComparison(compared) = page.send(Request::CompareBranches { left: 0, right: 1 }) else {
         panic!("a comparison")
     };
     let [left, right] = &compared.summaries;
@@ -538,19 +534,19 @@ fn what_differs_is_told_in_the_systems_own_figures() {
     assert_ne!(left.metrics, right.metrics);
     let Some([Some(healed), _]) = &compared.first_divergence else { panic!("{:?}", compared.first_divergence) };
     assert!(healed.text == "The link from t1 to n1 is healed", "{}", healed.text);
-    // Other conditions differ from the first entry on.
+    // Runs with different options differ from the first entry on.
     page.view(Request::Configure { line: "option participants 5".to_owned(), amend: false });
-    let Reply::BranchComparison(compared) = page.ask(Request::CompareBranches { left: 0, right: 2 }) else {
+    let Reply::BranchComparison(compared) = page.send(Request::CompareBranches { left: 0, right: 2 }) else {
         panic!("a comparison")
     };
     assert!(compared.first_divergence.is_some_and(|sides| sides.iter().all(Option::is_some)));
 }
 
 #[test]
-fn a_changed_script_is_a_branch_beside_the_old_one() {
+fn an_edited_script_opens_as_a_new_branch() {
     let (mut page, _) = Page::open_scenario("replication", "stale_read");
     let here = page.play_to(Time(400_000));
-    let Reply::Script { text } = page.ask(Request::Script) else { panic!("the script") };
+    let Reply::Script { text } = page.send(Request::Script) else { panic!("the script") };
     let changed = format!("{text}run 1s\ncrash n3\nrun 1s\n");
     let view = page.view(Request::Open { source: RunSource::Script { text: changed } });
     assert_eq!((view.timeline.branches.len(), view.timeline.branch), (2, 1));
@@ -561,12 +557,12 @@ fn a_changed_script_is_a_branch_beside_the_old_one() {
 }
 
 #[test]
-fn a_script_stays_as_somebody_wrote_it() {
+fn a_handwritten_script_is_preserved() {
     let (mut page, _) = Page::open();
     let written =
         "# Mine\n\nsystem replication\n\nuntil primary ready\n# One write.\nc1 put x 1\nuntil c1 done\nexpect kept 1\n";
     let script = |page: &mut Page| {
-        let Reply::Script { text } = page.ask(Request::Script) else { panic!("the script") };
+        let Reply::Script { text } = page.send(Request::Script) else { panic!("the script") };
         text
     };
     page.view(Request::Open { source: RunSource::Script { text: written.to_owned() } });
@@ -586,20 +582,21 @@ fn a_script_stays_as_somebody_wrote_it() {
 }
 
 #[test]
-fn a_transcript_tells_what_happened_and_when_and_plays_again() {
+fn a_transcript_has_times_and_replays() {
     let (mut page, _) = Page::open_scenario("replication", "two_primaries");
-    let Reply::Transcript { text } = page.ask(Request::Transcript) else { panic!("the transcript") };
-    let (script, told) = text.split_once("---\n").expect("a script and what it comes to");
+    let Reply::Transcript { text } = page.send(Request::Transcript) else { panic!("the transcript") };
+    let (script, transcript) = text.split_once("---\n").expect("a script and what it comes to");
     assert!(
-        told.lines().count() > 20 && told.lines().all(|line| line.starts_with(|c: char| c.is_ascii_digit())),
-        "{told}"
+        transcript.lines().count() > 20
+            && transcript.lines().all(|line| line.starts_with(|c: char| c.is_ascii_digit())),
+        "{transcript}"
     );
     let script = Script::parse(script).expect("a script");
-    assert_eq!(catalogue::play(&script, RecordOptions::default()).expect("plays").transcript, told);
+    assert_eq!(catalogue::play(&script, RecordOptions::default()).expect("plays").transcript, transcript);
 }
 
 #[test]
-fn under_other_conditions_the_run_is_known_as_far_as_before() {
+fn changing_the_seed_keeps_the_future_faults() {
     let (mut page, opened) = Page::open_scenario("zab", "minority_partition");
     let faults = |view: &View| view.timeline.faults.iter().map(|fault| fault.label.clone()).collect::<Vec<_>>();
     let view = page.view(Request::Configure { line: "seed 7".to_owned(), amend: false });
@@ -607,15 +604,15 @@ fn under_other_conditions_the_run_is_known_as_far_as_before() {
     assert!(!faults(&view).is_empty());
 }
 
-/// A client looks for another server, also across a cut: it stands where it can reach somebody all the same.
+/// A client also tries servers across a cut, but must be listed on a side where it can reach one.
 #[test]
-fn a_client_stands_on_the_side_that_it_can_reach() {
+fn a_client_belongs_to_a_side_that_it_can_reach() {
     for (system, scenario) in
         [("zab", "minority_partition"), ("lock_service", "leader_cut_off"), ("replication", "two_primaries")]
     {
         let (mut page, opened) = Page::open_scenario(system, scenario);
         let end = opened.timeline.end.0;
-        let mut stood = 0;
+        let mut checked = 0;
         for hundredth in 1..100 {
             let frame = page.view(Request::Seek { to: Position::at(Time(end / 100 * hundredth)) }).frame;
             let is_client = |id: &NodeId| frame.nodes[usize::from(id.0)].kind == NodeKind::Client;
@@ -623,24 +620,24 @@ fn a_client_stands_on_the_side_that_it_can_reach() {
                 let (clients, servers): (Vec<NodeId>, Vec<NodeId>) =
                     territory.members.iter().partition(|id| is_client(id));
                 for client in clients {
-                    // What is whole and idle is no link to be drawn.
+                    // A frame omits links that are intact and idle.
                     let reaches = |server: &NodeId| {
                         let between =
                             |link: &&LinkFrame| [(link.a, link.b), (link.b, link.a)].contains(&(client, *server));
                         !frame.links.iter().filter(between).any(|link| link.a_to_b.is_cut || link.b_to_a.is_cut)
                     };
-                    stood += 1;
+                    checked += 1;
                     assert!(servers.iter().any(reaches), "{system} {client:?} at {:?}: {territory:?}", frame.at);
                 }
             }
         }
-        assert!(stood > 10, "{system}: {stood}");
+        assert!(checked > 10, "{system}: {checked}");
     }
 }
 
-/// A client that belongs to no side goes from one to the other: what came of an operation stays where it was asked.
+/// A client on neither side moves between them. Each result counts for the side that received the request.
 #[test]
-fn operations_are_counted_on_the_side_that_was_asked() {
+fn operations_count_for_the_side_that_received_them() {
     let text = "system zab\nworkload c1 writes every 400ms\nrun 1s\npartition n1 n2 n5 | n3 n4\nrun 2s\ncrash n2\n\
         crash n5\nrun 8s\n";
     let mut page = Page::open().0;
@@ -661,7 +658,7 @@ fn operations_are_counted_on_the_side_that_was_asked() {
 }
 
 #[test]
-fn nobody_leads_without_a_quorum_in_reach() {
+fn a_leader_without_a_reachable_quorum_is_not_reported() {
     let mut page = Page::open_scenario("zab", "opening").0;
     let here = page.play_to(Time(5_000_000));
     let leader = here.frame.stats.leader.expect("it was elected");
@@ -673,7 +670,7 @@ fn nobody_leads_without_a_quorum_in_reach() {
 }
 
 #[test]
-fn what_a_hunt_found_is_a_branch_beside_the_persons_own() {
+fn a_counterexample_opens_as_a_new_branch() {
     let (mut page, opened) = Page::open();
     let mine = page.play_to(Time(2_000_000));
     let text = "# A lost write\n\nsystem replication\nseed 5\noption mode asynchronous\nrun 1s\ncrash n1\nrun 3s\n\
@@ -684,7 +681,7 @@ fn what_a_hunt_found_is_a_branch_beside_the_persons_own() {
     assert_eq!((view.timeline.branches.len(), view.timeline.branch), (2, 1));
     assert_eq!(view.timeline.branches[1].label, "found with seed 5");
     assert!(view.timeline.faults.iter().any(|fault| fault.label == "crash n1"), "what lies ahead is known");
-    let fragment = packed(page.ask(Request::Link { at: view.frame.at, selection: None }));
+    let fragment = link_fragment(page.send(Request::Link { at: view.frame.at, selection: None }));
     let elsewhere = Page::open().0.view(Request::Open { source: RunSource::Link { fragment } });
     assert_eq!((&elsewhere.frame, &elsewhere.run.caption), (&view.frame, &view.run.caption));
     assert_eq!(elsewhere.notice, None);
@@ -699,12 +696,16 @@ fn what_a_hunt_found_is_a_branch_beside_the_persons_own() {
 }
 
 #[test]
-fn what_should_be_so_eventually_is_marked_where_its_script_ends() {
+fn a_liveness_violation_is_marked_at_the_end_of_the_script() {
     let text = "system two_phase_commit\nc1 transfer a b 30\nuntil prepared\nexpect every_transaction_ends violated\n";
-    let broken = |view: &View| {
-        let claim =
-            view.frame.properties.iter().find(|claim| claim.name == "every_transaction_ends").expect("it is claimed");
-        claim.violation.is_some()
+    let is_violated = |view: &View| {
+        let property = view
+            .frame
+            .properties
+            .iter()
+            .find(|property| property.name == "every_transaction_ends")
+            .expect("it is claimed");
+        property.violation.is_some()
     };
     let is_marked = |view: &View| {
         let known = view.timeline.violations.iter().find(|(name, _)| name == "every_transaction_ends");
@@ -714,21 +715,21 @@ fn what_should_be_so_eventually_is_marked_where_its_script_ends() {
     };
     let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
     let view = page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
-    assert!(is_marked(&view) && !broken(&view), "it is known from the beginning, and comes at the end");
+    assert!(is_marked(&view) && !is_violated(&view), "it is known from the beginning, and comes at the end");
     let end = view.timeline.end;
     assert!(page.view(Request::StepMark { forward: true }).frame.at.time <= end);
     let view = page.view(Request::Seek { to: Position { time: end + Span::seconds(1), seq: 0 } });
-    assert!(!broken(&view), "it came right later");
+    assert!(!is_violated(&view), "it came right later");
     let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
     page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     let view = page.view(Request::Seek { to: Position { time: end, seq: u32::MAX } });
-    assert!(is_marked(&view) && broken(&view));
-    // A link keeps it, also where it is read beside another run.
-    let fragment = packed(page.ask(Request::Link { at: view.frame.at, selection: None }));
+    assert!(is_marked(&view) && is_violated(&view));
+    // A link preserves the violation, also when it opens as a branch of another run.
+    let fragment = link_fragment(page.send(Request::Link { at: view.frame.at, selection: None }));
     let text = worker_api::share::unpack(&fragment).expect("unpacks");
     let view = page.view(Request::Open { source: RunSource::Counterexample { text, label: "found".into() } });
-    assert!(is_marked(&view) && broken(&view));
-    // Another past may end otherwise; and where something is broken to the end, nothing was promised yet.
+    assert!(is_marked(&view) && is_violated(&view));
+    // An edit may change the ending. And if a fault lasts to the end, the liveness property does not apply.
     let view = page.view(Request::Seek { to: Position::default() });
     let view = page.view(Request::Execute { at: view.frame.at, line: "crash n1".to_owned() });
     assert!(!is_marked(&view));
@@ -737,19 +738,19 @@ fn what_should_be_so_eventually_is_marked_where_its_script_ends() {
     assert!(!is_marked(&view));
 }
 
-fn told_at_the_end(system: &str, name: &str) -> (View, Vec<String>) {
+fn final_narration(system: &str, name: &str) -> (View, Vec<String>) {
     let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
     let opened =
         page.view(Request::Open { source: RunSource::Scenario { system: system.to_owned(), name: name.to_owned() } });
     let end = Position { time: opened.timeline.end, seq: u32::MAX };
     let view = page.view(Request::Seek { to: end });
-    let told = view.narration.iter().map(|sentence| sentence.text.to_string()).collect();
-    (view, told)
+    let narration = view.narration.iter().map(|sentence| sentence.text.to_string()).collect();
+    (view, narration)
 }
 
-/// A branch whose future nobody has seen states no expectations, and what is violated in it is no failure of its script.
+/// A branch that was not played to its end has no expectations, so a violation in it is not a script failure.
 #[test]
-fn a_link_of_a_branch_that_was_not_played_out_opens_without_an_alarm() {
+fn a_link_to_an_unplayed_branch_opens_without_a_warning() {
     let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
     let source = RunSource::Scenario { system: "zab".to_owned(), name: "commit_without_quorum".to_owned() };
     page.view(Request::Open { source });
@@ -757,16 +758,16 @@ fn a_link_of_a_branch_that_was_not_played_out_opens_without_an_alarm() {
     page.view(Request::Seek { to: at });
     let view = page.view(Request::Execute { at, line: "pause n3".to_owned() });
     assert!(view.timeline.branches.len() > 1);
-    let fragment = packed(page.ask(Request::Link { at: view.frame.at, selection: None }));
+    let fragment = link_fragment(page.send(Request::Link { at: view.frame.at, selection: None }));
     let mut other = Page { session: Session::new(SYSTEMS), number: 0 };
     let opened = other.view(Request::Open { source: RunSource::Link { fragment } });
     assert_eq!((opened.notice, opened.frame.at), (None, view.frame.at));
     assert!(!opened.timeline.violations.is_empty(), "it is known to be violated later");
 }
 
-/// Every write is a mark, and after the first none is news.
+/// Every write has a mark, but only the first is worth stopping at.
 #[test]
-fn from_mark_to_mark_there_is_something_new() {
+fn stepping_by_mark_skips_repeated_marks() {
     let (mut page, _) = Page::open();
     let source = RunSource::Scenario { system: "zab".to_owned(), name: "leader_crash_under_load".to_owned() };
     let view = page.view(Request::Open { source });
@@ -777,10 +778,10 @@ fn from_mark_to_mark_there_is_something_new() {
 }
 
 #[test]
-fn what_happens_at_one_instant_is_told_in_its_order() {
-    let (_, told) = told_at_the_end("mutex", "by_hand");
+fn simultaneous_events_are_narrated_in_order() {
+    let (_, narration) = final_narration("mutex", "by_hand");
     assert_eq!(
-        told,
+        narration,
         [
             "t2 releases lock a and hands it over to t1",
             "t1 on n1 runs one step",
@@ -797,9 +798,9 @@ fn what_happens_at_one_instant_is_told_in_its_order() {
     let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
     let view = page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     let view = page.view(Request::Seek { to: Position { time: view.timeline.end, seq: u32::MAX } });
-    let told: Vec<&str> = view.narration.iter().rev().take(5).rev().map(|sentence| &*sentence.text).collect();
+    let narration: Vec<&str> = view.narration.iter().rev().take(5).rev().map(|sentence| &*sentence.text).collect();
     assert_eq!(
-        told,
+        narration,
         [
             "t1 has flushed the commit record of tx1: this is the commit point",
             "t1 crashes",
@@ -812,8 +813,8 @@ fn what_happens_at_one_instant_is_told_in_its_order() {
 
 #[test]
 fn a_process_that_is_killed_is_a_fault() {
-    let (view, told) = told_at_the_end("mutex", "owner_dies_not_robust");
-    assert_eq!(told.last().map(String::as_str), Some("t1 dies holding lock a, which no other thread can release"));
+    let (view, narration) = final_narration("mutex", "owner_dies_not_robust");
+    assert_eq!(narration.last().map(String::as_str), Some("t1 dies holding lock a, which no other thread can release"));
     let [bar] = &view.timeline.faults[..] else { panic!("one bar: {:?}", view.timeline.faults) };
     assert_eq!((bar.label.as_str(), bar.to), ("n1 t1 kill", None));
     let entry = &view.schedule[bar.entry as usize];

@@ -1,4 +1,4 @@
-//! Time travel: a seek is the run, a branch leaves its parent alone, and long runs stay small.
+//! Seeking equals replaying, a branch does not affect its parent, and long runs keep few checkpoints.
 
 use catalogue::SYSTEMS;
 use engine::schedule::{Schedule, ScheduleEntry};
@@ -16,7 +16,7 @@ fn recorded(text: &str) -> (Timeline, Position) {
     (Timeline::new(start, played.schedule), played.end)
 }
 
-fn seen(timeline: &Timeline) -> (u64, String) {
+fn snapshot(timeline: &Timeline) -> (u64, String) {
     (timeline.engine().fingerprint(), format!("{:?}", timeline.engine().frame()))
 }
 
@@ -36,7 +36,7 @@ fn a_recorded_schedule_replays_the_script_it_came_from() {
 }
 
 #[test]
-fn a_seek_is_the_run() {
+fn seeking_equals_replaying_from_the_start() {
     for system in SYSTEMS {
         let (name, text) = system.scenarios()[0];
         let (mut timeline, end) = recorded(text);
@@ -51,15 +51,15 @@ fn a_seek_is_the_run() {
                 new
             };
             fresh.seek_step(part);
-            assert_eq!(seen(&timeline), seen(&fresh), "{name} at {part} of {all}");
+            assert_eq!(snapshot(&timeline), snapshot(&fresh), "{name} at {part} of {all}");
         }
-        // By time: there and back again.
+        // Seek by time, forwards and back.
         let half = Position { time: Time(end.time.0 / 2), seq: u32::MAX };
         timeline.seek(half, u64::MAX);
-        let there = seen(&timeline);
+        let there = snapshot(&timeline);
         timeline.seek(end, u64::MAX);
         timeline.seek(half, u64::MAX);
-        assert_eq!(seen(&timeline), there, "{name}");
+        assert_eq!(snapshot(&timeline), there, "{name}");
     }
 }
 
@@ -69,16 +69,16 @@ fn a_step_back_undoes_a_step() {
     let (mut timeline, end) = recorded(text);
     timeline.seek(Position { time: Time(end.time.0 / 2), seq: 0 }, u64::MAX);
     for _ in 0..50 {
-        let before = seen(&timeline);
-        let things = timeline.steps();
-        timeline.seek_step(things + 1);
-        timeline.seek_step(things);
-        timeline.seek_step(things + 1);
-        let after = seen(&timeline);
-        timeline.seek_step(things);
-        assert_eq!(before.0, seen(&timeline).0);
-        timeline.seek_step(things + 1);
-        assert_eq!(after, seen(&timeline));
+        let before = snapshot(&timeline);
+        let steps = timeline.steps();
+        timeline.seek_step(steps + 1);
+        timeline.seek_step(steps);
+        timeline.seek_step(steps + 1);
+        let after = snapshot(&timeline);
+        timeline.seek_step(steps);
+        assert_eq!(before.0, snapshot(&timeline).0);
+        timeline.seek_step(steps + 1);
+        assert_eq!(after, snapshot(&timeline));
     }
 }
 
@@ -87,7 +87,7 @@ fn a_branch_never_changes_its_parent() {
     let (_, text) = SYSTEMS[0].scenarios()[0];
     let (mut parent, end) = recorded(text);
     parent.seek(end, u64::MAX);
-    let before = seen(&parent);
+    let before = snapshot(&parent);
     let at = Position { time: Time(end.time.0 / 2), seq: 0 };
     let mut schedule: Schedule = parent.schedule().clone();
     let crash = Script::parse(&format!("system {}\ncrash n1\n", SYSTEMS[0].name())).expect("reads");
@@ -95,24 +95,24 @@ fn a_branch_never_changes_its_parent() {
     schedule.insert(ScheduleEntry { at, command });
     let mut child = parent.branch(schedule, at);
     child.seek(end, u64::MAX);
-    assert_ne!(seen(&child).0, before.0, "the edit changed the child");
-    assert_eq!(seen(&parent), before);
+    assert_ne!(snapshot(&child).0, before.0, "the edit changed the child");
+    assert_eq!(snapshot(&parent), before);
     parent.seek(Position::default(), u64::MAX);
     parent.seek(end, u64::MAX);
-    assert_eq!(seen(&parent), before);
+    assert_eq!(snapshot(&parent), before);
 }
 
 #[test]
 fn a_long_run_keeps_few_checkpoints_and_seeks_by_re_executing_little() {
     let name = SYSTEMS[0].name();
-    let text = format!("system {name}\nworkload c1 {} every 2ms\n", catalog_workload());
+    let text = format!("system {name}\nworkload c1 {} every 2ms\n", first_workload());
     let (mut timeline, _) = recorded(&text);
     while timeline.steps() < 200_000 {
         let more = timeline.position().time.0 + 1_000_000;
         timeline.seek(Position { time: Time(more), seq: u32::MAX }, u64::MAX);
     }
     assert!(timeline.checkpoint_count() <= 65, "{}", timeline.checkpoint_count());
-    // A seek starts at most one spacing before where it goes: 200,000 things over at least 32 checkpoints.
+    // A seek starts at most one spacing before its target: 200,000 steps over at least 32 checkpoints.
     assert!(timeline.spacing() <= 200_000 / 32, "{}", timeline.spacing());
     let middle = timeline.steps() / 2 + 17;
     timeline.seek_step(middle);
@@ -120,22 +120,22 @@ fn a_long_run_keeps_few_checkpoints_and_seeks_by_re_executing_little() {
 }
 
 #[test]
-fn a_branch_still_knows_what_had_no_effect_before_it() {
+fn a_branch_inherits_earlier_ineffective_commands() {
     let name = SYSTEMS[0].name();
-    let text = format!("system {name}\nrestart n1\nworkload c1 {} every 2ms\nrun 4s\n", catalog_workload());
+    let text = format!("system {name}\nrestart n1\nworkload c1 {} every 2ms\nrun 4s\n", first_workload());
     let (mut parent, end) = recorded(&text);
     parent.seek(end, u64::MAX);
     assert!(parent.checkpoint_count() > 1, "what came before is not carried out again");
-    let why = parent.ineffective(0).expect("n1 is not down").to_owned();
+    let reason = parent.ineffective(0).expect("n1 is not down").to_owned();
     let mut child = parent.branch(parent.schedule().clone(), end);
     child.seek(end, u64::MAX);
-    assert_eq!(child.ineffective(0), Some(&why));
+    assert_eq!(child.ineffective(0), Some(&reason));
     let before = parent.branch(parent.schedule().clone(), Position::default());
     assert_eq!(before.ineffective(0), None, "it may come out otherwise");
 }
 
-/// The first workload of the first system; every system has one.
-fn catalog_workload() -> &'static str {
+/// Returns the first workload of the first system.
+fn first_workload() -> &'static str {
     SYSTEMS[0].workloads()[0].0
 }
 
@@ -147,9 +147,9 @@ fn settings_are_those_of_the_script() {
 }
 
 #[test]
-fn why_is_walked_across_checkpoints_to_what_a_person_did() {
+fn a_cause_chain_crosses_checkpoints() {
     let name = SYSTEMS[0].name();
-    let text = format!("system {name}\nworkload c1 {} every 2ms\nrun 1s\ncrash n1\n", catalog_workload());
+    let text = format!("system {name}\nworkload c1 {} every 2ms\nrun 1s\ncrash n1\n", first_workload());
     let (mut timeline, end) = recorded(&text);
     timeline.seek(end, u64::MAX);
     let lost =

@@ -1,14 +1,14 @@
-//! `cargo xtask bench`: the engines' speed on this machine, natively, beside others and in Chromium, and what the page weighs.
+//! `cargo xtask bench`: runs the benchmarks natively, against other crates and in Chromium, and prints the site's size.
 
 use std::process::Command;
 
 use crate::{
     browser, root,
-    run::{Outcome, run},
+    run::{TaskResult, run},
     size, test, tools,
 };
 
-pub fn bench() -> Outcome {
+pub fn bench() -> TaskResult {
     println!("natively");
     run(Command::new("cargo").args(["run", "--release", "--bin", "netsplit", "--", "bench"]).current_dir(root()))?;
 
@@ -16,7 +16,7 @@ pub fn bench() -> Outcome {
     run(Command::new("cargo").args(["run", "--release", "--bin", "baselines"]).current_dir(root().join("baselines")))?;
 
     println!("\nin Chromium");
-    let (tools, driver) = (tools::for_trunk()?, browser::chromium()?);
+    let (tools, driver) = (tools::ensure_trunk()?, browser::chromium()?);
     // With `--ignored` this runner selects the test and then skips it.
     test::in_browser(
         &tools,

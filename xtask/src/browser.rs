@@ -1,4 +1,4 @@
-//! Browsers with their drivers: found, or installed where that is a package away.
+//! Finds browsers and their drivers, and installs them with apt where that is allowed.
 
 use std::{
     env, fs,
@@ -7,25 +7,25 @@ use std::{
 };
 
 use crate::{
-    install::on_path,
-    run::{Outcome, printed, run},
+    install::find_on_path,
+    run::{TaskResult, output_of, run},
     tools::geckodriver,
 };
 
 const CHROMIUMS: [&str; 5] = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome"];
-const ELSEWHERE: [&str; 3] = [
+const INSTALL_PATHS: [&str; 3] = [
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
     "/Applications/Chromium.app/Contents/MacOS/Chromium",
     "C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe",
 ];
 
 /// Returns the path of chromedriver.
-pub fn chromium() -> Outcome<PathBuf> {
-    let mut pair = installed();
+pub fn chromium() -> TaskResult<PathBuf> {
+    let mut pair = find_installed();
     if pair.is_none() && apt_may_install() {
         println!("installing chromium and chromium-driver with apt (1 to 3 minutes)");
         apt_install(&["chromium", "chromium-driver"])?;
-        pair = installed();
+        pair = find_installed();
     }
     let Some((browser, driver)) = pair else {
         return Err(
@@ -36,7 +36,7 @@ pub fn chromium() -> Outcome<PathBuf> {
                 .into(),
         );
     };
-    if let (Some(one), Some(other)) = (major(&browser), major(&driver))
+    if let (Some(one), Some(other)) = (major_version(&browser), major_version(&driver))
         && one != other
     {
         println!("warning: {} is version {one}, {} is version {other}", browser.display(), driver.display());
@@ -44,22 +44,22 @@ pub fn chromium() -> Outcome<PathBuf> {
     Ok(driver)
 }
 
-fn installed() -> Option<(PathBuf, PathBuf)> {
+fn find_installed() -> Option<(PathBuf, PathBuf)> {
     let from_variable = |name: &str| env::var_os(name).map(PathBuf::from);
     let driver = from_variable("CHROMEDRIVER")
         .or_else(|| from_variable("CHROMEWEBDRIVER").map(|folder| folder.join("chromedriver")))
         .filter(|file| file.is_file())
-        .or_else(|| on_path("chromedriver"))?;
+        .or_else(|| find_on_path("chromedriver"))?;
     let browser = CHROMIUMS
         .iter()
-        .find_map(|name| on_path(name))
-        .or_else(|| ELSEWHERE.iter().map(PathBuf::from).find(|file| file.is_file()))?;
+        .find_map(|name| find_on_path(name))
+        .or_else(|| INSTALL_PATHS.iter().map(PathBuf::from).find(|file| file.is_file()))?;
     Some((browser, driver))
 }
 
 /// Returns the path of geckodriver.
-pub fn firefox() -> Outcome<PathBuf> {
-    let browser = || on_path("firefox").or_else(|| on_path("firefox-esr"));
+pub fn firefox() -> TaskResult<PathBuf> {
+    let browser = || find_on_path("firefox").or_else(|| find_on_path("firefox-esr"));
     if browser().is_none() && apt_may_install() {
         println!("installing firefox-esr with apt (1 to 3 minutes)");
         if let Err(reason) = apt_install(&["firefox-esr"]) {
@@ -70,10 +70,10 @@ pub fn firefox() -> Outcome<PathBuf> {
     geckodriver()
 }
 
-/// apt is used unasked only where nobody else's machine is changed: as root on Debian or Ubuntu, as on a CI machine.
+/// apt runs without asking only as root on Debian or Ubuntu, as on a CI machine.
 fn apt_may_install() -> bool {
     let system = fs::read_to_string("/etc/os-release").unwrap_or_default();
-    is_debian_like(&system) && on_path("apt-get").is_some() && printed("id", &["-u"]).as_deref() == Some("0")
+    is_debian_like(&system) && find_on_path("apt-get").is_some() && output_of("id", &["-u"]).as_deref() == Some("0")
 }
 
 fn is_debian_like(os_release: &str) -> bool {
@@ -84,36 +84,36 @@ fn is_debian_like(os_release: &str) -> bool {
         .any(|name| matches!(name, "debian" | "ubuntu"))
 }
 
-fn apt_install(packages: &[&str]) -> Outcome {
+fn apt_install(packages: &[&str]) -> TaskResult {
     let apt = |args: &[&str]| run(Command::new("apt-get").args(args).env("DEBIAN_FRONTEND", "noninteractive"));
     apt(&["update", "-qq"])?;
     apt(&[&["install", "-y", "-qq", "--no-install-recommends"], packages].concat())
         .map_err(|error| format!("{error}; install {} by hand", packages.join(" and ")))
 }
 
-fn major(program: &Path) -> Option<u32> {
-    major_in(&printed(program, &["--version"])?)
+fn major_version(program: &Path) -> Option<u32> {
+    parse_major_version(&output_of(program, &["--version"])?)
 }
 
-fn major_in(text: &str) -> Option<u32> {
+fn parse_major_version(text: &str) -> Option<u32> {
     text.split_whitespace().find_map(|word| word.split_once('.')?.0.parse().ok())
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{is_debian_like, major_in};
+    use super::{is_debian_like, parse_major_version};
 
     #[test]
-    fn debian_and_its_kin_are_told_from_others() {
+    fn detects_debian_and_its_derivatives() {
         assert!(is_debian_like("PRETTY_NAME=\"Debian\"\nID=debian\n"));
         assert!(is_debian_like("ID=linuxmint\nID_LIKE=\"ubuntu debian\"\n"));
         assert!(!is_debian_like("ID=fedora\nVERSION_ID=42\n"));
     }
 
     #[test]
-    fn a_version_line_has_a_major_number() {
-        assert_eq!(major_in("ChromeDriver 156.0.8078.79 (abc)"), Some(156));
-        assert_eq!(major_in("Google Chrome 99.1.2"), Some(99));
-        assert_eq!(major_in("nothing"), None);
+    fn parses_the_major_version() {
+        assert_eq!(parse_major_version("ChromeDriver 156.0.8078.79 (abc)"), Some(156));
+        assert_eq!(parse_major_version("Google Chrome 99.1.2"), Some(99));
+        assert_eq!(parse_major_version("nothing"), None);
     }
 }

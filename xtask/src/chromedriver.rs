@@ -9,7 +9,7 @@ use std::{
     time::Duration,
 };
 
-use crate::run::{Outcome, failed};
+use crate::run::{TaskResult, io_error};
 
 /// A running chromedriver on loopback. Dropping it closes its browsers too.
 pub struct Chromedriver {
@@ -18,7 +18,7 @@ pub struct Chromedriver {
 }
 
 impl Chromedriver {
-    pub fn start(program: &Path) -> Outcome<Chromedriver> {
+    pub fn start(program: &Path) -> TaskResult<Chromedriver> {
         // chromedriver exits if another process takes the free port that it has just picked.
         for _ in 0..5 {
             let mut command = Command::new(program);
@@ -27,7 +27,7 @@ impl Chromedriver {
                 .stdin(Stdio::null())
                 .stdout(Stdio::piped())
                 .stderr(Stdio::null());
-            let mut process = command.spawn().map_err(|error| failed(program, &error))?;
+            let mut process = command.spawn().map_err(|error| io_error(program, &error))?;
             match announced_port(&mut process) {
                 Some(port) => return Ok(Chromedriver { process, port }),
                 None => drop(process.wait()),

@@ -4,21 +4,21 @@ use std::process::Command;
 
 use crate::{
     Args, root,
-    run::{Outcome, run},
+    run::{TaskResult, run},
     target, test,
 };
 
 const PRODUCTS: [&str; 3] = ["etcd", "zookeeper", "consul"];
 const DEFAULT_RUNS: u32 = 8;
 
-pub fn conformance(mut args: Args) -> Outcome {
+pub fn conformance(mut args: Args) -> TaskResult {
     let record = args.flag("--record");
     let runs = match args.value("--runs")? {
         Some(runs) => runs.parse().ok().filter(|runs| *runs > 0).ok_or("--runs needs a positive integer")?,
         None => DEFAULT_RUNS,
     };
-    let product = args.word();
-    args.none()?;
+    let product = args.positional();
+    args.finish()?;
     let products = match product.as_deref() {
         None => PRODUCTS.to_vec(),
         Some(product) if PRODUCTS.contains(&product) => vec![product],
@@ -34,7 +34,7 @@ pub fn conformance(mut args: Args) -> Outcome {
     run(real.arg(&results).arg(runs.to_string()).args(&products).current_dir(root()))?;
 
     let mut simulated = Command::new("cargo");
-    simulated.arg("test").args(test::TESTED).args(["--test", "it", "--", "--nocapture", "--test-threads=1"]);
+    simulated.arg("test").args(test::TESTED_PACKAGES).args(["--test", "it", "--", "--nocapture", "--test-threads=1"]);
     simulated.args(products.iter().map(|product| format!("conformance::{product}_")));
     if record {
         simulated.env("UPDATE_EXPECT", "1").env_remove("NETSPLIT_CONFORMANCE_RESULTS");

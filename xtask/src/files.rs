@@ -1,52 +1,52 @@
-//! Files and folders, with failures that name them.
+//! File operations whose errors name the path.
 
 use std::{
     fs,
     path::{Path, PathBuf},
 };
 
-use crate::run::{Outcome, failed};
+use crate::run::{TaskResult, io_error};
 
-pub fn read(path: &Path) -> Outcome<String> {
-    fs::read_to_string(path).map_err(|error| failed(path, &error))
+pub fn read(path: &Path) -> TaskResult<String> {
+    fs::read_to_string(path).map_err(|error| io_error(path, &error))
 }
 
-pub fn write(path: &Path, text: &str) -> Outcome {
-    fs::write(path, text).map_err(|error| failed(path, &error))
+pub fn write(path: &Path, text: &str) -> TaskResult {
+    fs::write(path, text).map_err(|error| io_error(path, &error))
 }
 
-/// An empty folder, whatever was there.
-pub fn renewed(folder: &Path) -> Outcome {
+/// Creates an empty folder, deleting any previous content.
+pub fn recreate_dir(folder: &Path) -> TaskResult {
     let _ = fs::remove_dir_all(folder);
-    fs::create_dir_all(folder).map_err(|error| failed(folder, &error))
+    fs::create_dir_all(folder).map_err(|error| io_error(folder, &error))
 }
 
-/// What lies in a folder, in the order of names.
-pub fn within(folder: &Path) -> Outcome<Vec<PathBuf>> {
-    let files = fs::read_dir(folder).map_err(|error| failed(folder, &error))?;
+/// Returns the folder's entries, sorted by name.
+pub fn list_dir(folder: &Path) -> TaskResult<Vec<PathBuf>> {
+    let files = fs::read_dir(folder).map_err(|error| io_error(folder, &error))?;
     let mut paths: Vec<PathBuf> = files.flatten().map(|file| file.path()).collect();
     paths.sort();
     Ok(paths)
 }
 
-pub fn rename(from: &Path, to: &Path) -> Outcome {
-    fs::rename(from, to).map_err(|error| failed(from, &error))
+pub fn rename(from: &Path, to: &Path) -> TaskResult {
+    fs::rename(from, to).map_err(|error| io_error(from, &error))
 }
 
-/// A name for the content of a file, or of all that is in a folder.
-pub fn hashed(path: &Path) -> Outcome<String> {
-    Ok(format!("{:016x}", hash(SEED, path, path)?))
+/// Hashes a file, or the names and contents of all files below a folder.
+pub fn content_hash(path: &Path) -> TaskResult<String> {
+    Ok(format!("{:016x}", hash(FNV_OFFSET_BASIS, path, path)?))
 }
 
-/// FNV-1a: pinned, and enough to tell two builds apart.
-const SEED: u64 = 0xcbf2_9ce4_8422_2325;
+/// FNV-1a is stable across Rust releases, and enough to distinguish two builds.
+const FNV_OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
 
-fn hash(so_far: u64, path: &Path, top: &Path) -> Outcome<u64> {
+fn hash(state: u64, path: &Path, root: &Path) -> TaskResult<u64> {
     if path.is_dir() {
-        return within(path)?.iter().try_fold(so_far, |so_far, path| hash(so_far, path, top));
+        return list_dir(path)?.iter().try_fold(state, |state, path| hash(state, path, root));
     }
-    let name = path.strip_prefix(top).unwrap_or(path).to_string_lossy().replace('\\', "/");
-    let bytes = fs::read(path).map_err(|error| failed(path, &error))?;
+    let name = path.strip_prefix(root).unwrap_or(path).to_string_lossy().replace('\\', "/");
+    let bytes = fs::read(path).map_err(|error| io_error(path, &error))?;
     let all = name.bytes().chain([0]).chain(bytes).chain([0]);
-    Ok(all.fold(so_far, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3)))
+    Ok(all.fold(state, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3)))
 }

@@ -9,7 +9,7 @@ use std::{
     process::Command,
 };
 
-use crate::run::{Outcome, printed, run};
+use crate::run::{TaskResult, output_of, run};
 
 /// One way to get a tool.
 pub enum Source {
@@ -35,24 +35,24 @@ pub struct Tool {
 
 impl Tool {
     /// Returns the folder to add to the PATH, or `None` if the PATH already has this version.
-    pub fn install(&self) -> Outcome<Option<PathBuf>> {
-        let version = printed(self.program, &["--version"]).unwrap_or_default();
+    pub fn install(&self) -> TaskResult<Option<PathBuf>> {
+        let version = output_of(self.program, &["--version"]).unwrap_or_default();
         if version.split_whitespace().any(|word| word == self.version) {
             return Ok(None);
         }
-        let home = cache()?.join(format!("{}-{}", self.package, self.version));
-        cached(&home, || self.folder_in(&home).is_some(), |partial| self.fill(&home, partial))?;
+        let home = cache_dir()?.join(format!("{}-{}", self.package, self.version));
+        fill_cache(&home, || self.folder_in(&home).is_some(), |partial| self.install_into(&home, partial))?;
         Ok(self.folder_in(&home))
     }
 
     /// The folder below `home` in which an installer left the program, if the program runs.
     fn folder_in(&self, home: &Path) -> Option<PathBuf> {
-        let runs = |file: PathBuf| printed(file, &["--version"]).is_some();
+        let runs = |file: PathBuf| output_of(file, &["--version"]).is_some();
         let folders = ["bin", "Library/bin", "node_modules/.bin"].map(|folder| home.join(folder));
         folders.into_iter().find(|folder| executable(folder, self.program).is_some_and(runs))
     }
 
-    fn fill(&self, home: &Path, partial: &Path) -> Outcome {
+    fn install_into(&self, home: &Path, partial: &Path) -> TaskResult {
         let Tool { package, version, .. } = self;
         // Kept after an interruption, so that the next attempt resumes the build.
         let build_folder = sibling(home, "building");
@@ -76,13 +76,13 @@ impl Tool {
         let Tool { package, version, .. } = self;
         match source {
             Source::Conda => {
-                let mut conda = Command::new(["micromamba", "mamba", "conda"].into_iter().find_map(on_path)?);
+                let mut conda = Command::new(["micromamba", "mamba", "conda"].into_iter().find_map(find_on_path)?);
                 conda.args(["create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge"]);
                 conda.arg("--prefix").arg(into).arg(format!("{package}={version}"));
                 Some(("from conda-forge", conda))
             }
             Source::Binstall => {
-                printed("cargo", &["binstall", "-V"])?;
+                output_of("cargo", &["binstall", "-V"])?;
                 let mut cargo = Command::new("cargo");
                 cargo.args(["binstall", "--no-confirm", "--disable-strategies", "compile", "--root"]);
                 cargo.arg(into).arg(format!("{package}@{version}"));
@@ -105,18 +105,18 @@ impl Tool {
 
 /// The command that installs an npm package below `into`; `None` if npm is not on the PATH.
 pub fn npm_install(package: &str, version: &str, into: &Path) -> Option<Command> {
-    let mut npm = Command::new(on_path("npm")?);
+    let mut npm = Command::new(find_on_path("npm")?);
     npm.args(["install", "--no-audit", "--no-fund", "--ignore-scripts", "--loglevel=error", "--prefix"]);
     npm.arg(into).arg(format!("{package}@{version}"));
     Some(npm)
 }
 
-pub fn on_path(program: &str) -> Option<PathBuf> {
+pub fn find_on_path(program: &str) -> Option<PathBuf> {
     env::split_paths(&env::var_os("PATH")?).find_map(|folder| executable(&folder, program))
 }
 
 /// Fills `home` by `fill` unless `works` says that it is filled, one process at a time.
-pub fn cached(home: &Path, works: impl Fn() -> bool, fill: impl FnOnce(&Path) -> Outcome) -> Outcome {
+pub fn fill_cache(home: &Path, works: impl Fn() -> bool, fill: impl FnOnce(&Path) -> TaskResult) -> TaskResult {
     if works() {
         return Ok(());
     }
@@ -139,12 +139,12 @@ pub fn cached(home: &Path, works: impl Fn() -> bool, fill: impl FnOnce(&Path) ->
 }
 
 /// `with_extension` would take the last number of a version for an extension.
-fn sibling(home: &Path, ending: &str) -> PathBuf {
+fn sibling(home: &Path, extension: &str) -> PathBuf {
     let name = home.file_name().expect("a tool's folder has a name").to_string_lossy();
-    home.with_file_name(format!(".{name}.{ending}"))
+    home.with_file_name(format!(".{name}.{extension}"))
 }
 
-pub fn cache() -> Outcome<PathBuf> {
+pub fn cache_dir() -> TaskResult<PathBuf> {
     let folder = |variable: &str| env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
     let base = folder("XDG_CACHE_HOME")
         .or_else(|| folder("LOCALAPPDATA"))
@@ -156,8 +156,8 @@ pub fn cache() -> Outcome<PathBuf> {
 }
 
 pub fn executable(folder: &Path, program: &str) -> Option<PathBuf> {
-    let endings: &[&str] = if cfg!(windows) { &[".exe", ".cmd"] } else { &[""] };
-    endings.iter().map(|ending| folder.join(format!("{program}{ending}"))).find(|file| file.is_file())
+    let extensions: &[&str] = if cfg!(windows) { &[".exe", ".cmd"] } else { &[""] };
+    extensions.iter().map(|extension| folder.join(format!("{program}{extension}"))).find(|file| file.is_file())
 }
 
 #[cfg(test)]

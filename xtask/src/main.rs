@@ -1,4 +1,4 @@
-//! `cargo xtask <verb>`: everything that a person or a machine does with this repository.
+//! `cargo xtask COMMAND`: builds, serves, tests and packages Netsplit. See `docs/building.md`.
 
 mod bench;
 mod browser;
@@ -16,7 +16,7 @@ mod tools;
 
 use std::{env, path::PathBuf, process::ExitCode};
 
-use run::Outcome;
+use run::TaskResult;
 
 const HELP: &str = "\
 cargo xtask <verb>
@@ -48,7 +48,7 @@ cargo xtask <verb>
              --test            also the browsers
 ";
 
-/// The top of the checkout. cargo says where it is, so that a moved checkout is not mistaken for its old place.
+/// The repository root. It is read at run time, so that a moved checkout does not use its old path.
 pub fn root() -> PathBuf {
     let xtask = env::var_os("CARGO_MANIFEST_DIR").map_or_else(|| env!("CARGO_MANIFEST_DIR").into(), PathBuf::from);
     xtask.parent().expect("xtask lies in the checkout").to_path_buf()
@@ -61,17 +61,17 @@ pub fn target() -> PathBuf {
 
 fn main() -> ExitCode {
     let args: Vec<String> = env::args().skip(1).collect();
-    let (verb, rest) = match args.split_first() {
-        Some((verb, rest)) => (verb.as_str(), Args(rest.to_vec())),
+    let (command, rest) = match args.split_first() {
+        Some((command, rest)) => (command.as_str(), Args(rest.to_vec())),
         None => ("help", Args(Vec::new())),
     };
-    let outcome = match verb {
+    let outcome = match command {
         "serve" => serve::serve(rest),
         "build" => site::build(rest),
         "test" => test::test(rest),
         "e2e" => test::e2e(rest),
         "shots" => test::shots(rest),
-        "bench" => rest.none().and_then(|()| bench::bench()),
+        "bench" => rest.finish().and_then(|()| bench::bench()),
         "conformance" => conformance::conformance(rest),
         "setup" => setup(rest),
         "package" => package::package(rest),
@@ -90,10 +90,10 @@ fn main() -> ExitCode {
     }
 }
 
-fn setup(mut args: Args) -> Outcome {
+fn setup(mut args: Args) -> TaskResult {
     let for_tests = args.flag("--test");
-    args.none()?;
-    let tools = tools::for_trunk()?;
+    args.finish()?;
+    let tools = tools::ensure_trunk()?;
     if for_tests {
         browser::chromium()?;
         if let Err(reason) = browser::firefox() {
@@ -110,7 +110,7 @@ fn setup(mut args: Args) -> Outcome {
     Ok(())
 }
 
-/// What follows the verb, taken out piece by piece.
+/// The arguments after the command. Each accessor removes the arguments that it returns.
 pub struct Args(Vec<String>);
 
 impl Args {
@@ -120,7 +120,7 @@ impl Args {
         self.0.len() < before
     }
 
-    pub fn value(&mut self, name: &str) -> Outcome<Option<String>> {
+    pub fn value(&mut self, name: &str) -> TaskResult<Option<String>> {
         let Some(at) = self.0.iter().position(|arg| arg == name || arg.starts_with(&format!("{name}="))) else {
             return Ok(None);
         };
@@ -131,12 +131,12 @@ impl Args {
         if at < self.0.len() { Ok(Some(self.0.remove(at))) } else { Err(format!("{name} wants a value")) }
     }
 
-    pub fn word(&mut self) -> Option<String> {
+    pub fn positional(&mut self) -> Option<String> {
         let at = self.0.iter().position(|arg| !arg.starts_with('-'))?;
         Some(self.0.remove(at))
     }
 
-    pub fn none(&self) -> Outcome {
+    pub fn finish(&self) -> TaskResult {
         match self.0.first() {
             None => Ok(()),
             Some(arg) => Err(format!("`{arg}` is not understood here; `cargo xtask help` lists what is")),
@@ -149,13 +149,13 @@ mod tests {
     use super::Args;
 
     #[test]
-    fn arguments_are_taken_out_one_by_one() {
+    fn arguments_are_consumed_one_by_one() {
         let mut args = Args(["--port", "81", "--open", "rest"].map(String::from).to_vec());
         assert_eq!(args.value("--port"), Ok(Some("81".into())));
         assert!(args.flag("--open") && !args.flag("--open"));
-        assert!(args.none().is_err());
-        assert_eq!(args.word().as_deref(), Some("rest"));
-        assert_eq!(args.none(), Ok(()));
+        assert!(args.finish().is_err());
+        assert_eq!(args.positional().as_deref(), Some("rest"));
+        assert_eq!(args.finish(), Ok(()));
         assert!(Args(vec!["--port".into()]).value("--port").is_err());
         assert_eq!(Args(vec!["--port=82".into()]).value("--port"), Ok(Some("82".into())));
     }

@@ -6,15 +6,15 @@ use flate2::{Compression, write::GzEncoder};
 
 use crate::{
     Args, root,
-    run::{Outcome, failed, printed, run},
+    run::{TaskResult, io_error, output_of, run},
     site, target, tools,
 };
 
-const PAPERS: [&str; 4] = ["LICENSE-APACHE", "LICENSE-MIT", "README.md", "README.zh-CN.md"];
+const DOCUMENTS: [&str; 4] = ["LICENSE-APACHE", "LICENSE-MIT", "README.md", "README.zh-CN.md"];
 
-pub fn package(args: Args) -> Outcome {
-    args.none()?;
-    site::published(&tools::for_trunk()?, &root().join("dist"))?;
+pub fn package(args: Args) -> TaskResult {
+    args.finish()?;
+    site::published(&tools::ensure_trunk()?, &root().join("dist"))?;
     run(Command::new("cargo")
         .args(["build", "--release", "--package", "netsplit"])
         .env("NETSPLIT_SITE", root().join("dist"))
@@ -22,8 +22,8 @@ pub fn package(args: Args) -> Outcome {
 
     let program = format!("netsplit{}", env::consts::EXE_SUFFIX);
     let built = target().join("release").join(&program);
-    let version = printed(&built, &["--version"]).ok_or("the program does not start")?;
-    let rustc = printed("rustc", &["-vV"]).unwrap_or_default();
+    let version = output_of(&built, &["--version"]).ok_or("the program does not start")?;
+    let rustc = output_of("rustc", &["-vV"]).unwrap_or_default();
     let host = rustc.lines().find_map(|line| line.strip_prefix("host: ")).unwrap_or(env::consts::ARCH);
     let name = format!("{}-{host}", version.replace(' ', "-"));
 
@@ -31,10 +31,11 @@ pub fn package(args: Args) -> Outcome {
     let folder = packages.join(&name);
     let _ = fs::remove_dir_all(&folder);
     let manual = folder.join("manual");
-    fs::create_dir_all(&manual).map_err(|error| failed(&manual, &error))?;
-    fs::copy(&built, folder.join(&program)).map_err(|error| failed(&built, &error))?;
-    for paper in PAPERS {
-        fs::copy(root().join(paper), folder.join(paper)).map_err(|error| failed(Path::new(paper), &error))?;
+    fs::create_dir_all(&manual).map_err(|error| io_error(&manual, &error))?;
+    fs::copy(&built, folder.join(&program)).map_err(|error| io_error(&built, &error))?;
+    for document in DOCUMENTS {
+        fs::copy(root().join(document), folder.join(document))
+            .map_err(|error| io_error(Path::new(document), &error))?;
     }
     run(Command::new(&built).arg("manual").arg(&manual))?;
 
@@ -44,7 +45,7 @@ pub fn package(args: Args) -> Outcome {
         tar.append_dir_all(&name, &folder)?;
         tar.into_inner()?.finish()
     };
-    let file = pack().map_err(|error| failed(&archive, &error))?;
+    let file = pack().map_err(|error| io_error(&archive, &error))?;
     let size = file.metadata().map_or(0, |data| data.len());
     println!("{} has {:.1} MB: unpack it and run `./netsplit open`", archive.display(), size as f64 / 1e6);
     Ok(())

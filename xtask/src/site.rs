@@ -8,11 +8,11 @@ use std::{
 
 use crate::{
     Args,
-    files::{hashed, read, rename, renewed, within, write},
+    files::{content_hash, list_dir, read, recreate_dir, rename, write},
     root,
-    run::{Outcome, run},
+    run::{TaskResult, run},
     size, target,
-    tools::{self, TARGET, Tools},
+    tools::{self, Tools, WASM_TARGET},
 };
 
 /// The two skipped passes make a file smaller but compress worse. The lowest kilobyte of memory is the unused end of the
@@ -24,12 +24,12 @@ const SORT_AND_STRIP: [&str; 3] = ["--reorder-functions-by-name", "--strip-debug
 /// The one binary in `src/worker/published` that is native and not a worker.
 const EXPORT_FILES: &str = "export_files";
 
-pub fn build(mut args: Args) -> Outcome {
+pub fn build(mut args: Args) -> TaskResult {
     let is_quick = args.flag("--quick");
     let into = args.value("--into")?.map_or_else(|| Ok(root().join("dist")), std::path::absolute);
     let into = into.map_err(|error| format!("--into: {error}"))?;
-    args.none()?;
-    let tools = tools::for_trunk()?;
+    args.finish()?;
+    let tools = tools::ensure_trunk()?;
     if is_quick { quick(&tools, &into) } else { published(&tools, &into) }?;
     size::print(&into)?;
     println!("the site is in {}: any static host will do, from any path", into.display());
@@ -37,12 +37,12 @@ pub fn build(mut args: Args) -> Outcome {
 }
 
 /// Builds the page as `trunk serve` does.
-pub fn development(tools: &Tools, into: &Path) -> Outcome {
+pub fn development(tools: &Tools, into: &Path) -> TaskResult {
     run(&mut trunk_build(tools, into)?)
 }
 
 /// Builds an optimised page and the full worker without link-time optimisation, for use on this machine.
-pub fn quick(tools: &Tools, into: &Path) -> Outcome {
+pub fn quick(tools: &Tools, into: &Path) -> TaskResult {
     let profile = [("LTO", "off"), ("CODEGEN_UNITS", "16"), ("OPT_LEVEL", "2"), ("STRIP", "true")];
     let profile = profile.map(|(setting, value)| (format!("CARGO_PROFILE_SITE_{setting}"), value));
     run(trunk_build(tools, into)?.arg("--release").envs(profile))
@@ -50,53 +50,63 @@ pub fn quick(tools: &Tools, into: &Path) -> Outcome {
 
 /// Builds the size-optimised site. Its workers and generated files are in `built/<hash of their content>/`, so browsers
 /// may cache them for ever and an old page never loads newer ones.
-pub fn published(tools: &Tools, into: &Path) -> Outcome {
+pub fn published(tools: &Tools, into: &Path) -> TaskResult {
     let workers = small_workers()?;
     let mut cargo = tools.command("cargo");
-    cargo.args(["build", "--target", TARGET, "--profile", "site", "--package", "worker", "--features", "published"]);
+    cargo.args([
+        "build",
+        "--target",
+        WASM_TARGET,
+        "--profile",
+        "site",
+        "--package",
+        "worker",
+        "--features",
+        "published",
+    ]);
     run(cargo.args(workers.iter().flat_map(|name| ["--bin", name])))?;
     run(trunk_build(tools, into)?.arg("--release"))?;
 
     let staging = into.join("built").join("new");
-    renewed(&staging)?;
+    recreate_dir(&staging)?;
     for file in ["start-worker.js", "worker.js", "worker_bg.wasm"] {
         rename(&into.join(file), &staging.join(file))?;
     }
     for name in &workers {
-        let binary = target().join(TARGET).join("site").join(format!("{name}.wasm"));
+        let binary = target().join(WASM_TARGET).join("site").join(format!("{name}.wasm"));
         let flags = ["--target", "no-modules", "--no-typescript", "--out-dir"];
         run(tools.command("wasm-bindgen").args(flags).arg(&staging).arg(binary))?;
     }
     let export = ["run", "--profile", "tool", "--package", "worker", "--features", "published", "--bin", EXPORT_FILES];
     run(tools.command("cargo").args(export).arg("--").arg(&staging))?;
     match tools::wasm_opt() {
-        Ok(wasm_opt) => shrink(&wasm_opt, &[within(into)?, within(&staging)?].concat())?,
+        Ok(wasm_opt) => shrink(&wasm_opt, &[list_dir(into)?, list_dir(&staging)?].concat())?,
         Err(reason) => println!("skipping wasm-opt ({reason}): the site will work, but be larger"),
     }
 
-    let folder = format!("built/{}", hashed(&staging)?);
+    let folder = format!("built/{}", content_hash(&staging)?);
     rename(&staging, &into.join(&folder))?;
     let index = into.join("index.html");
     let site = format!(r#"id="site" data-published="{folder}" data-workers="{}""#, workers.join(" "));
     write(&index, &read(&index)?.replacen(r#"id="site""#, &site, 1))
 }
 
-fn trunk_build(tools: &Tools, into: &Path) -> Outcome<Command> {
-    renewed(into)?;
+fn trunk_build(tools: &Tools, into: &Path) -> TaskResult<Command> {
+    recreate_dir(into)?;
     let mut trunk = tools.trunk("build");
     trunk.arg("--dist").arg(into);
     Ok(trunk)
 }
 
 /// The names of the workers that the published site has besides the full one.
-fn small_workers() -> Outcome<Vec<String>> {
-    let sources = within(&root().join("src/worker/published"))?;
+fn small_workers() -> TaskResult<Vec<String>> {
+    let sources = list_dir(&root().join("src/worker/published"))?;
     let names = sources.iter().filter_map(|source| source.file_stem()?.to_str());
     Ok(names.filter(|name| *name != EXPORT_FILES).map(str::to_owned).collect())
 }
 
 /// Runs wasm-opt on the wasm files among `files`, two at a time.
-fn shrink(wasm_opt: &Path, files: &[PathBuf]) -> Outcome {
+fn shrink(wasm_opt: &Path, files: &[PathBuf]) -> TaskResult {
     let shrink_one = |file: &&PathBuf| {
         [&OPTIMISE[..], &SORT_AND_STRIP[..]]
             .iter()

@@ -11,16 +11,16 @@ use crate::{
     Args, browser,
     chromedriver::Chromedriver,
     root,
-    run::{Outcome, run},
+    run::{TaskResult, run},
     site, size, target,
-    tools::{self, TARGET, Tools},
+    tools::{self, Tools, WASM_TARGET},
 };
 
 /// The comparisons with other crates, which are a workspace of their own.
 pub const BASELINES: &str = "baselines/Cargo.toml";
 
 /// The package selection of every native step. With another one, cargo would unify features differently and recompile.
-pub const TESTED: [&str; 3] = ["--workspace", "--exclude", "xtask"];
+pub const TESTED_PACKAGES: [&str; 3] = ["--workspace", "--exclude", "xtask"];
 
 /// Makes the fuzzing tests run all their seeds.
 const LONG_FUZZING: &str = "NETSPLIT_LONG_FUZZING";
@@ -33,14 +33,14 @@ const MEASUREMENTS: &str = "figures::";
 /// The end-to-end tests that only apply to the size-optimised site.
 const PUBLISHED_ONLY: &str = "published::";
 
-pub fn test(mut args: Args) -> Outcome {
+pub fn test(mut args: Args) -> TaskResult {
     let (fast, all) = (args.flag("--fast"), args.flag("--all"));
-    args.none()?;
+    args.finish()?;
     let mut steps = Steps::start();
 
     steps.step("tools", || {
-        tools::component(&["fmt", "--version"], "rustfmt")?;
-        tools::component(&["clippy", "--version"], "clippy")
+        tools::ensure_component(&["fmt", "--version"], "rustfmt")?;
+        tools::ensure_component(&["clippy", "--version"], "clippy")
     })?;
     steps.step("format", || {
         cargo(&["fmt", "--all", "--check"])?;
@@ -53,17 +53,17 @@ pub fn test(mut args: Args) -> Outcome {
     steps.step("native tests", || {
         cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
         let mut tests = Command::new("cargo");
-        run(tests.arg("test").args(TESTED).current_dir(root()).envs(all.then_some((LONG_FUZZING, "1"))))
+        run(tests.arg("test").args(TESTED_PACKAGES).current_dir(root()).envs(all.then_some((LONG_FUZZING, "1"))))
     })?;
     if fast {
         steps.end("; the browser tests were skipped");
         return Ok(());
     }
 
-    let (tools, chromedriver) = steps.step("browser tools", || Ok((tools::for_trunk()?, browser::chromium()?)))?;
+    let (tools, chromedriver) = steps.step("browser tools", || Ok((tools::ensure_trunk()?, browser::chromium()?)))?;
     steps.step("trunk build", || site::development(&tools, &development_site()))?;
     steps.step("tests in Chromium", || in_browser(&tools, "CHROMEDRIVER", &chromedriver, "dev", &[]))?;
-    steps.step("end-to-end tests", || end_to_end(&chromedriver, &development_site(), &checks(false)))?;
+    steps.step("end-to-end tests", || end_to_end(&chromedriver, &development_site(), &e2e_filters(false)))?;
     let mut ending = String::new();
     if all {
         match browser::firefox() {
@@ -72,29 +72,30 @@ pub fn test(mut args: Args) -> Outcome {
         }
         let dist = root().join("dist");
         steps.step("published site", || site::published(&tools, &dist).and_then(|()| size::print(&dist)))?;
-        steps.step("end-to-end tests of the published site", || end_to_end(&chromedriver, &dist, &checks(true)))?;
+        steps
+            .step("end-to-end tests of the published site", || end_to_end(&chromedriver, &dist, &e2e_filters(true)))?;
     }
     steps.end(&ending);
     Ok(())
 }
 
 /// Runs only the end-to-end tests.
-pub fn e2e(mut args: Args) -> Outcome {
+pub fn e2e(mut args: Args) -> TaskResult {
     let (site, is_published) = built_site(&mut args)?;
-    let filters: Vec<String> = std::iter::from_fn(|| args.word()).collect();
-    args.none()?;
-    let mut chosen = checks(is_published);
+    let filters: Vec<String> = std::iter::from_fn(|| args.positional()).collect();
+    args.finish()?;
+    let mut chosen = e2e_filters(is_published);
     chosen.extend(filters.iter().map(String::as_str));
     end_to_end(&browser::chromium()?, &site, &chosen)
 }
 
 /// Takes screenshots of the page at each supported size, in light and dark.
-pub fn shots(mut args: Args) -> Outcome {
-    let which = if args.flag("--scenes") { SCENES } else { SHOTS };
+pub fn shots(mut args: Args) -> TaskResult {
+    let filter = if args.flag("--scenes") { SCENES } else { SHOTS };
     let (site, _) = built_site(&mut args)?;
-    let address = args.word().unwrap_or_default();
-    args.none()?;
-    end_to_end_with(&browser::chromium()?, &site, &["--ignored", "--exact", which], ("NETSPLIT_SHOTS", address))?;
+    let address = args.positional().unwrap_or_default();
+    args.finish()?;
+    end_to_end_with(&browser::chromium()?, &site, &["--ignored", "--exact", filter], ("NETSPLIT_SHOTS", address))?;
     println!("the screenshots are in target/e2e/");
     Ok(())
 }
@@ -105,7 +106,7 @@ fn development_site() -> PathBuf {
 }
 
 /// The arguments that select the end-to-end tests for a site.
-fn checks<'a>(is_published: bool) -> Vec<&'a str> {
+fn e2e_filters<'a>(is_published: bool) -> Vec<&'a str> {
     let mut args = vec!["--ignored", "--skip", SHOTS];
     if !is_published {
         args.extend(["--skip", PUBLISHED_ONLY, "--skip", MEASUREMENTS]);
@@ -114,7 +115,7 @@ fn checks<'a>(is_published: bool) -> Vec<&'a str> {
 }
 
 /// Builds the site that the flags select. Returns its folder, and whether it is the size-optimised one.
-fn built_site(args: &mut Args) -> Outcome<(PathBuf, bool)> {
+fn built_site(args: &mut Args) -> TaskResult<(PathBuf, bool)> {
     let (is_quick, is_published) = (args.flag("--quick"), args.flag("--published"));
     let folder = if is_quick || is_published { root().join("dist") } else { development_site() };
     if !args.flag("--no-build") {
@@ -123,20 +124,20 @@ fn built_site(args: &mut Args) -> Outcome<(PathBuf, bool)> {
             (false, true) => site::published,
             (false, false) => site::development,
         };
-        build(&tools::for_trunk()?, &folder)?;
+        build(&tools::ensure_trunk()?, &folder)?;
     }
     Ok((folder, is_published && !is_quick))
 }
 
-fn cargo(args: &[&str]) -> Outcome {
+fn cargo(args: &[&str]) -> TaskResult {
     run(Command::new("cargo").args(args).current_dir(root()))
 }
 
 /// wasm-bindgen's runner takes the driver that is named, and its settings from webdriver.json.
-pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, profile: &str, which: &[&str]) -> Outcome {
+pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, profile: &str, filter: &[&str]) -> TaskResult {
     let runner = tools.find("wasm-bindgen-test-runner").ok_or("wasm-bindgen came without its test runner")?;
     let mut tests = Command::new("cargo");
-    tests.args(["test", "--target", TARGET, "--package", "browser", "--profile", profile]).args(which);
+    tests.args(["test", "--target", WASM_TARGET, "--package", "browser", "--profile", profile]).args(filter);
     tests.current_dir(root());
     for other in ["CHROMEDRIVER", "GECKODRIVER", "SAFARIDRIVER"] {
         tests.env_remove(other);
@@ -145,18 +146,23 @@ pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, profile: &str, w
     run(tests.env(variable, driver))
 }
 
-pub fn end_to_end(driver: &Path, site: &Path, args: &[&str]) -> Outcome {
+pub fn end_to_end(driver: &Path, site: &Path, args: &[&str]) -> TaskResult {
     end_to_end_with(driver, site, args, ("NETSPLIT_AXE", tools::axe()?))
 }
 
-fn end_to_end_with(driver: &Path, site: &Path, args: &[&str], (variable, value): (&str, impl AsRef<OsStr>)) -> Outcome {
+fn end_to_end_with(
+    driver: &Path,
+    site: &Path,
+    args: &[&str],
+    (variable, value): (&str, impl AsRef<OsStr>),
+) -> TaskResult {
     let driver = Chromedriver::start(driver)?;
     let mut tests = Command::new("cargo");
-    tests.arg("test").args(TESTED).args(["--test", "e2e", "--"]).args(args).current_dir(root());
+    tests.arg("test").args(TESTED_PACKAGES).args(["--test", "e2e", "--"]).args(args).current_dir(root());
     run(tests.env("NETSPLIT_DIST", site).env("NETSPLIT_WEBDRIVER_PORT", driver.port.to_string()).env(variable, value))
 }
 
-/// Says what is being done and how long it took.
+/// Prints the name and duration of each step.
 struct Steps {
     started: Instant,
     done: u32,
@@ -167,7 +173,7 @@ impl Steps {
         Steps { started: Instant::now(), done: 0 }
     }
 
-    fn step<T>(&mut self, name: &str, work: impl FnOnce() -> Outcome<T>) -> Outcome<T> {
+    fn step<T>(&mut self, name: &str, work: impl FnOnce() -> TaskResult<T>) -> TaskResult<T> {
         println!("\n== {name}");
         let started = Instant::now();
         let outcome = work().map_err(|error| format!("step \"{name}\" failed: {error}"))?;

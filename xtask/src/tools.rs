@@ -4,13 +4,13 @@ use std::{env, ffi::OsString, fs, path::PathBuf, process::Command};
 
 use crate::{
     files::read,
-    install::{Source, Tool, cache, cached, executable, npm_install, on_path},
+    install::{Source, Tool, cache_dir, executable, fill_cache, find_on_path, npm_install},
     root,
-    run::{Outcome, printed, run},
+    run::{TaskResult, output_of, run},
 };
 
-const AXE: &str = "4.14.1";
-pub const TARGET: &str = "wasm32-unknown-unknown";
+const AXE_VERSION: &str = "4.14.1";
+pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// The folders to put before the PATH so that installed tools are found.
 pub struct Tools {
@@ -31,10 +31,10 @@ impl Tools {
         command
     }
 
-    pub fn trunk(&self, verb: &str) -> Command {
+    pub fn trunk(&self, subcommand: &str) -> Command {
         let mut trunk = self.command("trunk");
         // trunk reads NO_COLOR as a boolean and rejects the customary `1`.
-        trunk.args([verb, "--skip-version-check"]).env_remove("NO_COLOR");
+        trunk.args([subcommand, "--skip-version-check"]).env_remove("NO_COLOR");
         trunk
     }
 
@@ -49,8 +49,8 @@ impl Tools {
 }
 
 /// Installs the wasm target, trunk and wasm-bindgen where they are missing.
-pub fn for_trunk() -> Outcome<Tools> {
-    wasm_target()?;
+pub fn ensure_trunk() -> TaskResult<Tools> {
+    ensure_wasm_target()?;
     let trunk = Tool {
         program: "trunk",
         package: "trunk",
@@ -75,8 +75,8 @@ pub fn for_trunk() -> Outcome<Tools> {
 }
 
 /// Returns the path of wasm-opt. Any version on the PATH that has `--skip-pass` will do.
-pub fn wasm_opt() -> Outcome<PathBuf> {
-    if printed("wasm-opt", &["--skip-pass=local-cse", "--version"]).is_some() {
+pub fn wasm_opt() -> TaskResult<PathBuf> {
+    if output_of("wasm-opt", &["--skip-pass=local-cse", "--version"]).is_some() {
         return Ok("wasm-opt".into());
     }
     let binaryen =
@@ -85,29 +85,33 @@ pub fn wasm_opt() -> Outcome<PathBuf> {
     path_of(&binaryen("121", &[Source::Conda])).or_else(|_| path_of(&binaryen("132.0.0", &[Source::Npm])))
 }
 
-pub fn geckodriver() -> Outcome<PathBuf> {
+pub fn geckodriver() -> TaskResult<PathBuf> {
     let sources = &[Source::Conda, Source::Binstall, Source::Cargo { flags: &[], opt_level: "0" }];
     let geckodriver = Tool { program: "geckodriver", package: "geckodriver", version: "0.37.1".into(), sources };
-    on_path("geckodriver").map_or_else(|| path_of(&geckodriver), Ok)
+    find_on_path("geckodriver").map_or_else(|| path_of(&geckodriver), Ok)
 }
 
-fn path_of(tool: &Tool) -> Outcome<PathBuf> {
+fn path_of(tool: &Tool) -> TaskResult<PathBuf> {
     let tools = Tools { folders: tool.install()?.into_iter().collect() };
     tools.find(tool.program).ok_or_else(|| format!("{} was not found after its installation", tool.program))
 }
 
 /// Returns the path of axe-core's script, which the end-to-end tests check accessibility with.
-pub fn axe() -> Outcome<PathBuf> {
-    let home = cache()?.join(format!("axe-core-{AXE}"));
+pub fn axe() -> TaskResult<PathBuf> {
+    let home = cache_dir()?.join(format!("axe-core-{AXE_VERSION}"));
     let script = home.join("node_modules").join("axe-core").join("axe.min.js");
     let missing = "the accessibility tests need npm on the PATH, to install axe-core";
-    cached(&home, || script.is_file(), |partial| run(&mut npm_install("axe-core", AXE, partial).ok_or(missing)?))?;
+    fill_cache(
+        &home,
+        || script.is_file(),
+        |partial| run(&mut npm_install("axe-core", AXE_VERSION, partial).ok_or(missing)?),
+    )?;
     Ok(script)
 }
 
-/// rustup's pieces of the toolchain that runs us.
-pub fn component(probe: &[&str], name: &str) -> Outcome {
-    if printed("cargo", probe).is_some() {
+/// Installs a rustup component unless `cargo PROBE` succeeds.
+pub fn ensure_component(probe: &[&str], name: &str) -> TaskResult {
+    if output_of("cargo", probe).is_some() {
         return Ok(());
     }
     println!("installing {name} with rustup");
@@ -115,14 +119,14 @@ pub fn component(probe: &[&str], name: &str) -> Outcome {
         .map_err(|error| format!("{error}; install {name} for this toolchain by hand"))
 }
 
-pub fn wasm_target() -> Outcome {
-    let library = printed("rustc", &["--print", "target-libdir", "--target", TARGET]);
+pub fn ensure_wasm_target() -> TaskResult {
+    let library = output_of("rustc", &["--print", "target-libdir", "--target", WASM_TARGET]);
     if library.is_some_and(|folder| fs::read_dir(folder).is_ok_and(|mut files| files.next().is_some())) {
         return Ok(());
     }
-    println!("installing the {TARGET} target with rustup (half a minute)");
-    run(Command::new("rustup").args(["target", "add", TARGET]))
-        .map_err(|error| format!("{error}; install the {TARGET} target for this toolchain by hand"))
+    println!("installing the {WASM_TARGET} target with rustup (half a minute)");
+    run(Command::new("rustup").args(["target", "add", WASM_TARGET]))
+        .map_err(|error| format!("{error}; install the {WASM_TARGET} target for this toolchain by hand"))
 }
 
 fn locked_version(lock: &str, package: &str) -> Option<String> {

@@ -1,5 +1,5 @@
-//! Asks a real etcd what the store in `src/systems/etcd` has to answer, and writes both down as the table of its test. It needs
-//! `etcd` and `etcdctl` on the path, starts a server of its own on this machine alone, and stops it in the end.
+//! Sends random requests to a real etcd and records its responses for the differential test in `src/systems/etcd`.
+//! Needs `etcd` and `etcdctl` on the PATH. The server listens on loopback and is stopped at the end.
 
 use std::fmt::Write as _;
 use std::io::{Error, Write as _};
@@ -15,7 +15,7 @@ use etcd::store::{Body, Compare, Pair, Refusal, Request, Target};
 use serde_json::Value;
 use sim::dice::Rng;
 
-const SEED: u64 = 1;
+const FNV_OFFSET_BASIS: u64 = 1;
 const REQUESTS: u64 = 600;
 const LAST: u64 = REQUESTS - 1;
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/systems/etcd/tests/recorded.txt");
@@ -24,7 +24,7 @@ struct Server {
     process: Child,
     address: String,
     folder: std::path::PathBuf,
-    /// The names that it gave to leases, in order.
+    /// The ids of the granted leases, in order.
     leases: Vec<u64>,
 }
 
@@ -62,7 +62,7 @@ impl Server {
         Err(Error::other("the server does not answer"))
     }
 
-    /// What the command line client prints, and what it complains of.
+    /// Runs etcdctl and returns its standard output and standard error.
     fn ctl(&mut self, args: &[&str], input: &str, patience: Option<Duration>) -> Result<(String, String), Error> {
         let mut child = Command::new("etcdctl")
             .env("ETCDCTL_API", "3")
@@ -84,7 +84,7 @@ impl Server {
         Ok((text(&output.stdout), text(&output.stderr)))
     }
 
-    /// Our number of a lease as the server calls it.
+    /// Maps the model's lease number to the server's lease id.
     fn name(&self, lease: u64) -> String {
         let known = usize::try_from(lease).ok().and_then(|lease| self.leases.get(lease.checked_sub(1)?));
         format!("{:x}", known.unwrap_or(&1))
@@ -149,7 +149,7 @@ impl Server {
         Ok((revision, body))
     }
 
-    /// A transaction as the client reads it: three parts with an empty line behind each.
+    /// Formats a transaction for etcdctl: three sections, each followed by an empty line.
     fn script(&self, when: &[Compare], then: &[Request], otherwise: &[Request]) -> String {
         let mut text = String::new();
         for Compare { target, key, number } in when {
@@ -193,7 +193,7 @@ fn word(text: &Value) -> std::sync::Arc<str> {
     String::from_utf8_lossy(&bytes).into()
 }
 
-/// A request in words, most of them sensible.
+/// Samples a request; most are valid.
 fn draw(dice: &mut Rng, revision: u64, leases: u64, turn: u64) -> String {
     let keys = ["a", "ab", "b", "c"];
     let (key, other) = (*dice.one_of(&keys), *dice.one_of(&keys));
@@ -224,9 +224,9 @@ fn main() -> Result<(), Error> {
     let version = server.ctl(&["version"], "", None)?.0;
     let mut table = format!("# What etcd answered to requests drawn from seed {SEED}, and at which revision.\n");
     let _ = writeln!(table, "# {}", version.lines().next().unwrap_or_default());
-    let (mut dice, mut revision) = (Rng::new(SEED), 1);
+    let (mut dice, mut revision) = (Rng::new(FNV_OFFSET_BASIS), 1);
     for turn in 0..REQUESTS {
-        // A short lease would end amid the rest.
+        // A short lease would expire during the recording, so it comes last.
         let words = match turn {
             LAST => "lease grant 1".to_owned(),
             _ => draw(&mut dice, revision, server.leases.len() as u64, turn),

@@ -1,6 +1,5 @@
-//! Asks a real ZooKeeper what the tree in `src/systems/zookeeper` has to answer, and writes both down as the table of its test. It
-//! needs Java, and the classes of ZooKeeper where Debian's package puts them; it starts a server of its own on this machine alone,
-//! and stops it in the end.
+//! Sends random requests to a real ZooKeeper and records its responses for the differential test in
+//! `src/systems/zookeeper`. Needs Java and Debian's ZooKeeper package. The server listens on loopback and is stopped at the end.
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -14,7 +13,7 @@ use sim::dice::Rng;
 use zookeeper::tree::{Body, CreateMode, Refusal, Request, Stat, Tree, Txn};
 use zookeeper_client::{Acls, AddWatchMode, Client, CreateMode, Error as ZooError, EventType, MultiWriteError};
 
-const SEED: u64 = 1;
+const FNV_OFFSET_BASIS: u64 = 1;
 const REQUESTS: u64 = 700;
 const CLASSES: &str = "/usr/share/java/*";
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/systems/zookeeper/tests/recorded.txt");
@@ -101,7 +100,7 @@ fn stat(stat: &zookeeper_client::Stat) -> Stat {
     }
 }
 
-/// What the real server answers, in our words.
+/// Sends a request to the real server and converts the response to the model's type.
 async fn ask(client: &Client, request: &Request) -> Result<Body, String> {
     let version = |version: &Option<u32>| version.map(|version| version as i32);
     let answer = match request {
@@ -185,7 +184,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let mut table =
         "# Requests to ZooKeeper 3.8.0 (Debian), what it answered, and what a recursive watch was told.\n".to_owned();
     let mut watcher = client.watch("/t", AddWatchMode::PersistentRecursive).await?;
-    let (mut dice, mut ours) = (Rng::new(SEED), Tree::default());
+    let (mut dice, mut ours) = (Rng::new(FNV_OFFSET_BASIS), Tree::default());
     let mut from = None;
     for turn in 0..REQUESTS {
         let words = if turn == 0 { "create /t".to_owned() } else { draw(&mut dice) };
@@ -196,12 +195,12 @@ async fn main() -> Result<(), Box<dyn Error>> {
             from = Some(first.czxid as u64 - 1);
         }
         let facts = match answer {
-            // Of several only whether they were done; what they did is read later.
+            // Only the success of a multi is recorded; later reads show its effects.
             Body::Multi(_) => "done".to_owned(),
             answer => answer.facts(from.unwrap_or_default()),
         };
         let _ = writeln!(table, "{request} -> {facts}");
-        // Ours says how much there is to be told.
+        // The model predicts how many watch events to wait for.
         ours.apply_at(turn + 1, &Txn::from(request));
         let told = ours.news.drain(..).filter(|change| change.what != zookeeper::tree::What::Children).count();
         for _ in 0..told {

@@ -52,11 +52,13 @@ enum NilReadsArg {
 }
 
 pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
-    let bad = |problem| BadInput::of(args.file.clone(), problem);
-    let terms = CheckOptions { model: args.model.clone(), format: args.format.clone(), initial: args.initial.clone() };
-    if let (Some(kind), Some(text)) = (recordings::resolve_names(&terms).map_err(bad)?.0, &terms.initial) {
+    let bad = |diagnostic| BadInput::of(args.file.clone(), diagnostic);
+    let options =
+        CheckOptions { model: args.model.clone(), format: args.format.clone(), initial: args.initial.clone() };
+    if let (Some(kind), Some(text)) = (recordings::resolve_names(&options).map_err(bad)?.0, &options.initial) {
         // Report an error in the flag as such, not as a position in the file.
-        recordings::parse_initial(text, kind).map_err(|problem| BadInput::of(format!("--initial {text}"), problem))?;
+        recordings::parse_initial(text, kind)
+            .map_err(|diagnostic| BadInput::of(format!("--initial {text}"), diagnostic))?;
     }
     let text = recordings::decode(read_bytes(&args.file)?).map_err(bad)?;
 
@@ -71,25 +73,19 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         NilReadsArg::Empty => NilReads::Empty,
         NilReadsArg::Unknown => NilReads::Unknown,
     });
-    let report = recordings::file::check_file_with(&text, &terms, nil_reads, &mut keep_going);
+    let report = recordings::file::check_file_with(&text, &options, nil_reads, &mut keep_going);
     drop(progress);
-    let report = report.map_err(|problem| BadInput::in_file(&args.file, &text, problem))?;
-    let FileReport {
-        parsed: ParsedHistory { history, faults, format },
-        kind,
-        report: verdict,
-        conflict,
-        assumption,
-        notes,
-    } = report;
+    let report = report.map_err(|diagnostic| BadInput::in_file(&args.file, &text, diagnostic))?;
+    let FileReport { parsed: ParsedHistory { history, faults, format }, kind, report, conflict, assumption, notes } =
+        report;
     let seconds = start.elapsed().as_secs_f64();
-    let (label, style) = match verdict.verdict {
+    let (label, style) = match report.verdict {
         Verdict::Holds => ("linearizable", GOOD),
         Verdict::Violated => ("not linearizable", BAD),
         Verdict::Unknown => ("unknown", UNDECIDED),
     };
     if args.json {
-        let first = verdict.violation.as_ref().map(|illegal| first_illegal(&history, illegal));
+        let first = report.violation.as_ref().map(|violation| first_illegal(&history, violation));
         let operations = history.operations.len();
         let conflict = conflict.map(|conflict| json!({"says": conflict.messages, "operations": conflict.operations}));
         let assumption = assumption.map(|assumption| {
@@ -109,14 +105,14 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
             history.operations.len(),
             kind.name(),
             format.name(),
-            verdict.explored
+            report.explored
         ));
-        if let Some(illegal) = &verdict.violation {
-            print(&explain_violation(&history, illegal, conflict.as_ref(), &faults));
+        if let Some(violation) = &report.violation {
+            print(&explain_violation(&history, violation, conflict.as_ref(), &faults));
         }
         notes.iter().for_each(|note| print(&format!("{note}\n")));
     }
-    Ok(match verdict.verdict {
+    Ok(match report.verdict {
         Verdict::Holds => ExitCode::SUCCESS,
         Verdict::Violated => ExitCode::FAILURE,
         Verdict::Unknown => ExitCode::from(EXIT_UNKNOWN),
@@ -139,21 +135,21 @@ fn read_bytes(file: &str) -> Result<Vec<u8>, BadInput> {
     Ok(bytes)
 }
 
-fn first_illegal(history: &History, illegal: &HistoryViolation) -> Json {
-    let operation = &history.operations[illegal.operation as usize];
-    let anomaly = illegal.anomaly.as_ref().map(|anomaly| {
+fn first_illegal(history: &History, violation: &HistoryViolation) -> Json {
+    let operation = &history.operations[violation.operation as usize];
+    let anomaly = violation.anomaly.as_ref().map(|anomaly| {
         let operations: Vec<u32> = anomaly.steps.iter().map(|step| step.operation).collect();
-        let says: Vec<&str> = anomaly.steps.iter().map(|step| &*step.description).collect();
-        json!({"name": anomaly.name, "operations": operations, "says": says})
+        let message: Vec<&str> = anomaly.steps.iter().map(|step| &*step.description).collect();
+        json!({"name": anomaly.name, "operations": operations, "says": message})
     });
     json!({
-        "operation": illegal.operation,
+        "operation": violation.operation,
         "line": operation.position.line,
         "entry": (operation.position.entry > 0).then_some(operation.position.entry),
         "process": operation.process.to_string(),
         "says": operation.to_string(),
-        "events": illegal.prefix,
-        "longest_partial": illegal.partial_orders.first(),
+        "events": violation.prefix,
+        "longest_partial": violation.partial_orders.first(),
         "anomaly": anomaly,
     })
 }
@@ -163,7 +159,7 @@ const SHOWN_OPERATIONS: usize = 8;
 
 fn explain_violation(
     history: &History,
-    illegal: &HistoryViolation,
+    violation: &HistoryViolation,
     conflict: Option<&Conflict>,
     faults: &[Fault],
 ) -> String {
@@ -171,24 +167,24 @@ fn explain_violation(
         let operation = &history.operations[index as usize];
         format!("{}, {operation}\n", operation.position)
     };
-    let mut text = format!("cannot linearize {}", describe(illegal.operation));
+    let mut text = format!("cannot linearize {}", describe(violation.operation));
     if let Some(conflict) = conflict {
-        conflict.messages.iter().for_each(|says| text += &format!("{says}\n"));
+        conflict.messages.iter().for_each(|message| text += &format!("{message}\n"));
     }
-    let shortest = if illegal.is_shortest { " (the shortest such prefix)" } else { "" };
-    text += &format!("the first {} calls and returns are not linearizable{shortest}\n", illegal.prefix);
-    let called = history.operations[illegal.operation as usize].called_at;
-    let is_concurrent = |fault: &&Fault| fault.from < illegal.prefix && fault.to.is_none_or(|to| to > called);
+    let shortest = if violation.is_shortest { " (the shortest such prefix)" } else { "" };
+    text += &format!("the first {} calls and returns are not linearizable{shortest}\n", violation.prefix);
+    let called = history.operations[violation.operation as usize].called_at;
+    let is_concurrent = |fault: &&Fault| fault.from < violation.prefix && fault.to.is_none_or(|to| to > called);
     for fault in faults.iter().filter(is_concurrent) {
         text += &format!("concurrent fault, from line {}: {}\n", fault.line, fault.description);
     }
-    if let Some(anomaly) = &illegal.anomaly {
+    if let Some(anomaly) = &violation.anomaly {
         text += &format!("{}:\n", anomaly.name);
         for step in &anomaly.steps {
             text += &format!("  {}    {}\n", describe(step.operation), step.description);
         }
     }
-    if let Some(longest) = illegal.partial_orders.first() {
+    if let Some(longest) = violation.partial_orders.first() {
         let hidden = longest.len().saturating_sub(SHOWN_OPERATIONS);
         text += &format!("the longest linearization without it has {} operations", longest.len());
         text += if hidden > 0 { ", ending with\n" } else { "\n" };

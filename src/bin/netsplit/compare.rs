@@ -49,8 +49,8 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
         [both] if Path::new(both).exists() => {
             let text = read_text(both)?;
             let hint = "separate the two runs by a line `beside`, or give two files";
-            let one = || BadInput::new(both, "the file contains only one run", hint);
-            let scripts = comparison::split_scripts(&text).ok_or_else(one)?.map(str::to_owned);
+            let only_one_run = || BadInput::new(both, "the file contains only one run", hint);
+            let scripts = comparison::split_scripts(&text).ok_or_else(only_one_run)?.map(str::to_owned);
             compare_runs([&"left".to_owned(), &"right".to_owned()], &scripts, args)
         }
         systems => compare_stores(systems, args.json),
@@ -61,7 +61,7 @@ fn compare_runs(runs: [&String; 2], scripts: &[String; 2], args: &CompareArgs) -
     let until = args.until.as_deref().map(|text| duration("until", text)).transpose()?;
     let until = until.map_or(Time::MAX, |until| Time::ZERO + until);
     let difference = lab::comparison::diff_runs(SYSTEMS, scripts, until);
-    let difference = difference.map_err(|problem| BadInput::of(runs.map(String::as_str).join(" "), problem))?;
+    let difference = difference.map_err(|diagnostic| BadInput::of(runs.map(String::as_str).join(" "), diagnostic))?;
     print(&if args.json { format!("{}\n", as_json(&difference)) } else { as_text(&difference, runs) });
     Ok(ExitCode::SUCCESS)
 }
@@ -96,15 +96,18 @@ fn as_text(difference: &RunDiff, runs: [&String; 2]) -> String {
         summary.violated.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
     });
     let mut text = match &difference.first_divergence {
-        Some(parted) => {
+        Some(divergence) => {
             let end = |end: &Option<OperationResult>| {
                 end.as_ref().map_or_else(
                     || "never sent".to_owned(),
                     |end| format!("{}, after {} ({} s)", outcome_text(end), end.duration, end.at),
                 )
             };
-            let [left, right] = [end(&parted.results[0]), end(&parted.results[1])];
-            format!("First operation that differs: {} {}\n  {left}\n  {right}\n\n", parted.client, parted.request)
+            let [left, right] = [end(&divergence.results[0]), end(&divergence.results[1])];
+            format!(
+                "First operation that differs: {} {}\n  {left}\n  {right}\n\n",
+                divergence.client, divergence.request
+            )
         }
         None if difference.call_divergence.is_some() => String::new(),
         None => format!("Clients saw the same results up to {} s\n\n", difference.until),
@@ -112,13 +115,13 @@ fn as_text(difference: &RunDiff, runs: [&String; 2]) -> String {
     if let Some(CallDivergence { at, success_percent: [left, right] }) = difference.call_divergence {
         text.push_str(&format!("Calls differ from {at} s:\n  {left} % ok\n  {right} % ok\n\n"));
     }
-    if let Some(happened) = &difference.milestone_divergence {
-        let describe = |happened: &Option<MilestoneEvent>| {
-            happened
+    if let Some(events) = &difference.milestone_divergence {
+        let describe = |events: &Option<MilestoneEvent>| {
+            events
                 .as_ref()
-                .map_or_else(|| "no further event".to_owned(), |one| format!("{} ({} s)", one.text, one.at))
+                .map_or_else(|| "no further event".to_owned(), |event| format!("{} ({} s)", event.text, event.at))
         };
-        let [left, right] = happened.each_ref().map(describe);
+        let [left, right] = events.each_ref().map(describe);
         text.push_str(&format!("First event that differs:\n  {left}\n  {right}\n\n"));
     }
     let rows = lines.into_iter().filter(|(_, cells)| !cells.concat().is_empty());
@@ -137,8 +140,8 @@ fn outcome_text(end: &OperationResult) -> String {
 fn stale_reads_cell(reads: ReadStaleness) -> String {
     match reads {
         ReadStaleness { total: 0, .. } => String::new(),
-        ReadStaleness { stale: 0, total: all, .. } => format!("0 of {all}"),
-        ReadStaleness { stale: old, total: all, max_staleness: oldest } => format!("{old} of {all}, up to {oldest}"),
+        ReadStaleness { stale: 0, total, .. } => format!("0 of {total}"),
+        ReadStaleness { stale, total, max_staleness } => format!("{stale} of {total}, up to {max_staleness}"),
     }
 }
 
@@ -148,7 +151,7 @@ fn reads_json(reads: ReadStaleness) -> Value {
 
 fn as_json(difference: &RunDiff) -> Value {
     let operations =
-        |[answered, refused, unknown]: [u32; 3]| json!({"answered": answered, "refused": refused, "unknown": unknown});
+        |[ok, failed, indeterminate]: [u32; 3]| json!({"answered": ok, "refused": failed, "unknown": indeterminate});
     let side = |side: &SideSummary| json!({"members": side.members, "operations": operations(side.operations)});
     let summary = |summary: &RunSummary| {
         json!({
@@ -163,21 +166,23 @@ fn as_json(difference: &RunDiff) -> Value {
             "violated": summary.violated,
         })
     };
-    let parted = difference.first_divergence.as_ref().map(|parted| {
+    let divergence = difference.first_divergence.as_ref().map(|divergence| {
         let end = |end: &Option<OperationResult>| {
             end.as_ref()
                 .map(|end| json!({"at_ms": millis(end.at.0), "took_ms": millis(end.duration.0), "says": outcome_text(end)}))
         };
-        json!({"client": parted.client, "asked": parted.request, "ends": [end(&parted.results[0]), end(&parted.results[1])]})
+        json!({"client": divergence.client, "asked": divergence.request, "ends": [end(&divergence.results[0]), end(&divergence.results[1])]})
     });
-    let happened = difference.milestone_divergence.as_ref().map(|happened| {
-        happened.each_ref().map(|one| one.as_ref().map(|one| json!({"at_ms": millis(one.at.0), "says": one.text})))
+    let events = difference.milestone_divergence.as_ref().map(|events| {
+        events
+            .each_ref()
+            .map(|event| event.as_ref().map(|event| json!({"at_ms": millis(event.at.0), "says": event.text})))
     });
     json!({
         "until_ms": millis(difference.until.0),
-        "parted": parted,
+        "parted": divergence,
         "calls_parted": difference.call_divergence.map(|calls| json!({"at_ms": millis(calls.at.0), "answered_percent": calls.success_percent})),
-        "happened": happened,
+        "happened": events,
         "runs": difference.summaries.iter().map(summary).collect::<Vec<_>>(),
     })
 }
@@ -196,7 +201,8 @@ fn compare_stores(systems: &[String], as_json: bool) -> Result<ExitCode, BadInpu
     let mut results = Vec::new();
     for (system, store) in progress.wrap_iter(stores.into_iter()) {
         results.push(
-            lab::comparison::measure_store(system, store).map_err(|problem| BadInput::of(system.name(), problem))?,
+            lab::comparison::measure_store(system, store)
+                .map_err(|diagnostic| BadInput::of(system.name(), diagnostic))?,
         );
     }
     drop(progress);
@@ -209,8 +215,8 @@ fn compare_stores(systems: &[String], as_json: bool) -> Result<ExitCode, BadInpu
     Ok(ExitCode::SUCCESS)
 }
 
-fn percent((answered, all): (u32, u32)) -> String {
-    (answered * 100).checked_div(all).map_or_else(|| "-".to_owned(), |share| format!("{share} %"))
+fn percent((ok, all): (u32, u32)) -> String {
+    (ok * 100).checked_div(all).map_or_else(|| "-".to_owned(), |share| format!("{share} %"))
 }
 
 fn stores_table(results: &[StoreReport]) -> String {
@@ -224,21 +230,14 @@ fn stores_table(results: &[StoreReport]) -> String {
         header(["", "major/minor", "major/minor", "lost", "reads", "converge", "write, read", "linearizable"]),
     ];
     for measured in results {
-        let StoreReport {
-            sides: [majority, minority],
-            lost_writes: lost,
-            reads,
-            convergence_time: agreed,
-            latency,
-            ..
-        } = measured;
+        let StoreReport { sides: [majority, minority], lost_writes, reads, convergence_time, latency, .. } = measured;
         rows.push(vec![
             name(measured),
             format!("{} / {}", percent(majority.writes), percent(minority.writes)),
             format!("{} / {}", percent(majority.reads), percent(minority.reads)),
-            format!("{} of {}", lost.0, lost.1),
+            format!("{} of {}", lost_writes.0, lost_writes.1),
             format!("{} of {}", reads.stale, reads.total),
-            agreed.map_or_else(|| "not yet".to_owned(), |span| span.to_string()),
+            convergence_time.map_or_else(|| "not yet".to_owned(), |span| span.to_string()),
             latency.map(|took| took.map_or_else(|| "-".to_owned(), |took| took.to_string())).join(", "),
             match measured.linearizability.verdict {
                 Verdict::Holds => styled(GOOD, "yes"),
@@ -261,32 +260,32 @@ fn stores_table(results: &[StoreReport]) -> String {
 fn store_json(measured: &StoreReport) -> Value {
     let StoreReport {
         system,
-        mode: manner,
+        mode,
         sides,
-        linearizability: judged,
-        lost_writes: lost,
-        distinct_replicas: copies,
-        convergence_time: agreed,
+        linearizability,
+        lost_writes,
+        distinct_replicas,
+        convergence_time,
         script,
         ..
     } = measured;
     let [larger, smaller] = sides.map(|side| {
-        let part = |(answered, asked): (u32, u32)| json!({"answered": answered, "asked": asked});
+        let part = |(ok, total): (u32, u32)| json!({"answered": ok, "asked": total});
         json!({"writes": part(side.writes), "reads": part(side.reads)})
     });
     let [write, read] = measured.latency.map(|took| took.map(|took| millis(took.0)));
     json!({
         "system": system,
-        "manner": manner,
+        "manner": mode,
         "larger_side": larger,
         "smaller_side": smaller,
-        "linearizable": match judged.verdict { Verdict::Holds => Some(true), Verdict::Violated => Some(false), Verdict::Unknown => None },
-        "against": judged.failing_operation,
-        "lost": lost.0,
-        "acknowledged": lost.1,
+        "linearizable": match linearizability.verdict { Verdict::Holds => Some(true), Verdict::Violated => Some(false), Verdict::Unknown => None },
+        "against": linearizability.failing_operation,
+        "lost": lost_writes.0,
+        "acknowledged": lost_writes.1,
         "reads": reads_json(measured.reads),
-        "copies": copies,
-        "agreed_after_ms": agreed.map(|span| millis(span.0)),
+        "copies": distinct_replicas,
+        "agreed_after_ms": convergence_time.map(|span| millis(span.0)),
         "latency_ms": {"write": write, "read": read},
         "script": script,
     })

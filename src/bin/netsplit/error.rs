@@ -1,4 +1,4 @@
-//! Errors in the user's input, reported with their place, the source line and a hint.
+//! Errors in the user's input, reported with their position, the source line and a hint.
 
 use std::io;
 use std::ops::Range;
@@ -13,7 +13,7 @@ const EXIT_BAD_INPUT: u8 = 2;
 pub struct BadInput {
     /// The file or argument that has the error.
     pub source: String,
-    problem: Box<Diagnostic>,
+    diagnostic: Box<Diagnostic>,
     /// The source line to display.
     line: Option<String>,
 }
@@ -23,15 +23,15 @@ impl BadInput {
         BadInput::of(source, Diagnostic::new(message, hint))
     }
 
-    pub fn of(source: impl Into<String>, problem: Diagnostic) -> BadInput {
-        BadInput { source: source.into(), problem: Box::new(problem), line: None }
+    pub fn of(source: impl Into<String>, diagnostic: Diagnostic) -> BadInput {
+        BadInput { source: source.into(), diagnostic: Box::new(diagnostic), line: None }
     }
 
-    /// A problem whose line and column refer to `content`.
-    pub fn in_file(source: impl Into<String>, content: &str, problem: Diagnostic) -> BadInput {
+    /// A diagnostic whose line and column refer to `content`.
+    pub fn in_file(source: impl Into<String>, content: &str, diagnostic: Diagnostic) -> BadInput {
         let lines = || content.trim_start_matches('\u{feff}').lines();
-        let line = problem.line.checked_sub(1).and_then(|index| lines().nth(index as usize));
-        BadInput { line: line.map(str::to_owned), ..BadInput::of(source, problem) }
+        let line = diagnostic.line.checked_sub(1).and_then(|index| lines().nth(index as usize));
+        BadInput { line: line.map(str::to_owned), ..BadInput::of(source, diagnostic) }
     }
 
     /// `action` completes "cannot …".
@@ -41,7 +41,7 @@ impl BadInput {
 
     /// Prints the error to standard error. Its first line is `FILE:LINE:COLUMN: error: …`, as editors expect.
     pub fn report(&self) -> ExitCode {
-        let Diagnostic { line, column, message, hint } = &*self.problem;
+        let Diagnostic { line, column, message, hint } = &*self.diagnostic;
         let place = if *line > 0 { format!("{}:{line}:{column}", self.source) } else { self.source.clone() };
         let level = Level::ERROR.with_name(format!("{place}: error"));
         let mut group = Group::with_title(level.primary_title(message.as_str()));

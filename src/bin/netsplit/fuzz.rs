@@ -47,7 +47,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     args.overrides.apply(system, &mut settings)?;
     let fixed =
         args.overrides.options.iter().filter_map(|option| option.split_once('=')).map(|(name, _)| name.to_owned());
-    let hunt = Fuzzer { system, settings, fixed_options: fixed.collect() };
+    let fuzzer = Fuzzer { system, settings, fixed_options: fixed.collect() };
     let (from, to) = select_shard(args.shard.as_deref(), parse_seeds(&args.seeds)?)?;
     let started = Instant::now();
     let (from, earlier) = match &args.resume {
@@ -55,55 +55,58 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
         None => (from, Totals::default()),
     };
     let seconds = || earlier.seconds + started.elapsed().as_secs_f64();
-    let save = |path: &str, next: u64, runs: u64, counted: u64| {
+    let save = |path: &str, next: u64, runs: u64, non_trivial: u64| {
         let state =
-            json!({"hunt": resume_key(args), "next": next, "runs": runs, "counted": counted, "seconds": seconds()});
+            json!({"hunt": resume_key(args), "next": next, "runs": runs, "counted": non_trivial, "seconds": seconds()});
         std::fs::write(path, format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
     };
     // Fail early if the resume file cannot be written.
-    args.resume.as_deref().map_or(Ok(()), |path| save(path, from, earlier.runs, earlier.counted))?;
+    args.resume.as_deref().map_or(Ok(()), |path| save(path, from, earlier.runs, earlier.non_trivial))?;
     let mut saved = Ok(());
     let progress = progress_bar(to.saturating_sub(from), "seeds");
-    let outcome =
-        run_seeds(&hunt, from, to, jobs(args.jobs), &mut |FuzzCheckpoint {
-                                                              runs,
-                                                              meaningful_runs: counted,
-                                                              next_seed: next,
-                                                          }| {
+    let outcome = run_seeds(
+        &fuzzer,
+        from,
+        to,
+        jobs(args.jobs),
+        &mut |FuzzCheckpoint { runs, meaningful_runs: non_trivial, next_seed }| {
             progress.set_position(runs);
-            let (runs, counted) = (earlier.runs + runs, earlier.counted + counted);
-            saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next, runs, counted));
-        });
+            let (runs, non_trivial) = (earlier.runs + runs, earlier.non_trivial + non_trivial);
+            saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next_seed, runs, non_trivial));
+        },
+    );
     drop(progress);
-    let (runs, counted) = (earlier.runs + outcome.tally.runs, earlier.counted + outcome.tally.meaningful_runs);
+    let (runs, non_trivial) = (earlier.runs + outcome.tally.runs, earlier.non_trivial + outcome.tally.meaningful_runs);
     let seconds = seconds();
-    let found = outcome.seed.and_then(|seed| shrink_seed(&hunt, seed));
+    let counterexample = outcome.seed.and_then(|seed| shrink_seed(&fuzzer, seed));
     if args.json {
-        let violation = found.as_ref().map(|found| {
+        let violation = counterexample.as_ref().map(|counterexample| {
             json!({
-                "property": found.violation.property, "seed": found.seed, "says": found.violation.message,
-                "script": found.script(&hunt), "entries": found.command_count(),
+                "property": counterexample.violation.property, "seed": counterexample.seed, "says": counterexample.violation.message,
+                "script": counterexample.script(&fuzzer), "entries": counterexample.command_count(),
             })
         });
-        let flaw: Vec<&str> = hunt.settings.bugs().collect();
-        let flaw = (!flaw.is_empty()).then(|| flaw.join(","));
+        let bug: Vec<&str> = fuzzer.settings.bugs().collect();
+        let bug = (!bug.is_empty()).then(|| bug.join(","));
         let report = json!({
-            "system": system.name(), "flaw": flaw, "runs": runs, "counted": counted,
+            "system": system.name(), "flaw": bug, "runs": runs, "counted": non_trivial,
             "seconds": seconds, "violation": violation,
         });
         print(&format!("{report}\n"));
     } else {
-        let verdict = match &found {
-            Some(found) => styled(BAD, format!("seed {} violates {}", found.seed, found.violation.property)),
+        let verdict = match &counterexample {
+            Some(counterexample) => {
+                styled(BAD, format!("seed {} violates {}", counterexample.seed, counterexample.violation.property))
+            }
             None => styled(GOOD, "no property violated"),
         };
-        print(&format!("# {runs} runs ({counted} non-trivial) in {seconds:.1} s: {verdict}\n"));
-        if let Some(found) = &found {
-            print(&format!("\n{}", found.script(&hunt)));
+        print(&format!("# {runs} runs ({non_trivial} non-trivial) in {seconds:.1} s: {verdict}\n"));
+        if let Some(counterexample) = &counterexample {
+            print(&format!("\n{}", counterexample.script(&fuzzer)));
         }
     }
     // A counterexample takes precedence over a failure to save progress.
-    if found.is_some() { Ok(ExitCode::FAILURE) } else { saved.map(|()| ExitCode::SUCCESS) }
+    if counterexample.is_some() { Ok(ExitCode::FAILURE) } else { saved.map(|()| ExitCode::SUCCESS) }
 }
 
 pub struct FuzzOutcome {
@@ -114,7 +117,7 @@ pub struct FuzzOutcome {
 
 /// Runs the seeds on `jobs` threads until one violates a property. All smaller seeds are run too, so the result is deterministic.
 pub fn run_seeds(
-    hunt: &Fuzzer,
+    fuzzer: &Fuzzer,
     from: u64,
     to: u64,
     jobs: u64,
@@ -126,8 +129,8 @@ pub fn run_seeds(
         let work = || {
             loop {
                 let Some(seeds) = locked().take(1) else { break };
-                let (tried, tally) = hunt.run_with_stats(seeds.start);
-                locked().record_batch(seeds, tally, tried.violation.is_some());
+                let (run, tally) = fuzzer.run_with_stats(seeds.start);
+                locked().record_batch(seeds, tally, run.violation.is_some());
             }
         };
         let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
@@ -147,10 +150,10 @@ pub fn run_seeds(
 }
 
 /// Shrinks the run of a seed to a minimal counterexample.
-pub fn shrink_seed(hunt: &Fuzzer, seed: u64) -> Option<FailingRun> {
-    let plan = hunt.plan(seed);
-    let tried = plan.run(hunt.system);
-    shrink::shrink(hunt.system, seed, plan, tried, &mut |_| true)
+pub fn shrink_seed(fuzzer: &Fuzzer, seed: u64) -> Option<FailingRun> {
+    let plan = fuzzer.plan(seed);
+    let run = plan.run(fuzzer.system);
+    shrink::shrink(fuzzer.system, seed, plan, run, &mut |_| true)
 }
 
 fn parse_seeds(text: &str) -> Result<(u64, u64), BadInput> {
@@ -174,16 +177,16 @@ fn select_shard(text: Option<&str>, (from, to): (u64, u64)) -> Result<(u64, u64)
 
 /// Identifies the arguments that a resume file belongs to.
 fn resume_key(args: &FuzzArgs) -> String {
-    let (options, flaws) = (args.overrides.options.join(" "), args.overrides.flaws.join(" "));
+    let (options, bugs) = (args.overrides.options.join(" "), args.overrides.bugs.join(" "));
     let shard = args.shard.as_deref().unwrap_or("0/1");
-    format!("{} {options} {flaws} {} {shard}", args.system, args.seeds)
+    format!("{} {options} {bugs} {} {shard}", args.system, args.seeds)
 }
 
 /// The totals of earlier invocations, from the resume file.
 #[derive(Default)]
 struct Totals {
     runs: u64,
-    counted: u64,
+    non_trivial: u64,
     seconds: f64,
 }
 
@@ -200,5 +203,5 @@ fn load_resume_file(path: &str, resume_key: &str, from: u64) -> Result<(u64, Tot
     }
     let number = |name: &str| state[name].as_u64().ok_or_else(|| invalid("not a fuzzer resume file"));
     let seconds = state["seconds"].as_f64().unwrap_or_default();
-    Ok((number("next")?.max(from), Totals { runs: number("runs")?, counted: number("counted")?, seconds }))
+    Ok((number("next")?.max(from), Totals { runs: number("runs")?, non_trivial: number("counted")?, seconds }))
 }

@@ -44,7 +44,7 @@ fn overview() -> String {
 }
 
 fn details(system: &dyn System) -> String {
-    let Vocabulary { commands, milestones, properties: claims, .. } = system.vocabulary();
+    let Vocabulary { commands, milestones, properties, .. } = system.vocabulary();
     let pairs =
         |pairs: Vec<(String, Text)>| pairs.into_iter().map(|(name, about)| vec![name, about.to_string()]).collect();
     let options = |options: &[OptionSpec]| {
@@ -52,8 +52,8 @@ fn details(system: &dyn System) -> String {
         options.iter().map(|option| vec![option.name.to_owned(), option.default.to_owned(), about(option)]).collect()
     };
     let workloads = system.workloads().iter().map(|(name, about)| vec![(*name).to_owned(), (*about).to_owned()]);
-    let flaws = system.seeded_bugs().iter();
-    let flaws = flaws.map(|flaw| vec![flaw.name.to_owned(), format!("{} (violates {})", flaw.title, flaw.violates)]);
+    let bugs = system.seeded_bugs().iter();
+    let bugs = bugs.map(|bug| vec![bug.name.to_owned(), format!("{} (violates {})", bug.title, bug.violates)]);
     let scenarios = system.scenarios().iter();
     let scenarios =
         scenarios.map(|(name, text)| vec![format!("{}/{name}", system.name()), system::title(text, name).to_string()]);
@@ -63,8 +63,8 @@ fn details(system: &dyn System) -> String {
         ("Options and their defaults (option NAME VALUE)", options(system.options())),
         ("Network and disk options", options(NETWORK_OPTIONS)),
         ("Milestones (until NAME)", pairs(milestones)),
-        ("Properties (expect NAME holds)", pairs(claims)),
-        ("Seeded bugs (flaw NAME)", flaws.collect()),
+        ("Properties (expect NAME holds)", pairs(properties)),
+        ("Seeded bugs (flaw NAME)", bugs.collect()),
         ("Scenarios", scenarios.collect()),
     ];
     let mut text = format!("{}\n{}\n", styled(HEADING, system.title()), system.summary());
@@ -82,19 +82,19 @@ fn as_json(systems: &[&dyn System]) -> String {
     let systems: Vec<_> = systems
         .iter()
         .map(|system| {
-            let Vocabulary { actions: asks, milestones, properties: claims, commands, .. } = system.vocabulary();
+            let Vocabulary { actions, milestones, properties, commands, .. } = system.vocabulary();
             json!({
                 "system": system.name(),
                 "title": system.title(),
                 "summary": system.summary(),
                 "options": system.options().iter().map(option).collect::<Vec<_>>(),
                 "shared_options": NETWORK_OPTIONS.iter().map(option).collect::<Vec<_>>(),
-                "asks": pairs(asks),
+                "asks": pairs(actions),
             "commands": pairs(commands),
                 "milestones": pairs(milestones),
-                "expects": pairs(claims),
-                "flaws": system.seeded_bugs().iter().map(|flaw| json!({
-                    "name": flaw.name, "title": flaw.title, "violates": flaw.violates,
+                "expects": pairs(properties),
+                "flaws": system.seeded_bugs().iter().map(|bug| json!({
+                    "name": bug.name, "title": bug.title, "violates": bug.violates,
                 })).collect::<Vec<_>>(),
                 "claims": system.property_names(),
                 "scenarios": system.scenarios().iter().map(|(name, text)| json!({

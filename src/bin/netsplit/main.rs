@@ -4,7 +4,7 @@ mod bench;
 mod check;
 mod compare;
 mod error;
-mod explore;
+mod model_check;
 mod fuzz;
 mod list;
 mod open;
@@ -55,7 +55,7 @@ enum Command {
     /// Compare two runs, or compare the data stores under one network partition (CAP)
     Compare(compare::CompareArgs),
     /// Model-check a system: search all interleavings breadth-first, within limits
-    Explore(explore::ExploreArgs),
+    Explore(model_check::ModelCheckArgs),
     /// Run random fault schedules until an invariant is violated, then shrink the counterexample
     #[command(alias = "hunt")]
     Fuzz(fuzz::FuzzArgs),
@@ -83,7 +83,7 @@ fn main() -> ExitCode {
         Command::Trace { run, format } => trace::trace(&run, format),
         Command::Why(args) => why::why(&args),
         Command::Compare(args) => compare::compare(&args),
-        Command::Explore(args) => explore::explore(&args),
+        Command::Explore(args) => model_check::model_check(&args),
         Command::Fuzz(args) => fuzz::fuzz(&args),
         Command::Scorecard(args) => scorecard::scorecard(&args),
         Command::Bench { run } => Ok(bench::bench(run)),

@@ -61,10 +61,10 @@ fn load_site(folder: Option<&Path>) -> Result<Site, BadInput> {
             let hint = "run `cargo xtask serve`, build a release with `cargo xtask package`, or pass --site FOLDER";
             return Err(BadInput::new("netsplit open", "this program was built without the page", hint));
         }
-        return Ok(Site::packed(EMBEDDED_SITE));
+        return Ok(Site::from_gzipped(EMBEDDED_SITE));
     };
     let name = folder.display().to_string();
-    let site = Site::of(folder).map_err(|error| BadInput::io("read", &name, &error))?;
+    let site = Site::from_folder(folder).map_err(|error| BadInput::io("read", &name, &error))?;
     if site.has_page() {
         Ok(site)
     } else {
@@ -74,7 +74,7 @@ fn load_site(folder: Option<&Path>) -> Result<Site, BadInput> {
 
 /// Returns the query or fragment that makes the page open `target`. A file is added to the site.
 fn url_suffix(target: &str, site: &mut Site) -> Result<String, BadInput> {
-    let bad = |problem| BadInput::of(target.to_owned(), problem);
+    let bad = |diagnostic| BadInput::of(target.to_owned(), diagnostic);
     if Path::new(target).is_file() {
         let mut bytes = std::fs::read(target).map_err(|error| BadInput::io("read", target, &error))?;
         // The page cannot read the dynamic file of a zoo.cfg, so it gets the generated script.

@@ -31,9 +31,9 @@ pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
             .engine
             .properties()
             .into_iter()
-            .filter_map(|claim| {
-                claim.violation.map(|violation| {
-                    json!({"property": claim.name, "at_ms": millis(violation.at.time.0), "says": violation.message})
+            .filter_map(|property| {
+                property.violation.map(|violation| {
+                    json!({"property": property.name, "at_ms": millis(violation.at.time.0), "says": violation.message})
                 })
             })
             .collect();
@@ -45,7 +45,7 @@ pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
             "virtual_ms": millis(played.end.time.0),
             "actions": played.engine.event_count() + played.schedule.len() as u64,
             "violations": violations,
-            "failures": played.failures.iter().map(|(line, why)| json!({"line": line, "says": why})).collect::<Vec<_>>(),
+            "failures": played.failures.iter().map(|(line, reason)| json!({"line": line, "says": reason})).collect::<Vec<_>>(),
             "trace_hash": format!("{:016x}", played.engine.trace_hash()),
             "configuration": cluster.as_ref().map(ClusterReport::to_json),
         });
@@ -54,8 +54,8 @@ pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
         print(&cluster.as_ref().map(ClusterReport::to_text).unwrap_or_default());
         print(&coloured(&played.transcript));
     }
-    for (line, why) in &played.failures {
-        anstream::eprintln!("{}:{line}: {}", run.script, styled(BAD, why));
+    for (line, reason) in &played.failures {
+        anstream::eprintln!("{}:{line}: {}", run.script, styled(BAD, reason));
     }
     Ok(if played.ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -82,7 +82,11 @@ impl<'a> ClusterReport<'a> {
             voters: settings.number("voters"),
             observers: settings.number("observers"),
             options: names.map(|name| (name, settings.text(name))).collect(),
-            ignored: cluster.ignored.iter().map(|it| (path_of(it.file), it.line, it.key.as_str())).collect(),
+            ignored: cluster
+                .ignored
+                .iter()
+                .map(|setting| (path_of(setting.file), setting.line, setting.key.as_str()))
+                .collect(),
         }
     }
 

@@ -30,7 +30,7 @@ pub struct Overrides {
     pub options: Vec<String>,
     /// Enable a seeded bug (repeatable)
     #[arg(long = "flaw", value_name = "NAME")]
-    pub flaws: Vec<String>,
+    pub bugs: Vec<String>,
 }
 
 impl Overrides {
@@ -40,36 +40,36 @@ impl Overrides {
             let Some((name, value)) = option.split_once('=') else {
                 return Err(BadInput::new(source, "the option has no value", "write --option NAME=VALUE"));
             };
-            system::set_option(system, settings, name, value).map_err(|problem| BadInput::of(source, problem))?;
+            system::set_option(system, settings, name, value).map_err(|diagnostic| BadInput::of(source, diagnostic))?;
         }
-        for flaw in &self.flaws {
-            let bad = |problem| BadInput::of(format!("--flaw {flaw}"), problem);
-            system::set_bug(system, settings, flaw, true).map_err(bad)?;
+        for bug in &self.bugs {
+            let bad = |diagnostic| BadInput::of(format!("--flaw {bug}"), diagnostic);
+            system::set_bug(system, settings, bug, true).map_err(bad)?;
         }
-        system::validate(system, settings).map_err(|problem| BadInput::of("--option", problem))
+        system::validate(system, settings).map_err(|diagnostic| BadInput::of("--option", diagnostic))
     }
 }
 
 impl RunArgs {
     /// Reads the script and runs it to its end.
-    pub fn play(&self, keep: RecordOptions) -> Result<(Playback, Input), BadInput> {
+    pub fn play(&self, record_options: RecordOptions) -> Result<(Playback, Input), BadInput> {
         let input = read_input(&self.script)?;
         let script = &input.script;
         // The line numbers of a generated script are not those of the configuration file.
         let source =
             if input.imported.is_some() { format!("{} (as a script)", self.script) } else { self.script.clone() };
-        let bad = |problem| BadInput::in_file(&source, &script.source, problem);
+        let bad = |diagnostic| BadInput::in_file(&source, &script.source, diagnostic);
         let (system, mut settings) = catalogue::settings(script).map_err(bad)?;
         self.overrides.apply(system, &mut settings)?;
         if let Some(seed) = self.seed {
             settings.seed = seed;
         }
-        Ok((play::play_with(script, system, settings, keep).map_err(bad)?, input))
+        Ok((play::play_with(script, system, settings, record_options).map_err(bad)?, input))
     }
 }
 
 pub fn find_system(name: &str) -> Result<&'static dyn System, BadInput> {
-    catalogue::find(name).map_err(|problem| BadInput::of(name, problem))
+    catalogue::find(name).map_err(|diagnostic| BadInput::of(name, diagnostic))
 }
 
 /// The content of a `RUN` argument.
@@ -90,7 +90,7 @@ const UNSUPPORTED_CONFIGURATIONS: [&str; 6] = ["conf", "hcl", "json", "propertie
 
 /// Parses the script file, configuration file or scenario that an argument names.
 pub fn read_input(argument: &str) -> Result<Input, BadInput> {
-    let bad = |problem| BadInput::of(argument, problem);
+    let bad = |diagnostic| BadInput::of(argument, diagnostic);
     let text = if Path::new(argument).exists() {
         read_text(argument)?
     } else {
@@ -102,7 +102,7 @@ pub fn read_input(argument: &str) -> Result<Input, BadInput> {
     };
     let imported = import_zoo_cfg(argument, &text)?;
     let text = imported.as_ref().map_or(&text, |imported| &imported.cluster.script);
-    let script = Script::parse(text).map_err(|problem| {
+    let script = Script::parse(text).map_err(|diagnostic| {
         let extension = Path::new(argument).extension().and_then(|extension| extension.to_str()).unwrap_or_default();
         if UNSUPPORTED_CONFIGURATIONS.contains(&extension) && worker_api::system_name::find_system_line(text).is_none()
         {
@@ -110,7 +110,7 @@ pub fn read_input(argument: &str) -> Result<Input, BadInput> {
                 "of configuration files, only zoo.cfg can be played; `netsplit list SYSTEM` shows a script's options";
             return BadInput::new(argument, "this is neither a script nor a zoo.cfg", hint);
         }
-        BadInput::in_file(argument, text, problem)
+        BadInput::in_file(argument, text, diagnostic)
     })?;
     Ok(Input { script, imported })
 }
@@ -118,11 +118,11 @@ pub fn read_input(argument: &str) -> Result<Input, BadInput> {
 /// Reads a text file in any encoding that `check` accepts, with lines that end in LF or CRLF.
 pub fn read_text(path: &str) -> Result<String, BadInput> {
     let bytes = std::fs::read(path).map_err(|error| BadInput::io("read", path, &error))?;
-    recordings::decode(bytes.clone()).or_else(|problem| {
+    recordings::decode(bytes.clone()).or_else(|diagnostic| {
         // Java's properties files are ISO 8859-1.
         let lossy = String::from_utf8_lossy(&bytes).into_owned();
         let text = recordings::decode(lossy.into_bytes()).ok().filter(|text| ZooCfg::parse(text).is_some());
-        text.ok_or_else(|| BadInput::of(path, problem))
+        text.ok_or_else(|| BadInput::of(path, diagnostic))
     })
 }
 
@@ -130,16 +130,15 @@ pub fn read_text(path: &str) -> Result<String, BadInput> {
 pub fn import_zoo_cfg(path: &str, text: &str) -> Result<Option<Imported>, BadInput> {
     let Some(config) = ZooCfg::parse(text) else { return Ok(None) };
     let locate =
-        |file| find_dynamic_file(Path::new(path), file).map_err(|problem| BadInput::in_file(path, text, problem));
+        |file| find_dynamic_file(Path::new(path), file).map_err(|diagnostic| BadInput::in_file(path, text, diagnostic));
     let dynamic_path = config.dynamic_file().map(locate).transpose()?;
     let dynamic_text = dynamic_path.as_deref().map(read_text).transpose()?;
-    let cluster =
-        config.cluster(dynamic_text.as_deref()).map_err(|ConfigError { file, diagnostic: problem }| {
-            match (file, dynamic_path.as_ref().zip(dynamic_text.as_ref())) {
-                (ConfigFile::Dynamic, Some((path, text))) => BadInput::in_file(path, text, problem),
-                _ => BadInput::in_file(path, text, problem),
-            }
-        })?;
+    let cluster = config.cluster(dynamic_text.as_deref()).map_err(|ConfigError { file, diagnostic }| {
+        match (file, dynamic_path.as_ref().zip(dynamic_text.as_ref())) {
+            (ConfigFile::Dynamic, Some((path, text))) => BadInput::in_file(path, text, diagnostic),
+            _ => BadInput::in_file(path, text, diagnostic),
+        }
+    })?;
     Ok(Some(Imported { cluster, dynamic_path }))
 }
 

@@ -69,14 +69,14 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
             "\n## {}\n\n| seeded bug | runs, median | min | max | seconds, median | property violated | commands |\n|---|--:|--:|--:|--:|---|--:|\n",
             system.title()
         );
-        for flaw in system.seeded_bugs() {
-            let (line, found_by_all) = seeded_bug_row(system, flaw.name, args, jobs);
+        for bug in system.seeded_bugs() {
+            let (line, found_by_all) = seeded_bug_row(system, bug.name, args, jobs);
             missed |= !found_by_all;
             let _ = writeln!(text, "{line}");
             eprintln!("{}: {line}", system.name());
         }
-        let hunt = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
-        let (outcome, seconds) = timed_run(&hunt, 1, 1 + args.clean, jobs);
+        let fuzzer = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
+        let (outcome, seconds) = timed_run(&fuzzer, 1, 1 + args.clean, jobs);
         let clean = match outcome.seed {
             None => "no property violated".to_owned(),
             Some(seed) => format!("seed {seed} violates a property"),
@@ -97,23 +97,23 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
     Ok(if missed { ExitCode::FAILURE } else { ExitCode::SUCCESS })
 }
 
-fn timed_run(hunt: &Fuzzer, from: u64, to: u64, jobs: u64) -> (FuzzOutcome, f64) {
+fn timed_run(fuzzer: &Fuzzer, from: u64, to: u64, jobs: u64) -> (FuzzOutcome, f64) {
     let started = Instant::now();
     let progress = progress_bar(to - from, "seeds");
-    let outcome = run_seeds(hunt, from, to, jobs, &mut |checkpoint| progress.set_position(checkpoint.runs));
+    let outcome = run_seeds(fuzzer, from, to, jobs, &mut |checkpoint| progress.set_position(checkpoint.runs));
     (outcome, started.elapsed().as_secs_f64())
 }
 
 /// Returns a seeded bug's table row, and whether every attempt found it.
-fn seeded_bug_row(system: &'static dyn System, flaw: &str, args: &ScorecardArgs, jobs: u64) -> (String, bool) {
+fn seeded_bug_row(system: &'static dyn System, bug: &str, args: &ScorecardArgs, jobs: u64) -> (String, bool) {
     let mut settings = Settings::defaults(system.options());
     // Cannot fail: the name comes from the system's own list.
-    let _infallible = system::set_bug(system, &mut settings, flaw, true);
-    let hunt = Fuzzer { system, settings, fixed_options: Vec::new() };
+    let _infallible = system::set_bug(system, &mut settings, bug, true);
+    let fuzzer = Fuzzer { system, settings, fixed_options: Vec::new() };
     let (mut runs, mut seconds, mut first, mut found) = (Vec::new(), Vec::new(), None, 0);
     for start in 1..=args.starts {
         let from = start * SEEDS_PER_ATTEMPT;
-        let (outcome, took) = timed_run(&hunt, from, from + args.runs, jobs);
+        let (outcome, took) = timed_run(&fuzzer, from, from + args.runs, jobs);
         found += u64::from(outcome.seed.is_some());
         runs.push(outcome.tally.runs);
         seconds.push(took);
@@ -124,7 +124,7 @@ fn seeded_bug_row(system: &'static dyn System, flaw: &str, args: &ScorecardArgs,
     let [min, max] = [runs[0], runs[runs.len() - 1]];
     let median = runs[runs.len() / 2];
     let took = seconds[seconds.len() / 2];
-    let counterexample = first.and_then(|seed| shrink_seed(&hunt, seed));
+    let counterexample = first.and_then(|seed| shrink_seed(&fuzzer, seed));
     let (property, entries) = counterexample
         .map_or(("—", "—".to_owned()), |found| (found.violation.property, found.command_count().to_string()));
     let missed = if found < args.starts {
@@ -132,6 +132,6 @@ fn seeded_bug_row(system: &'static dyn System, flaw: &str, args: &ScorecardArgs,
     } else {
         String::new()
     };
-    let row = format!("| `{flaw}` | {median}{missed} | {min} | {max} | {took:.2} | {property} | {entries} |");
+    let row = format!("| `{bug}` | {median}{missed} | {min} | {max} | {took:.2} | {property} | {entries} |");
     (row, found == args.starts)
 }

@@ -45,9 +45,9 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
     let mut clocks = VectorClocks::default();
     let mut write_event = |line: &TraceLine| match format {
         Format::Text => {
-            let TraceLine { number, cause, at, kind: code, text: words, .. } = line;
-            let (time, word) = (at.time.to_string(), code.name());
-            writeln!(out, "{number:>7} {cause:>7}  {time:<12}  {:<4} {word:<9} {words}", name(line))
+            let TraceLine { number, cause, at, kind, text, .. } = line;
+            let (time, word) = (at.time.to_string(), kind.name());
+            writeln!(out, "{number:>7} {cause:>7}  {time:<12}  {:<4} {word:<9} {text}", name(line))
         }
         Format::Json => {
             let event = json!({

@@ -54,7 +54,7 @@ pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
         true
     });
     drop(progress);
-    let answer = answer.map_err(|problem| BadInput::of(args.run.script.clone(), problem))?;
+    let answer = answer.map_err(|diagnostic| BadInput::of(args.run.script.clone(), diagnostic))?;
     print(&if args.json { as_json(&answer) } else { as_text(&answer) });
     Ok(ExitCode::SUCCESS)
 }
@@ -92,8 +92,7 @@ fn cause_label(cause: &Cause) -> String {
 }
 
 fn as_text(answer: &Explanation) -> String {
-    let Explanation { narrative: story, blockers: lacks, counterfactuals: proofs, related_scenario: told_by, .. } =
-        answer;
+    let Explanation { narrative, blockers, counterfactuals, related_scenario, .. } = answer;
     let mut text = format!("{}\n", answer.summary());
     let mut section = |title: &str, lines: Vec<String>| {
         if !lines.is_empty() {
@@ -103,18 +102,21 @@ fn as_text(answer: &Explanation) -> String {
     };
     section(
         "Unmet requirements",
-        lacks.iter().map(|lack| format!("{}, since {}", lack.description, Span(lack.since.0))).collect(),
+        blockers
+            .iter()
+            .map(|requirement| format!("{}, since {}", requirement.description, Span(requirement.since.0)))
+            .collect(),
     );
-    section("Timeline", story.iter().map(|event| format!("{:<10} {}", event.at.to_string(), event.text)).collect());
+    section("Timeline", narrative.iter().map(|event| format!("{:<10} {}", event.at.to_string(), event.text)).collect());
     let names = |causes: &[Cause]| causes.iter().map(cause_label).collect::<Vec<_>>().join(" and ");
-    let decisive = proofs.iter().filter(|proof| proof.is_decisive);
+    let decisive = counterfactuals.iter().filter(|rerun| rerun.is_decisive);
     section(
         "Changed the outcome when removed (same seed)",
-        decisive.map(|proof| proof.description.to_string()).collect(),
+        decisive.map(|rerun| rerun.description.to_string()).collect(),
     );
-    let others = proofs.iter().filter(|proof| !proof.is_decisive);
-    section("Did not change the outcome when removed", others.map(|proof| names(&proof.without)).collect());
-    section("Related scenario", told_by.iter().map(|(name, title)| format!("{name}: {title}")).collect());
+    let others = counterfactuals.iter().filter(|rerun| !rerun.is_decisive);
+    section("Did not change the outcome when removed", others.map(|rerun| names(&rerun.without)).collect());
+    section("Related scenario", related_scenario.iter().map(|(name, title)| format!("{name}: {title}")).collect());
     text
 }
 
@@ -122,10 +124,10 @@ fn as_json(answer: &Explanation) -> String {
     let cause = |cause: &Cause| json!({"says": cause.description, "line": cause.line, "at_ms": cause.at.map(|at| millis(at.0))});
     let report = json!({
         "cause": answer.summary(),
-        "missing": answer.blockers.iter().map(|lack| json!({"says": lack.description, "since_ms": millis(lack.since.0)})).collect::<Vec<_>>(),
+        "missing": answer.blockers.iter().map(|requirement| json!({"says": requirement.description, "since_ms": millis(requirement.since.0)})).collect::<Vec<_>>(),
         "story": answer.narrative.iter().map(|event| json!({"at_ms": millis(event.at.0), "says": event.text})).collect::<Vec<_>>(),
-        "proofs": answer.counterfactuals.iter().map(|proof| json!({
-            "without": proof.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": proof.outcome, "says": proof.description, "decides": proof.is_decisive,
+        "proofs": answer.counterfactuals.iter().map(|rerun| json!({
+            "without": rerun.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": rerun.outcome, "says": rerun.description, "decides": rerun.is_decisive,
         })).collect::<Vec<_>>(),
         "scenario": answer.related_scenario.as_ref().map(|(name, _)| name),
     });

@@ -1,4 +1,4 @@
-//! What contradicts itself in sets and lists is called as Elle calls it, and named with its operations.
+//! Anomalies in sets and lists are reported with their names and operations.
 
 use checkers::generator::HistoryGenerator;
 use checkers::history::{History, HistoryEntry, Phase};
@@ -8,41 +8,41 @@ use checkers::value::Value;
 use recordings::file::check_file;
 use worker_api::history::CheckOptions;
 
-/// A line is `process: parts`, called and answered at once; `process( parts` is called alone, `process) parts` answered, and
-/// `process! parts` fails. A part is `a key element` or `r key elements…`.
-fn run(lines: &[&str]) -> String {
-    let part = |part: &str| {
-        let words: Vec<&str> = part.split_whitespace().collect();
+/// A line is `process: ops` for a complete transaction, `process( ops` for its call, `process) ops` for its return, or
+/// `process! ops` for a failed one. An op is `a key element` or `r key elements…`.
+fn edn_history(lines: &[&str]) -> String {
+    let micro_op = |micro_op: &str| {
+        let words: Vec<&str> = micro_op.split_whitespace().collect();
         match words[..] {
             ["a", key, element] => format!("[:append {key} {element}]"),
             ["r", key, ref list @ ..] => format!("[:r {key} [{}]]", list.join(" ")),
-            _ => panic!("{part}"),
+            _ => panic!("{micro_op}"),
         }
     };
-    let entry = |process: &str, phase: &str, parts: &str| {
-        let parts: Vec<String> = parts.split(',').map(part).collect();
-        format!("{{:process {process}, :type :{phase}, :f :txn, :value [{}]}}\n", parts.join(" "))
+    let entry = |process: &str, phase: &str, micro_ops: &str| {
+        let micro_ops: Vec<String> = micro_ops.split(',').map(micro_op).collect();
+        format!("{{:process {process}, :type :{phase}, :f :txn, :value [{}]}}\n", micro_ops.join(" "))
     };
     let line = |line: &&str| {
         let (process, rest) = line.split_at(1);
-        let (mark, parts) = rest.split_at(1);
+        let (mark, micro_ops) = rest.split_at(1);
         let phases: &[&str] = match mark {
             "(" => &["invoke"],
             ")" => &["ok"],
             "!" => &["invoke", "fail"],
             _ => &["invoke", "ok"],
         };
-        phases.iter().map(|phase| entry(process, phase, parts)).collect::<String>()
+        phases.iter().map(|phase| entry(process, phase, micro_ops)).collect::<String>()
     };
     lines.iter().map(line).collect()
 }
 
 /// The anomaly's name, and the operations that form it.
 fn anomaly(text: &str) -> Option<(String, Vec<u32>)> {
-    let examined = check_file(text, &CheckOptions::default(), &mut |_, _| true)
-        .unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-    let anomaly = examined.report.violation.and_then(|illegal| illegal.anomaly);
-    assert_eq!(anomaly.is_some(), examined.report.verdict == Verdict::Violated, "{text}");
+    let file = check_file(text, &CheckOptions::default(), &mut |_, _| true)
+        .unwrap_or_else(|diagnostic| panic!("{diagnostic:?}\n{text}"));
+    let anomaly = file.report.violation.and_then(|violation| violation.anomaly);
+    assert_eq!(anomaly.is_some(), file.report.verdict == Verdict::Violated, "{text}");
     let mut operations: Vec<u32> =
         anomaly.iter().flat_map(|anomaly| &anomaly.steps).map(|step| step.operation).collect();
     operations.sort_unstable();
@@ -50,10 +50,10 @@ fn anomaly(text: &str) -> Option<(String, Vec<u32>)> {
 }
 
 #[test]
-fn lists_that_contradict_themselves() {
+fn list_anomalies_have_elles_names() {
     let table: [(&[&str], &str, &[u32]); 15] = [
         (&["0: a 1 1", "0: r 1 1", "1: a 1 2", "0: r 1 1 2"], "", &[]),
-        // Each wrote over the other.
+        // Their appends are interleaved in opposite orders.
         (
             &["0( a 1 1, a 2 1", "1( a 1 2, a 2 2", "0) a 1 1, a 2 1", "1) a 1 2, a 2 2", "2: r 1 1 2, r 2 2 1"],
             "G0",
@@ -61,13 +61,13 @@ fn lists_that_contradict_themselves() {
         ),
         (&["0! a 1 1", "1: r 1 1"], "G1a", &[0, 1]),
         (&["0( a 1 1, a 1 2", "1: r 1 1", "0) a 1 1, a 1 2"], "G1b", &[0, 1]),
-        // Each read what the other appended.
+        // Each read the other's append.
         (&["0( a 1 1, r 2", "1( a 2 1, r 1", "0) a 1 1, r 2 1", "1) a 2 1, r 1 1"], "G1c", &[0, 1]),
         // It saw one append of a transaction, and not the other.
         (&["0( a 1 1, a 2 1", "1: r 1 1, r 2", "0) a 1 1, a 2 1"], "G-single-item", &[0, 1]),
         // Write skew.
         (&["0( r 1, a 2 1", "1( r 2, a 1 1", "0) r 1, a 2 1", "1) r 2, a 1 1"], "G2-item", &[0, 1]),
-        // A long fork: each of two reads lacks what the other has.
+        // A long fork: each of two reads has an append that the other lacks.
         (
             &["0( a 1 1", "1( a 2 1", "2: r 1 1, r 2", "3: r 1, r 2 1", "0) a 1 1", "1) a 2 1"],
             "G-nonadjacent-item",
@@ -83,12 +83,12 @@ fn lists_that_contradict_themselves() {
     ];
     for (lines, name, operations) in table {
         let expected = (!name.is_empty()).then(|| (name.to_owned(), operations.to_vec()));
-        assert_eq!(anomaly(&run(lines)), expected, "{lines:?}");
+        assert_eq!(anomaly(&edn_history(lines)), expected, "{lines:?}");
     }
 }
 
 #[test]
-fn sets_that_contradict_themselves() {
+fn set_anomalies_are_named() {
     let entry = |process: u32, phase: &str, function: &str, value: &str| {
         format!("{{:process {process}, :type :{phase}, :f :{function}, :value {value}}}\n")
     };
@@ -109,8 +109,8 @@ fn sets_that_contradict_themselves() {
     }
 }
 
-/// The last long answer lacks its second element.
-fn spoiled(mut entries: Vec<HistoryEntry>) -> Vec<HistoryEntry> {
+/// Removes the second element from the last long read.
+fn drop_an_element(mut entries: Vec<HistoryEntry>) -> Vec<HistoryEntry> {
     let is_long = |value: &Value| value.as_list().is_some_and(|list| list.len() > 3);
     let without = |value: &Value| {
         let list = value.as_list().unwrap_or_default();
@@ -121,8 +121,8 @@ fn spoiled(mut entries: Vec<HistoryEntry>) -> Vec<HistoryEntry> {
             entry.value = without(&entry.value);
             return entries;
         }
-        if let Some([part]) = entry.value.as_list()
-            && let Some([function, key, read]) = part.as_list()
+        if let Some([micro_op]) = entry.value.as_list()
+            && let Some([function, key, read]) = micro_op.as_list()
             && is_long(read)
         {
             entry.value = Value::list([Value::list([function.clone(), key.clone(), without(read)])]);
@@ -133,22 +133,26 @@ fn spoiled(mut entries: Vec<HistoryEntry>) -> Vec<HistoryEntry> {
 }
 
 #[test]
-fn long_runs_are_judged_at_once() {
+fn long_histories_need_no_search() {
     for kind in [ModelKind::Set, ModelKind::ListAppend] {
-        let run = HistoryGenerator { kind, clients: 20, operations: 2_000, timeout_percent: 10, size: 100 };
+        let generator = HistoryGenerator { kind, clients: 20, operations: 2_000, timeout_percent: 10, size: 100 };
         for seed in 1..4 {
-            let entries = run.generate(seed);
-            let ruling = |entries| {
+            let entries = generator.generate(seed);
+            let verdict = |entries| {
                 let history = History::from_entries(entries).expect("well formed");
                 let model = kind;
-                models::check(&history, model, &Assumptions::default(), ConsistencyModel::Linearizable, &mut |tried| {
-                    tried < 100_000
-                })
+                models::check(
+                    &history,
+                    model,
+                    &Assumptions::default(),
+                    ConsistencyModel::Linearizable,
+                    &mut |explored| explored < 100_000,
+                )
                 .expect("understood")
                 .verdict
             };
-            assert_eq!(ruling(entries.clone()), Verdict::Holds, "{kind:?} {seed}");
-            assert_eq!(ruling(spoiled(entries)), Verdict::Violated, "{kind:?} {seed}");
+            assert_eq!(verdict(entries.clone()), Verdict::Holds, "{kind:?} {seed}");
+            assert_eq!(verdict(drop_an_element(entries)), Verdict::Violated, "{kind:?} {seed}");
         }
     }
 }

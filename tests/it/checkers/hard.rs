@@ -1,4 +1,4 @@
-//! Histories on which a naive search would not end: judged by how much is tried, not by the clock.
+//! Histories that a naive search cannot finish. The budgets count configurations, not time.
 
 use checkers::generator::{HistoryGenerator, INITIAL_BALANCE, contended_register, corrupt, entry};
 use checkers::history::{History, HistoryEntry, Phase};
@@ -6,43 +6,51 @@ use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::report::{CheckReport, Verdict};
 use checkers::value::Value;
 
-fn judge(run: &HistoryGenerator, entries: Vec<HistoryEntry>) -> CheckReport {
-    let initial = match run.kind {
+fn check(generator: &HistoryGenerator, entries: Vec<HistoryEntry>) -> CheckReport {
+    let initial = match generator.kind {
         ModelKind::Register | ModelKind::CasRegister | ModelKind::MultiRegister => Some(Value::Int(0)),
-        ModelKind::Bank => Some(Value::list((0..run.size).map(|_| Value::Int(INITIAL_BALANCE)))),
+        ModelKind::Bank => Some(Value::list((0..generator.size).map(|_| Value::Int(INITIAL_BALANCE)))),
         _ => None,
     };
     let history = History::from_entries(entries).expect("well formed");
-    let premises = Assumptions { initial, ..Assumptions::default() };
+    let assumptions = Assumptions { initial, ..Assumptions::default() };
     let limit = if std::env::var("FAR").is_ok() { 4_000_000 } else { u64::MAX };
-    models::check(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |tried| tried < limit)
-        .expect("understood")
+    models::check(&history, generator.kind, &assumptions, ConsistencyModel::Linearizable, &mut |explored| {
+        explored < limit
+    })
+    .expect("understood")
 }
 
 #[track_caller]
-fn check(run: &HistoryGenerator, seeds: std::ops::Range<u64>, at_most: u64) {
+fn assert_within_budget(generator: &HistoryGenerator, seeds: std::ops::Range<u64>, budget: u64) {
     for seed in seeds {
-        for (good, ruling) in [(true, Verdict::Holds), (false, Verdict::Violated)] {
-            let entries = run.generate(seed);
+        for (good, verdict) in [(true, Verdict::Holds), (false, Verdict::Violated)] {
+            let entries = generator.generate(seed);
             let start = std::time::Instant::now();
-            let verdict = judge(run, if good { entries } else { corrupt(run.kind, entries) });
-            let told = format!(
+            let report = check(generator, if good { entries } else { corrupt(generator.kind, entries) });
+            let summary = format!(
                 "{:?} {} clients, {} operations, {} % unknown, size {}, seed {seed}: {:?}, {} tried",
-                run.kind, run.clients, run.operations, run.timeout_percent, run.size, verdict.verdict, verdict.explored
+                generator.kind,
+                generator.clients,
+                generator.operations,
+                generator.timeout_percent,
+                generator.size,
+                report.verdict,
+                report.explored
             );
             if std::env::var("FAR").is_ok() {
-                println!("{told}, {:?}", start.elapsed());
+                println!("{summary}, {:?}", start.elapsed());
                 continue;
             }
-            assert_eq!(verdict.verdict, ruling, "{told}");
-            assert!(verdict.explored <= at_most, "{told}");
+            assert_eq!(report.verdict, verdict, "{summary}");
+            assert!(report.explored <= budget, "{summary}");
         }
     }
 }
 
 #[test]
 fn thousands_of_operations() {
-    for (kind, at_most) in [
+    for (kind, budget) in [
         (ModelKind::Register, 60_000),
         (ModelKind::CasRegister, 60_000),
         (ModelKind::MultiRegister, 100_000),
@@ -52,65 +60,63 @@ fn thousands_of_operations() {
         (ModelKind::FencedLock, 60_000),
         (ModelKind::Bank, 200_000),
     ] {
-        check(&HistoryGenerator { kind, clients: 5, operations: 2_000, timeout_percent: 0, size: 5 }, 1..4, at_most);
+        assert_within_budget(
+            &HistoryGenerator { kind, clients: 5, operations: 2_000, timeout_percent: 0, size: 5 },
+            1..4,
+            budget,
+        );
     }
 }
 
-/// Which transfers a read had before it is worked out of the balances: two to the power of those that are open cannot be tried.
+/// The transfers before each read must be deduced from the balances: there are too many subsets to try.
 #[test]
 fn banks_of_dozens_of_clients() {
-    for (clients, operations, unknown, size) in
+    for (clients, operations, timeout_percent, size) in
         [(30, 1_000, 0, 8), (20, 1_000, 2, 8), (50, 400, 0, 8), (20, 1_000, 0, 3)]
     {
-        check(
-            &HistoryGenerator { kind: ModelKind::Bank, clients, operations, timeout_percent: unknown, size },
+        assert_within_budget(
+            &HistoryGenerator { kind: ModelKind::Bank, clients, operations, timeout_percent, size },
             1..3,
             100_000,
         );
     }
 }
 
-/// Hundreds could have come before each read; as few as explain it did.
+/// Hundreds of transfers may precede each read; the checker assumes the fewest that explain it.
 #[test]
-fn banks_with_hundreds_of_unknown_outcomes() {
-    check(
+fn banks_with_hundreds_of_indeterminate_operations() {
+    assert_within_budget(
         &HistoryGenerator { kind: ModelKind::Bank, clients: 10, operations: 5_000, timeout_percent: 5, size: 8 },
         1..4,
         100_000,
     );
 }
 
-/// What reads tell of the order of writes is followed first, so that few choices are left.
+/// Propagating the order that reads imply leaves few choices.
 #[test]
-fn registers_together_of_dozens_of_clients() {
-    for (clients, operations, unknown) in [(20, 1_000, 0), (20, 500, 2), (40, 500, 0)] {
-        check(
-            &HistoryGenerator {
-                kind: ModelKind::MultiRegister,
-                clients,
-                operations,
-                timeout_percent: unknown,
-                size: 5,
-            },
+fn multi_registers_of_dozens_of_clients() {
+    for (clients, operations, timeout_percent) in [(20, 1_000, 0), (20, 500, 2), (40, 500, 0)] {
+        assert_within_budget(
+            &HistoryGenerator { kind: ModelKind::MultiRegister, clients, operations, timeout_percent, size: 5 },
             1..4,
             100_000,
         );
     }
 }
 
-/// What answers give away of the order of appends is used: without it these take millions.
+/// Without the append order that reads reveal, these take millions of configurations.
 #[test]
 fn appends_of_dozens_of_clients() {
-    check(
+    assert_within_budget(
         &HistoryGenerator { kind: ModelKind::KeyValue, clients: 50, operations: 2_000, timeout_percent: 0, size: 10 },
         1..4,
         60_000,
     );
 }
 
-/// No order of twelve appends makes it, and none has to be tried out; how short a prefix would do is not claimed to be known.
+/// The read is refuted without trying the orders of twelve appends. The prefix is not reported as the shortest.
 #[test]
-fn an_answer_that_nobody_wrote() {
+fn a_read_of_a_value_that_was_never_written() {
     let text = |text: &str| Value::list([Value::text("x"), Value::text(text)]);
     let append = |phase: Phase| (0..12).map(move |process| (process, phase, "append", text(&format!("{process},"))));
     let read = [
@@ -119,24 +125,24 @@ fn an_answer_that_nobody_wrote() {
     ];
     let all = append(Phase::Invoke).chain(append(Phase::Ok)).chain(read);
     let entries = all.map(|(process, phase, function, value)| entry(process, phase, function, value)).collect();
-    let verdict = judge(
+    let report = check(
         &HistoryGenerator { kind: ModelKind::KeyValue, clients: 0, operations: 0, timeout_percent: 0, size: 0 },
         entries,
     );
-    assert!(verdict.verdict == Verdict::Violated && verdict.explored < 100_000, "{verdict:?}");
-    let illegal = verdict.violation.expect("violated");
-    assert_eq!((illegal.operation, illegal.prefix, illegal.is_shortest), (12, 26, false));
+    assert!(report.verdict == Verdict::Violated && report.explored < 100_000, "{report:?}");
+    let violation = report.violation.expect("violated");
+    assert_eq!((violation.operation, violation.prefix, violation.is_shortest), (12, 26, false));
 }
 
-/// Refuted as if each could be done ever again.
+/// These are refuted by the relaxed search.
 #[test]
-fn hundreds_of_unknown_outcomes() {
-    check(
+fn hundreds_of_indeterminate_operations() {
+    assert_within_budget(
         &HistoryGenerator { kind: ModelKind::CasRegister, clients: 5, operations: 1_000, timeout_percent: 20, size: 5 },
         1..3,
         300_000,
     );
-    check(
+    assert_within_budget(
         &HistoryGenerator {
             kind: ModelKind::CasRegister,
             clients: 20,
@@ -147,115 +153,118 @@ fn hundreds_of_unknown_outcomes() {
         1..3,
         2_000_000,
     );
-    check(
+    assert_within_budget(
         &HistoryGenerator { kind: ModelKind::KeyValue, clients: 20, operations: 1_000, timeout_percent: 20, size: 5 },
         2..4,
         60_000,
     );
 }
 
-/// Values that are put once each are compared, and none is searched for.
+/// Unique values need no search.
 #[test]
 fn queues_of_dozens_of_clients() {
-    for (clients, operations, unknown) in [(5, 400, 10), (20, 5_000, 0), (50, 5_000, 10)] {
-        check(
-            &HistoryGenerator { kind: ModelKind::Queue, clients, operations, timeout_percent: unknown, size: 5 },
+    for (clients, operations, timeout_percent) in [(5, 400, 10), (20, 5_000, 0), (50, 5_000, 10)] {
+        assert_within_budget(
+            &HistoryGenerator { kind: ModelKind::Queue, clients, operations, timeout_percent, size: 5 },
             1..4,
             operations,
         );
     }
 }
 
-/// Who took what is guessed, and an order is an order whoever guessed; what was taken once too often needs no search to end.
+/// Pairing finds an order in linear time, and an excess dequeue is refuted by counting.
 #[test]
-fn queues_into_which_a_value_is_put_again() {
-    let run = HistoryGenerator { kind: ModelKind::Queue, clients: 5, operations: 2_000, timeout_percent: 0, size: 5 };
-    let mut entries = run.generate(1);
+fn queues_with_repeated_values() {
+    let generator =
+        HistoryGenerator { kind: ModelKind::Queue, clients: 5, operations: 2_000, timeout_percent: 0, size: 5 };
+    let mut entries = generator.generate(1);
     for entry in &mut entries {
         entry.value = entry.value.as_int().map_or(Value::Nil, |number| Value::Int(number % 20));
     }
-    let good = judge(&run, entries.clone());
+    let good = check(&generator, entries.clone());
     assert!(good.verdict == Verdict::Holds && good.explored <= 2_000, "{good:?}");
     entries.push(entry(-1, Phase::Invoke, "dequeue", Value::Nil));
     entries.push(entry(-1, Phase::Ok, "dequeue", Value::Int(20)));
-    let bad = judge(&run, entries);
+    let bad = check(&generator, entries);
     assert!(bad.verdict == Verdict::Violated && bad.explored <= 400_000, "{:?}, {}", bad.verdict, bad.explored);
 }
 
-/// Pending for ever and never seen: two to the power of their number orders, if one tried them all.
+/// A naive search would try every subset of these writes.
 #[test]
-fn dozens_of_unknown_writes() {
+fn dozens_of_indeterminate_writes() {
     let write = |process, value| entry(process, Phase::Invoke, "write", Value::Int(value));
     let mut entries: Vec<HistoryEntry> = (0..60).map(|number| write(number, number % 30 + 1)).collect();
     for (value, process) in [(3, 100), (4, 101), (3, 102), (3, 103)] {
         entries.push(entry(process, Phase::Invoke, "read", Value::Nil));
         entries.push(entry(process, Phase::Ok, "read", Value::Int(value)));
     }
-    let run = HistoryGenerator { kind: ModelKind::Register, clients: 0, operations: 0, timeout_percent: 0, size: 0 };
-    let good = judge(&run, entries.clone());
+    let generator =
+        HistoryGenerator { kind: ModelKind::Register, clients: 0, operations: 0, timeout_percent: 0, size: 0 };
+    let good = check(&generator, entries.clone());
     assert!(good.verdict == Verdict::Holds && good.explored < 200, "{good:?}");
     for (value, process) in [(4, 104), (3, 105)] {
         entries.push(entry(process, Phase::Invoke, "read", Value::Nil));
         entries.push(entry(process, Phase::Ok, "read", Value::Int(value)));
     }
-    let bad = judge(&run, entries);
+    let bad = check(&generator, entries);
     assert!(bad.verdict == Verdict::Violated && bad.explored < 5_000, "{bad:?}");
     assert_eq!(bad.violation.expect("violated").operation, 65, "3 was written twice, and seen for the third time");
 }
 
 #[test]
-fn crowds_at_one_register() {
-    let run = HistoryGenerator { kind: ModelKind::Register, clients: 0, operations: 0, timeout_percent: 0, size: 0 };
-    for (clients, operations, unknown, at_most) in
+fn contended_registers() {
+    let generator =
+        HistoryGenerator { kind: ModelKind::Register, clients: 0, operations: 0, timeout_percent: 0, size: 0 };
+    for (clients, operations, unknown, budget) in
         [(20, 4_000, 0, 150_000), (40, 2_000, 0, 400_000), (20, 2_000, 5, 400_000)]
     {
         for seed in 1..4 {
             let entries = contended_register(clients, operations, unknown, seed);
-            let good = judge(&run, entries.clone());
-            let told = format!("{clients} clients, {unknown} % unknown, seed {seed}: {} tried", good.explored);
-            println!("{told}");
-            assert!(good.verdict == Verdict::Holds && good.explored < at_most, "{:?}, {told}", good.verdict);
-            let bad = judge(&run, corrupt(run.kind, entries));
-            let told = format!("spoiled, {clients} clients, {unknown} % unknown, seed {seed}: {} tried", bad.explored);
-            println!("{told}");
-            assert!(bad.verdict == Verdict::Violated && bad.explored < at_most, "{:?}, {told}", bad.verdict);
+            let good = check(&generator, entries.clone());
+            let summary = format!("{clients} clients, {unknown} % unknown, seed {seed}: {} tried", good.explored);
+            println!("{summary}");
+            assert!(good.verdict == Verdict::Holds && good.explored < budget, "{:?}, {summary}", good.verdict);
+            let bad = check(&generator, corrupt(generator.kind, entries));
+            let summary =
+                format!("spoiled, {clients} clients, {unknown} % unknown, seed {seed}: {} tried", bad.explored);
+            println!("{summary}");
+            assert!(bad.verdict == Verdict::Violated && bad.explored < budget, "{:?}, {summary}", bad.verdict);
         }
     }
 }
 
-/// What grows is not kept as often as it grows.
+/// Growing states must share their memory.
 #[test]
 fn tens_of_thousands_in_a_row() {
-    let said = |function: &str, asked: Value, told: Value| {
-        [entry(0, Phase::Invoke, function, asked), entry(0, Phase::Ok, function, told)]
+    let operation = |function: &str, input: Value, output: Value| {
+        [entry(0, Phase::Invoke, function, input), entry(0, Phase::Ok, function, output)]
     };
     let numbers = || (0..20_000).map(Value::Int);
-    let puts = numbers().map(|number| said("enqueue", number.clone(), number));
-    let takes = numbers().map(|number| said("dequeue", Value::Nil, number));
+    let puts = numbers().map(|number| operation("enqueue", number.clone(), number));
+    let takes = numbers().map(|number| operation("dequeue", Value::Nil, number));
     let appends = numbers().map(|number| Value::list([Value::text("x"), Value::text(&format!("{number};"))]));
-    let appends = appends.map(|asked| said("append", asked.clone(), asked));
+    let appends = appends.map(|input| operation("append", input.clone(), input));
     for (kind, entries) in [
         (ModelKind::Queue, puts.chain(takes).flatten().collect()),
         (ModelKind::KeyValue, appends.flatten().collect::<Vec<HistoryEntry>>()),
     ] {
-        let verdict =
-            judge(&HistoryGenerator { kind, clients: 0, operations: 0, timeout_percent: 0, size: 0 }, entries);
-        assert_eq!(verdict.verdict, Verdict::Holds, "{kind:?}");
+        let report = check(&HistoryGenerator { kind, clients: 0, operations: 0, timeout_percent: 0, size: 0 }, entries);
+        assert_eq!(report.verdict, Verdict::Holds, "{kind:?}");
     }
 }
 
 #[test]
-fn told_to_stop_it_does_not_know() {
-    let run =
+fn a_cancelled_check_is_unknown() {
+    let generator =
         HistoryGenerator { kind: ModelKind::CasRegister, clients: 40, operations: 4_000, timeout_percent: 2, size: 10 };
-    let history = History::from_entries(run.generate(5)).expect("well formed");
-    let premises = Assumptions { initial: Some(Value::Int(0)), ..Assumptions::default() };
-    let verdict = models::check(&history, run.kind, &premises, ConsistencyModel::Linearizable, &mut |_| false);
-    assert_eq!(verdict.expect("understood").verdict, Verdict::Unknown);
+    let history = History::from_entries(generator.generate(5)).expect("well formed");
+    let assumptions = Assumptions { initial: Some(Value::Int(0)), ..Assumptions::default() };
+    let report = models::check(&history, generator.kind, &assumptions, ConsistencyModel::Linearizable, &mut |_| false);
+    assert_eq!(report.expect("understood").verdict, Verdict::Unknown);
 }
 
-/// By hand, for one kind of history: `FAR="register 20 2000 3 10" cargo test --release --test it checkers::hard::far --
-/// --nocapture`: model, clients, operations, how many of a hundred have unknown outcomes, and size.
+/// A manual benchmark: `FAR="register 20 2000 3 10" cargo test --release --test it checkers::hard::far -- --nocapture`. The
+/// arguments are the model, clients, operations, percentage of timeouts, and size.
 #[test]
 fn far() {
     let Ok(settings) = std::env::var("FAR") else { return };
@@ -263,7 +272,7 @@ fn far() {
         let mut words = setting.split_whitespace();
         let kind = words.next().and_then(ModelKind::from_name).expect("a model");
         let numbers: Vec<u64> = words.map(|word| word.parse().expect("a number")).collect();
-        let [clients, operations, unknown, size] = numbers[..] else { panic!("{setting}: four numbers") };
-        check(&HistoryGenerator { kind, clients, operations, timeout_percent: unknown, size }, 1..4, 0);
+        let [clients, operations, timeout_percent, size] = numbers[..] else { panic!("{setting}: four numbers") };
+        assert_within_budget(&HistoryGenerator { kind, clients, operations, timeout_percent, size }, 1..4, 0);
     }
 }

@@ -1,4 +1,4 @@
-//! What is read, and what is said about what cannot be.
+//! Parsing of history files, and its diagnostics.
 
 use checkers::generator::XorShift;
 use checkers::models::{self, ConsistencyModel, ModelKind};
@@ -6,39 +6,39 @@ use checkers::report::Verdict;
 use recordings::{Format, ParsedHistory};
 use worker_api::Diagnostic;
 
-fn judge(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Diagnostic> {
+fn check(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Diagnostic> {
     let ParsedHistory { history, format, .. } = recordings::parse(text, None)?;
-    let premises = recordings::infer_assumptions(format, kind, None, &history);
-    let verdict = models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |_| true);
-    Ok((verdict.map_err(recordings::problem)?.verdict, format))
+    let assumptions = recordings::infer_assumptions(format, kind, None, &history);
+    let report = models::check(&history, kind, &assumptions, ConsistencyModel::Linearizable, &mut |_| true);
+    Ok((report.map_err(recordings::problem)?.verdict, format))
 }
 
 #[test]
-fn an_answer_is_about_the_key_that_was_asked_for() {
+fn a_completion_inherits_the_key() {
     let written = r#"{"process":0,"type":"invoke","f":"write","key":"x","value":"1"}
 {"process":0,"type":"ok","f":"write"}
 {"process":0,"type":"invoke","f":"read","key":"x"}
 "#;
-    for (value, ruling) in [("\"1\"", Verdict::Holds), ("\"2\"", Verdict::Violated)] {
+    for (value, verdict) in [("\"1\"", Verdict::Holds), ("\"2\"", Verdict::Violated)] {
         let text = format!("{written}{{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":{value}}}");
-        assert_eq!(judge(&text, ModelKind::Register), Ok((ruling, Format::JsonLines)), "{value}");
+        assert_eq!(check(&text, ModelKind::Register), Ok((verdict, Format::JsonLines)), "{value}");
     }
 }
 
 #[test]
-fn numbers_that_would_be_rounded_are_refused() {
+fn numbers_that_would_be_rounded_are_rejected() {
     let line = r#"{"process":0,"type":"invoke","f":"write","value":99999999999999999999}"#;
-    let refused = judge(line, ModelKind::Register).expect_err("it is no 64-bit number");
-    assert!((refused.line, refused.hint.contains("quote numbers")) == (1, true), "{refused:?}");
+    let diagnostic = check(line, ModelKind::Register).expect_err("it is no 64-bit number");
+    assert!((diagnostic.line, diagnostic.hint.contains("quote numbers")) == (1, true), "{diagnostic:?}");
     let list = format!("[{}]", line.replace("99999999999999999999", "1"));
-    assert_eq!(judge(&list, ModelKind::Register), Ok((Verdict::Holds, Format::JsonLines)), "a list will do as well");
+    assert_eq!(check(&list, ModelKind::Register), Ok((Verdict::Holds, Format::JsonLines)), "a list will do as well");
 }
 
 #[test]
-fn written_in_many_ways() {
+fn formats_are_detected_and_checked() {
     use Format::{JepsenEdn, JepsenLog, JsonLines, PorcupineKv};
     use Verdict::{Holds, Violated};
-    for (text, kind, format, ruling) in [
+    for (text, kind, format, verdict) in [
         (
             "; a comment\n({:process 0 :type :invoke :f :read} {:process 0, :type :ok, :f :read, :value 0})",
             ModelKind::Register,
@@ -189,16 +189,16 @@ fn written_in_many_ways() {
             Holds,
         ),
     ] {
-        assert_eq!(judge(text, kind), Ok((ruling, format)), "{text}");
+        assert_eq!(check(text, kind), Ok((verdict, format)), "{text}");
     }
 }
 
 #[test]
-fn mistakes_have_places() {
+fn errors_have_positions_and_hints() {
     let edn = "{:process 0 :type :invoke :f :read}\n";
     let log = "INFO jepsen.util - 0 :invoke :read nil\n";
     let json = "{\"process\":0,\"type\":\"invoke\",\"f\":\"read\",\"time\":5}\n";
-    for (text, line, column, says) in [
+    for (text, line, column, message) in [
         (String::new(), 1, 1, "unrecognised file format"),
         ("\n\nhello".to_owned(), 3, 1, "unrecognised file format"),
         ("[]".to_owned(), 1, 1, "no operations found"),
@@ -238,16 +238,16 @@ fn mistakes_have_places() {
         (format!("{json}{{\"process\":0}}"), 2, 1, "missing field `type`"),
         (format!("{json}{{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"time\":4}}"), 2, 1, "time goes backwards"),
     ] {
-        let problem = judge(&text, ModelKind::CasRegister).expect_err(&text);
-        assert!(problem.message.contains(says), "{text}: {problem:?}");
-        assert_eq!((problem.line, problem.column), (line, column), "{text}: {problem:?}");
-        assert!(!problem.hint.is_empty(), "{text}: {problem:?}");
+        let diagnostic = check(&text, ModelKind::CasRegister).expect_err(&text);
+        assert!(diagnostic.message.contains(message), "{text}: {diagnostic:?}");
+        assert_eq!((diagnostic.line, diagnostic.column), (line, column), "{text}: {diagnostic:?}");
+        assert!(!diagnostic.hint.is_empty(), "{text}: {diagnostic:?}");
     }
 }
 
-/// However a nemesis's line is broken, what clients saw is judged, and what can be understood is shown.
+/// A malformed nemesis entry does not prevent the check, and is shown as a fault if possible.
 #[test]
-fn a_nemesis_makes_no_mistakes() {
+fn malformed_nemesis_entries_are_not_errors() {
     let edn = |line: &str| {
         format!(
             "[{{:process 0 :type :invoke :f :read}}\n{line}\n {{:process 0 :type :ok :f :read :value 0}}\n{line}]\n"
@@ -274,35 +274,35 @@ fn a_nemesis_makes_no_mistakes() {
         (json(r#"{"process": "nemesis", "type": 5, "f": ["a"]}"#), 1),
         (json(r#"{"process": "nemesis", "f": "#), 0),
     ] {
-        let account = recordings::parse(&text, None).unwrap_or_else(|problem| panic!("{text}\n{problem:?}"));
-        assert_eq!((account.history.operations.len(), account.faults.len()), (1, faults), "{text}");
+        let parsed = recordings::parse(&text, None).unwrap_or_else(|diagnostic| panic!("{text}\n{diagnostic:?}"));
+        assert_eq!((parsed.history.operations.len(), parsed.faults.len()), (1, faults), "{text}");
     }
 }
 
 const NOISE: &[u8] = b"[]{}()\";:#nil019 \\-";
 
-/// Cut short and with bytes changed, every sample is judged or refused: nothing panics.
+/// Every truncated or mutated sample gives a verdict or a diagnostic.
 #[test]
-fn damaged_recordings() {
+fn damaged_histories_do_not_panic() {
     let samples = [
         ("knossos/cas-register-bad-rethink-fail-minimal.edn", ModelKind::CasRegister),
         ("knossos/cas-register-good-cas-register-bug.edn", ModelKind::CasRegister),
         ("porcupine/etcd_002.log", ModelKind::CasRegister),
         ("porcupine/c01-bad.txt", ModelKind::KeyValue),
     ];
-    let mut draw = XorShift::new(7);
+    let mut rng = XorShift::new(7);
     for (file, kind) in samples {
         let path = format!("{}/tests/data/histories/{file}", env!("CARGO_MANIFEST_DIR"));
         let text = std::fs::read(path).expect(file);
         for _ in 0..2_500 {
             let mut mutant = text.clone();
-            mutant.truncate(1 + draw.below(text.len() as u64) as usize);
-            for _ in 0..draw.below(4) {
-                let at = draw.below(mutant.len() as u64) as usize;
-                match draw.below(3) {
-                    0 => mutant[at] = NOISE[draw.below(NOISE.len() as u64) as usize],
-                    1 => drop(mutant.drain(at..(at + draw.below(9) as usize).min(mutant.len()))),
-                    _ => mutant.insert(at, draw.below(128) as u8),
+            mutant.truncate(1 + rng.below(text.len() as u64) as usize);
+            for _ in 0..rng.below(4) {
+                let at = rng.below(mutant.len() as u64) as usize;
+                match rng.below(3) {
+                    0 => mutant[at] = NOISE[rng.below(NOISE.len() as u64) as usize],
+                    1 => drop(mutant.drain(at..(at + rng.below(9) as usize).min(mutant.len()))),
+                    _ => mutant.insert(at, rng.below(128) as u8),
                 }
                 if mutant.is_empty() {
                     mutant.push(b' ');
@@ -310,21 +310,22 @@ fn damaged_recordings() {
             }
             let text = String::from_utf8_lossy(&mutant);
             if let Ok(ParsedHistory { history, format, .. }) = recordings::parse(&text, None) {
-                let premises = recordings::infer_assumptions(format, kind, None, &history);
-                let _judged = models::check(&history, kind, &premises, ConsistencyModel::Linearizable, &mut |tried| {
-                    tried < 10_000
-                });
+                let assumptions = recordings::infer_assumptions(format, kind, None, &history);
+                let _report =
+                    models::check(&history, kind, &assumptions, ConsistencyModel::Linearizable, &mut |explored| {
+                        explored < 10_000
+                    });
             }
         }
     }
 }
 
 #[test]
-fn some_shells_write_wide_letters() {
+fn utf16_is_decoded() {
     let wide = |mark: u16, bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
         std::iter::once(mark).chain("é\n".encode_utf16()).flat_map(bytes).collect()
     };
     assert_eq!(recordings::decode(wide(0xfeff, u16::to_le_bytes)), Ok("é\n".to_owned()));
     assert_eq!(recordings::decode(wide(0xfeff, u16::to_be_bytes)), Ok("é\n".to_owned()));
-    assert_eq!(recordings::decode(b"a\nb\n\xe9".to_vec()).map_err(|problem| problem.line), Err(3));
+    assert_eq!(recordings::decode(b"a\nb\n\xe9".to_vec()).map_err(|diagnostic| diagnostic.line), Err(3));
 }

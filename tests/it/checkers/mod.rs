@@ -1,8 +1,8 @@
-//! Judges held to brute force, to recordings with known verdicts, and to bad input.
+//! Tests the checkers against brute force, against histories with known verdicts, and with invalid input.
 
 mod anomalies;
-mod draw;
-mod growing;
+mod arbitrary;
+mod incremental;
 mod hard;
 mod input;
 mod input_files;

@@ -1,4 +1,4 @@
-//! Every order tried, with specifications written a second time: what the judges must agree with.
+//! Compares the checkers with a brute-force oracle that has its own, independent specifications.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +8,14 @@ use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use checkers::value::Value;
 
-use super::draw::anything;
+use super::arbitrary::arbitrary_history;
 
 type State = BTreeMap<Value, Value>;
 
-/// The one thing in a state that holds one thing.
-const IT: Value = Value::Nil;
+/// The key under which a model without keys keeps its state.
+const ONLY_KEY: Value = Value::Nil;
 
-fn at<'s>(state: &'s State, key: &Value) -> &'s Value {
+fn get<'s>(state: &'s State, key: &Value) -> &'s Value {
     state.get(key).unwrap_or(&Value::Nil)
 }
 
@@ -29,55 +29,55 @@ fn with(state: &State, key: &Value, value: Value) -> Option<State> {
     Some(next)
 }
 
-/// What an operation makes of a state; `answered` is nothing where the outcome is unknown.
+/// Returns the state after an operation, or `None` if it is invalid. `output` is `None` if it is indeterminate.
 fn step(
     kind: ModelKind,
     state: &State,
     operation: &Operation,
-    answered: Option<&Value>,
-    premises: &Assumptions,
+    output: Option<&Value>,
+    assumptions: &Assumptions,
 ) -> Option<State> {
-    let asked = &operation.input;
+    let input = &operation.input;
     let same = || Some(state.clone());
-    let learnt = |value: &Value| answered.is_some() && !(premises.ignores_nil_reads && value.is_nil());
+    let is_informative = |value: &Value| output.is_some() && !(assumptions.ignores_nil_reads && value.is_nil());
     match (kind, &*operation.function) {
         (ModelKind::Register | ModelKind::CasRegister, "read") => {
-            let value = answered.unwrap_or(&Value::Nil);
-            if learnt(value) && value != at(state, &IT) { None } else { same() }
+            let value = output.unwrap_or(&Value::Nil);
+            if is_informative(value) && value != get(state, &ONLY_KEY) { None } else { same() }
         }
-        (ModelKind::Register | ModelKind::CasRegister, "write") => with(state, &IT, asked.clone()),
+        (ModelKind::Register | ModelKind::CasRegister, "write") => with(state, &ONLY_KEY, input.clone()),
         (ModelKind::Register | ModelKind::CasRegister, _) => {
-            let (from, to) = asked.as_pair()?;
-            if at(state, &IT) == from {
-                with(state, &IT, to.clone())
-            } else if answered.is_some() {
+            let (from, to) = input.as_pair()?;
+            if get(state, &ONLY_KEY) == from {
+                with(state, &ONLY_KEY, to.clone())
+            } else if output.is_some() {
                 None
             } else {
                 same()
             }
         }
         (ModelKind::MultiRegister, _) | (ModelKind::Bank, "txn" | "read") => {
-            let said = answered.unwrap_or(asked);
-            let parts: Vec<(&str, &Value, &Value)> = match (said.as_map(), said.as_list().unwrap_or_default()) {
+            let value = output.unwrap_or(input);
+            let micro_ops: Vec<(&str, &Value, &Value)> = match (value.as_map(), value.as_list().unwrap_or_default()) {
                 (Some(pairs), _) => pairs.iter().map(|(key, value)| (&operation.function[..1], key, value)).collect(),
-                (_, parts) => parts.iter().map(as_part).collect(),
+                (_, micro_ops) => micro_ops.iter().map(as_part).collect(),
             };
             let mut next = state.clone();
-            for (function, key, value) in parts {
+            for (function, key, value) in micro_ops {
                 if function == "w" {
                     next = with(&next, key, value.clone())?;
-                } else if learnt(value) && at(&next, key) != value {
+                } else if is_informative(value) && get(&next, key) != value {
                     return None;
                 }
             }
             Some(next)
         }
         (ModelKind::KeyValue, function) => {
-            let (key, value) = asked.as_pair()?;
+            let (key, value) = input.as_pair()?;
             let text = |value: &Value| value.as_name().unwrap_or_default().to_owned();
-            let present = text(at(state, key));
+            let present = text(get(state, key));
             match function {
-                "get" if answered.is_some_and(|answer| text(answer.as_pair().unwrap().1) != present) => None,
+                "get" if output.is_some_and(|output| text(output.as_pair().unwrap().1) != present) => None,
                 "get" => same(),
                 "put" => with(state, key, value.clone()),
                 "append" => with(state, key, Value::text(&(present + &text(value)))),
@@ -89,82 +89,82 @@ fn step(
             }
         }
         (ModelKind::Queue, function) => {
-            let mut waiting = at(state, &IT).as_list().unwrap_or_default().to_vec();
+            let mut waiting = get(state, &ONLY_KEY).as_list().unwrap_or_default().to_vec();
             if function == "enqueue" {
-                waiting.push(asked.clone());
+                waiting.push(input.clone());
             } else {
                 let front = if waiting.is_empty() { Value::Nil } else { waiting.remove(0) };
-                if answered.is_some_and(|answer| *answer != front) {
+                if output.is_some_and(|output| *output != front) {
                     return None;
                 }
             }
-            with(state, &IT, Value::list(waiting))
+            with(state, &ONLY_KEY, Value::list(waiting))
         }
         (ModelKind::Mutex, function) => {
-            // Its owner, as often as it has taken the lock.
-            let lock = asked.as_pair().map_or(&IT, |(lock, _)| lock);
+            // The owner, repeated once per acquisition.
+            let lock = input.as_pair().map_or(&ONLY_KEY, |(lock, _)| lock);
             let mut holds = match state.get(lock) {
                 Some(holds) => holds.as_list().unwrap_or_default().to_vec(),
-                None => premises.initial.iter().cloned().collect(),
+                None => assumptions.initial.iter().cloned().collect(),
             };
-            let is_its = holds.first().is_none_or(|owner| *owner == operation.process);
+            let is_owner = holds.first().is_none_or(|owner| *owner == operation.process);
             match function {
                 "inherit" => holds = vec![operation.process.clone()],
-                "release" if is_its && !holds.is_empty() => drop(holds.pop()),
+                "release" if is_owner && !holds.is_empty() => drop(holds.pop()),
                 "release" => return None,
-                _ if holds.is_empty() || premises.is_reentrant && is_its => holds.push(operation.process.clone()),
+                _ if holds.is_empty() || assumptions.is_reentrant && is_owner => holds.push(operation.process.clone()),
                 _ => return None,
             }
             with(state, lock, Value::list(holds))
         }
         (ModelKind::FencedLock, function) => {
-            let Some((lock, token)) = answered.and_then(Value::as_pair) else { return same() };
+            let Some((lock, token)) = output.and_then(Value::as_pair) else { return same() };
             let key = Value::list([Value::text(function), lock.clone()]);
-            let (token, highest) = (token.as_int()?, at(state, &key).as_int().unwrap_or(i64::MIN));
+            let (token, highest) = (token.as_int()?, get(state, &key).as_int().unwrap_or(i64::MIN));
             let fits = if function == "acquire" { token > highest } else { token >= highest };
             if fits { with(state, &key, Value::Int(token)) } else { None }
         }
         (ModelKind::Set, function) => {
-            let mut items: BTreeSet<Value> = at(state, &IT).as_list().into_iter().flatten().cloned().collect();
+            let mut items: BTreeSet<Value> = get(state, &ONLY_KEY).as_list().into_iter().flatten().cloned().collect();
             if function == "add" {
-                items.insert(asked.clone());
-                return with(state, &IT, Value::list(items));
+                items.insert(input.clone());
+                return with(state, &ONLY_KEY, Value::list(items));
             }
-            if answered.is_some_and(|answer| *answer != Value::list(items)) { None } else { same() }
+            if output.is_some_and(|output| *output != Value::list(items)) { None } else { same() }
         }
         (ModelKind::ListAppend, _) => {
             let mut next = state.clone();
-            for (function, key, value) in answered.unwrap_or(asked).as_list()?.iter().map(as_part) {
-                let mut list = at(&next, key).as_list().unwrap_or_default().to_vec();
+            for (function, key, value) in output.unwrap_or(input).as_list()?.iter().map(as_part) {
+                let mut list = get(&next, key).as_list().unwrap_or_default().to_vec();
                 if function == "append" {
                     list.push(value.clone());
                     next = with(&next, key, Value::list(list))?;
-                } else if answered.is_some() && *value != Value::list(list) {
+                } else if output.is_some() && *value != Value::list(list) {
                     return None;
                 }
             }
             Some(next)
         }
         (ModelKind::Bank, _) => {
-            let field = |name| asked.field(name);
+            let field = |name| input.field(name);
             let (from, to, amount) = (field("from")?, field("to")?, field("amount")?.as_int()?);
-            let gives = at(state, from).as_int()? - amount;
-            if gives < 0 {
+            let from_balance = get(state, from).as_int()? - amount;
+            if from_balance < 0 {
                 return None;
             }
-            let next = with(state, from, Value::Int(gives))?;
-            let takes = at(&next, to).as_int()? + amount;
-            with(&next, to, Value::Int(takes))
+            let next = with(state, from, Value::Int(from_balance))?;
+            let to_balance = get(&next, to).as_int()? + amount;
+            with(&next, to, Value::Int(to_balance))
         }
     }
 }
 
-fn as_part(part: &Value) -> (&str, &Value, &Value) {
-    let Some([function, key, value]) = part.as_list() else { panic!("{part} is no read or write") };
+fn as_part(micro_op: &Value) -> (&str, &Value, &Value) {
+    let Some([function, key, value]) = micro_op.as_list() else { panic!("{micro_op} is no read or write") };
     (function.as_name().expect("a name"), key, value)
 }
 
-/// What a bank can have held at the start, if nobody says so: as much or little as makes a difference.
+/// Returns all initial balances that can make a difference to the verdict.
 fn balances(history: &History) -> Vec<State> {
     let amounts = history.operations.iter().filter_map(|operation| operation.input.field("amount")?.as_int());
     let moved: i64 = amounts.sum();
@@ -175,22 +175,22 @@ fn balances(history: &History) -> Vec<State> {
 
 struct Oracle<'h> {
     kind: ModelKind,
-    premises: &'h Assumptions,
-    property: ConsistencyModel,
-    /// Operations that may have happened, with their answers, and whether they must have.
-    tasks: Vec<(&'h Operation, Option<&'h Value>, Option<u32>)>,
+    assumptions: &'h Assumptions,
+    consistency: ConsistencyModel,
+    /// The operations that did not fail, with their outputs and returns if they completed.
+    operations: Vec<(&'h Operation, Option<&'h Value>, Option<u32>)>,
 }
 
 impl<'h> Oracle<'h> {
-    /// The history up to an event; what returned later is unknown.
+    /// Takes the history up to the event `end`. Operations that return later are indeterminate.
     fn new(
         history: &'h History,
         kind: ModelKind,
-        premises: &'h Assumptions,
-        property: ConsistencyModel,
+        assumptions: &'h Assumptions,
+        consistency: ConsistencyModel,
         end: u32,
     ) -> Oracle<'h> {
-        let tasks = history
+        let operations = history
             .operations
             .iter()
             .filter(|operation| operation.called_at < end)
@@ -201,12 +201,12 @@ impl<'h> Oracle<'h> {
                 Outcome::Indeterminate => Some((operation, None, None)),
             })
             .collect();
-        Oracle { kind, premises, property, tasks }
+        Oracle { kind, assumptions, consistency, operations }
     }
 
-    fn may_precede(&self, later: usize, earlier: usize) -> bool {
-        let ((one, _, until), (other, _, _)) = (self.tasks[earlier], self.tasks[later]);
-        match self.property {
+    fn must_precede(&self, later: usize, earlier: usize) -> bool {
+        let ((one, _, until), (other, _, _)) = (self.operations[earlier], self.operations[later]);
+        match self.consistency {
             ConsistencyModel::Linearizable => until.is_some_and(|until| until < other.called_at),
             ConsistencyModel::SequentiallyConsistent => {
                 until.is_some() && one.process == other.process && one.called_at < other.called_at
@@ -214,39 +214,39 @@ impl<'h> Oracle<'h> {
         }
     }
 
-    /// What an operation makes of states, one of which it is.
-    fn step(&self, states: &[State], operation: &Operation, answered: Option<&Value>) -> Vec<State> {
-        let next = states.iter().filter_map(|state| step(self.kind, state, operation, answered, self.premises));
+    /// Applies an operation to each possible state.
+    fn step(&self, states: &[State], operation: &Operation, output: Option<&Value>) -> Vec<State> {
+        let next = states.iter().filter_map(|state| step(self.kind, state, operation, output, self.assumptions));
         next.collect::<BTreeSet<State>>().into_iter().collect()
     }
 
-    fn explains(&self, done: u32, states: &[State]) -> bool {
+    fn has_order(&self, done: u32, states: &[State]) -> bool {
         if states.is_empty() {
             return false;
         }
-        let is_done = |task: usize| done & 1 << task != 0;
-        let all = 0..self.tasks.len();
-        if all.clone().all(|task| is_done(task) || self.tasks[task].2.is_none()) {
+        let is_done = |index: usize| done & 1 << index != 0;
+        let all = 0..self.operations.len();
+        if all.clone().all(|index| is_done(index) || self.operations[index].2.is_none()) {
             return true;
         }
-        all.clone().any(|task| {
-            let (operation, answered, _) = self.tasks[task];
-            !is_done(task)
-                && !all.clone().any(|other| other != task && !is_done(other) && self.may_precede(task, other))
-                && self.explains(done | 1 << task, &self.step(states, operation, answered))
+        all.clone().any(|index| {
+            let (operation, output, _) = self.operations[index];
+            !is_done(index)
+                && !all.clone().any(|other| other != index && !is_done(other) && self.must_precede(index, other))
+                && self.has_order(done | 1 << index, &self.step(states, operation, output))
         })
     }
 
-    /// Whether an order by the indexes of a history's operations explains what is in it.
+    /// Whether `order`, a list of operation indexes, is valid and respects real time.
     fn accepts(&self, history: &History, order: &[u32], states: &[State], end: u32) -> bool {
         let mut states = states.to_vec();
         for &index in order {
             let operation = &history.operations[index as usize];
-            let answered = match &operation.outcome {
+            let output = match &operation.outcome {
                 Outcome::Ok { at, value } if *at < end => Some(value),
                 _ => None,
             };
-            states = self.step(&states, operation, answered);
+            states = self.step(&states, operation, output);
         }
         if states.is_empty() {
             return false;
@@ -259,24 +259,28 @@ impl<'h> Oracle<'h> {
     }
 }
 
-/// What there is at the start, as a judge is told and as it may be.
-fn start(draw: &mut XorShift, kind: ModelKind, history: &History) -> (Option<Value>, Vec<State>) {
-    let said = draw.chance(30);
+/// Returns the initial value to give the checker, and the initial states that it allows.
+fn initial_states(rng: &mut XorShift, kind: ModelKind, history: &History) -> (Option<Value>, Vec<State>) {
+    let has_initial = rng.chance(30);
     let numbers = |numbers: [i64; 2]| numbers.map(Value::Int);
     let (initial, state) = match kind {
-        ModelKind::Register | ModelKind::CasRegister if said => (Value::Int(0), State::from([(IT, Value::Int(0))])),
-        ModelKind::MultiRegister if said => {
+        ModelKind::Register | ModelKind::CasRegister if has_initial => {
+            (Value::Int(0), State::from([(ONLY_KEY, Value::Int(0))]))
+        }
+        ModelKind::MultiRegister if has_initial => {
             let state = ["x", "y", "z"].map(|name| (Value::text(name), Value::Int(0)));
             (Value::Int(0), State::from(state))
         }
-        ModelKind::KeyValue if said => {
+        ModelKind::KeyValue if has_initial => {
             let state = State::from([(Value::text("x"), Value::text("a"))]);
             (Value::map(state.clone()), state)
         }
-        ModelKind::Queue if said => (Value::list(numbers([1, 2])), State::from([(IT, Value::list(numbers([1, 2])))])),
-        ModelKind::Mutex if said => (Value::Int(0), State::new()),
-        ModelKind::Bank if said => {
-            let state = State::from([numbers([0, 2]), numbers([1, 1])].map(|[account, balance]| (account, balance)));
+        ModelKind::Queue if has_initial => {
+            (Value::list(numbers([1, 2])), State::from([(ONLY_KEY, Value::list(numbers([1, 2])))]))
+        }
+        ModelKind::Mutex if has_initial => (Value::Int(0), State::new()),
+        ModelKind::Bank if has_initial => {
+            let state = State::from([numbers([0, 2]), numbers([1, 1])].map(|[parsed, balance]| (parsed, balance)));
             (Value::map(state.clone()), state)
         }
         ModelKind::Bank => return (None, balances(history)),
@@ -288,37 +292,41 @@ fn start(draw: &mut XorShift, kind: ModelKind, history: &History) -> (Option<Val
 fn compare(kind: ModelKind, seeds: u64) {
     let (mut legal, mut illegal) = (0, 0);
     for seed in 0..seeds {
-        let draw = &mut XorShift::new(seed + 1);
-        let operations = 1 + draw.below(7);
-        let history = anything(draw, kind, operations);
-        let (nil_says_nothing, is_reentrant) = (draw.chance(50), draw.chance(50));
-        let (initial, states) = start(draw, kind, &history);
-        let premises = Assumptions { initial, ignores_nil_reads: nil_says_nothing, is_reentrant };
+        let rng = &mut XorShift::new(seed + 1);
+        let operations = 1 + rng.below(7);
+        let history = arbitrary_history(rng, kind, operations);
+        let (ignores_nil_reads, is_reentrant) = (rng.chance(50), rng.chance(50));
+        let (initial, states) = initial_states(rng, kind, &history);
+        let assumptions = Assumptions { initial, ignores_nil_reads, is_reentrant };
         let has_sessions = !matches!(kind, ModelKind::Set | ModelKind::ListAppend);
-        let properties = [ConsistencyModel::Linearizable, ConsistencyModel::SequentiallyConsistent];
-        for property in properties.into_iter().take(if has_sessions { 2 } else { 1 }) {
-            let verdict = models::check(&history, kind, &premises, property, &mut |_| true).expect("understood");
-            let oracle = |end| Oracle::new(&history, kind, &premises, property, end);
-            let holds = oracle(history.events).explains(0, &states);
+        let consistency_models = [ConsistencyModel::Linearizable, ConsistencyModel::SequentiallyConsistent];
+        for consistency in consistency_models.into_iter().take(if has_sessions { 2 } else { 1 }) {
+            let report = models::check(&history, kind, &assumptions, consistency, &mut |_| true).expect("understood");
+            let oracle = |end| Oracle::new(&history, kind, &assumptions, consistency, end);
+            let holds = oracle(history.events).has_order(0, &states);
             let expected = if holds { Verdict::Holds } else { Verdict::Violated };
-            let told = || format!("{kind:?} {property:?} seed {seed}: {verdict:?} of {:#?}", history.operations);
-            assert_eq!(verdict.verdict, expected, "{}", told());
+            let context = || format!("{kind:?} {consistency:?} seed {seed}: {report:?} of {:#?}", history.operations);
+            assert_eq!(report.verdict, expected, "{}", context());
             *(if holds { &mut legal } else { &mut illegal }) += 1;
-            if property == ConsistencyModel::SequentiallyConsistent {
+            if consistency == ConsistencyModel::SequentiallyConsistent {
                 continue;
             }
-            for order in &verdict.orders {
-                assert!(oracle(history.events).accepts(&history, order, &states, u32::MAX), "{}", told());
+            for order in &report.orders {
+                assert!(oracle(history.events).accepts(&history, order, &states, u32::MAX), "{}", context());
             }
-            if let Some(found) = &verdict.violation {
-                assert!(!oracle(found.prefix).explains(0, &states), "{}", told());
-                assert!(found.is_shortest, "{}", told());
-                let culprit = &history.operations[found.operation as usize].outcome;
-                assert!(matches!(culprit, Outcome::Ok { at, .. } if at + 1 == found.prefix), "{}", told());
-                assert!(oracle(found.prefix - 1).explains(0, &states), "{}", told());
-                for order in &found.partial_orders {
-                    assert!(!order.contains(&found.operation), "{}", told());
-                    assert!(oracle(history.events).accepts(&history, order, &states, found.prefix), "{}", told());
+            if let Some(violation) = &report.violation {
+                assert!(!oracle(violation.prefix).has_order(0, &states), "{}", context());
+                assert!(violation.is_shortest, "{}", context());
+                let culprit = &history.operations[violation.operation as usize].outcome;
+                assert!(matches!(culprit, Outcome::Ok { at, .. } if at + 1 == violation.prefix), "{}", context());
+                assert!(oracle(violation.prefix - 1).has_order(0, &states), "{}", context());
+                for order in &violation.partial_orders {
+                    assert!(!order.contains(&violation.operation), "{}", context());
+                    assert!(
+                        oracle(history.events).accepts(&history, order, &states, violation.prefix),
+                        "{}",
+                        context()
+                    );
                 }
             }
         }

@@ -1,36 +1,37 @@
-//! Small histories, a reason each. As lines of a log: what is absent, and what a register holds at the start, is nil.
+//! Small histories that each test one rule, written as log lines. Absent keys and initial registers are nil.
 
 use checkers::models::{self, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use recordings::{Format, ParsedHistory};
 
 #[track_caller]
-fn check(kind: ModelKind, property: ConsistencyModel, ruling: Verdict, lines: &[&str]) {
+fn assert_verdict(kind: ModelKind, consistency: ConsistencyModel, verdict: Verdict, lines: &[&str]) {
     let ParsedHistory { history, format, .. } =
         recordings::parse(&lines.join("\n"), Some(Format::JepsenLog)).expect("a history");
-    let premises = recordings::infer_assumptions(format, kind, None, &history);
-    let verdict = models::check(&history, kind, &premises, property, &mut |_| true).expect("understood");
-    assert_eq!(verdict.verdict, ruling, "{lines:#?}");
+    let assumptions = recordings::infer_assumptions(format, kind, None, &history);
+    let report = models::check(&history, kind, &assumptions, consistency, &mut |_| true).expect("understood");
+    assert_eq!(report.verdict, verdict, "{lines:#?}");
 }
 
-/// Of one client: what it does, with the answers.
+/// Checks a sequence of completed operations of one client.
 #[track_caller]
-fn alone(kind: ModelKind, ruling: Verdict, done: &[&str]) {
-    let lines = done.iter().flat_map(|done| [format!("0 :invoke {done}"), format!("0 :ok {done}")]);
+fn assert_single_client(kind: ModelKind, verdict: Verdict, operations: &[&str]) {
+    let lines =
+        operations.iter().flat_map(|operations| [format!("0 :invoke {operations}"), format!("0 :ok {operations}")]);
     let lines: Vec<String> = lines.collect();
     let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
-    check(kind, ConsistencyModel::Linearizable, ruling, &lines);
+    assert_verdict(kind, ConsistencyModel::Linearizable, verdict, &lines);
 }
 
 #[test]
-fn registers_are_together_in_what_was_answered() {
-    alone(ModelKind::MultiRegister, Verdict::Holds, &[":write {y 2}", ":read {x nil, y 2}"]);
-    alone(ModelKind::MultiRegister, Verdict::Violated, &[":write {y 2}", ":read {x nil, y nil}"]);
+fn a_multi_register_read_is_atomic() {
+    assert_single_client(ModelKind::MultiRegister, Verdict::Holds, &[":write {y 2}", ":read {x nil, y 2}"]);
+    assert_single_client(ModelKind::MultiRegister, Verdict::Violated, &[":write {y 2}", ":read {x nil, y nil}"]);
 }
 
 #[test]
-fn what_a_cas_expected_was_there_only_if_it_happened() {
-    check(
+fn an_indeterminate_cas_reveals_no_append_order() {
+    assert_verdict(
         ModelKind::KeyValue,
         ConsistencyModel::Linearizable,
         Verdict::Holds,
@@ -48,8 +49,8 @@ fn what_a_cas_expected_was_there_only_if_it_happened() {
 }
 
 #[test]
-fn what_is_absent_reads_as_the_empty_text() {
-    for (ruling, done) in [
+fn an_absent_key_reads_as_the_empty_string() {
+    for (verdict, operations) in [
         (Verdict::Holds, [r#":cas ["x" [nil "1"]]"#, r#":get ["x" "1"]"#]),
         (Verdict::Holds, [r#":cas ["x" ["" "1"]]"#, r#":get ["x" "1"]"#]),
         (Verdict::Violated, [r#":cas ["x" ["1" "2"]]"#, r#":get ["x" "2"]"#]),
@@ -57,13 +58,13 @@ fn what_is_absent_reads_as_the_empty_text() {
         (Verdict::Holds, [r#":cas ["x" [nil ""]]"#, r#":cas ["x" [nil "2"]]"#]),
         (Verdict::Holds, [r#":put ["x" ""]"#, r#":get ["x" nil]"#]),
     ] {
-        alone(ModelKind::KeyValue, ruling, &done);
+        assert_single_client(ModelKind::KeyValue, verdict, &operations);
     }
 }
 
 #[test]
-fn some_balances_there_were_at_the_start() {
-    for (ruling, done) in [
+fn unknown_initial_balances_must_be_consistent() {
+    for (verdict, operations) in [
         (Verdict::Holds, &[":txn [[:r a 10]]", ":txn [[:r b 10]]"][..]),
         (Verdict::Violated, &[":txn [[:r a 10]]", ":txn [[:r a 11]]"]),
         (Verdict::Violated, &[":txn [[:w a 5]]", ":read {a 3, b 1}"]),
@@ -75,13 +76,13 @@ fn some_balances_there_were_at_the_start() {
         (Verdict::Violated, &[":transfer {:from a, :to b, :amount 5}", ":read {a -1}"]),
         (Verdict::Violated, &[":txn [[:w b 0]]", ":transfer {:from a, :to b, :amount 5}", ":read {b 4}"]),
     ] {
-        alone(ModelKind::Bank, ruling, done);
+        assert_single_client(ModelKind::Bank, verdict, operations);
     }
 }
 
-/// 2 is taken before anybody asks for 1, which stood before it.
+/// 2 is dequeued before the dequeue of 1 is called, although 1 was enqueued first.
 #[test]
-fn real_time_counts_where_it_is_promised() {
+fn only_linearizability_respects_real_time() {
     let lines = [
         "0 :invoke :enqueue 1",
         "0 :ok :enqueue 1",
@@ -92,6 +93,6 @@ fn real_time_counts_where_it_is_promised() {
         "2 :invoke :dequeue nil",
         "2 :ok :dequeue 1",
     ];
-    check(ModelKind::Queue, ConsistencyModel::Linearizable, Verdict::Violated, &lines);
-    check(ModelKind::Queue, ConsistencyModel::SequentiallyConsistent, Verdict::Holds, &lines);
+    assert_verdict(ModelKind::Queue, ConsistencyModel::Linearizable, Verdict::Violated, &lines);
+    assert_verdict(ModelKind::Queue, ConsistencyModel::SequentiallyConsistent, Verdict::Holds, &lines);
 }

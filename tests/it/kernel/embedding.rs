@@ -1,4 +1,4 @@
-//! A system made of a child protocol and two lines of its own.
+//! A parent protocol that embeds a child.
 
 use std::fmt;
 
@@ -8,16 +8,16 @@ use sim::{
 };
 use text::{Inspect, Text};
 
-use super::stage::{Trace, ms, n, settings};
+use super::harness::{Trace, ms, n, settings};
 
-/// The child: told a number, it writes it down, knocks, says so, and knocks again once the number is durable.
+/// On input, writes the number, sends `First`, emits an output and sends `Second`. Sends `Last` once the write is durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-struct Knocker {
-    noted: u64,
+struct Child {
+    last_record: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-enum Knock {
+enum ChildMessage {
     First(u32),
     Second(u32),
     Last(u64),
@@ -32,8 +32,8 @@ impl fmt::Display for Number {
     }
 }
 
-impl ProtocolTypes for Knocker {
-    type Message = Knock;
+impl ProtocolTypes for Child {
+    type Message = ChildMessage;
     type Timer = ();
     type Record = u32;
     type Input = Number;
@@ -42,14 +42,14 @@ impl ProtocolTypes for Knocker {
     type Response = Number;
     const MESSAGES: &'static [&'static str] = &["First", "Second", "Last"];
 
-    fn message_kind(message: &Knock) -> u8 {
+    fn message_kind(message: &ChildMessage) -> u8 {
         match message {
-            Knock::First(_) => 0,
-            Knock::Second(_) => 1,
-            Knock::Last(_) => 2,
+            ChildMessage::First(_) => 0,
+            ChildMessage::Second(_) => 1,
+            ChildMessage::Last(_) => 2,
         }
     }
-    fn route(_: &Knock) -> Route {
+    fn route(_: &ChildMessage) -> Route {
         Route::Datagram
     }
     fn timer_name((): &()) -> String {
@@ -59,42 +59,44 @@ impl ProtocolTypes for Knocker {
 
 const NEIGHBOUR: NodeId = NodeId(1);
 
-impl Knocker {
-    fn step(&mut self, event: Event<Knocker>, ctx: &mut Context<'_, Knocker>) {
+impl Child {
+    fn step(&mut self, event: Event<Child>, ctx: &mut Context<'_, Child>) {
         match event {
             Event::Input(Number(number)) => {
-                self.noted = ctx.write(number);
-                ctx.send(NEIGHBOUR, Knock::First(number));
+                self.last_record = ctx.write(number);
+                ctx.send(NEIGHBOUR, ChildMessage::First(number));
                 ctx.output(number);
-                ctx.broadcast([NEIGHBOUR], Knock::Second(number));
+                ctx.broadcast([NEIGHBOUR], ChildMessage::Second(number));
                 ctx.sync(0);
                 ctx.set_timer((), ms(50));
             }
-            Event::Durable { file: 0, upto } if upto == self.noted => ctx.send(NEIGHBOUR, Knock::Last(upto)),
+            Event::Durable { file: 0, upto } if upto == self.last_record => {
+                ctx.send(NEIGHBOUR, ChildMessage::Last(upto))
+            }
             _ => {}
         }
     }
 }
 
-/// The system: a diary of its own in the file before the child's, and a word to the neighbour on each output.
+/// Owns file 0, gives the child file 1, and sends a `Report` to its neighbour for each of the child's outputs.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct House;
+struct Parent;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-enum Said {
-    Child(Knock),
+enum ParentMessage {
+    Child(ChildMessage),
     Report(u32),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Inhabitant {
-    knocker: Knocker,
-    heard: Vec<Said>,
-    rang: u32,
+struct ParentNode {
+    child: Child,
+    received: Vec<ParentMessage>,
+    timers_fired: u32,
 }
 
-impl ProtocolTypes for House {
-    type Message = Said;
+impl ProtocolTypes for Parent {
+    type Message = ParentMessage;
     type Timer = ();
     type Record = u32;
     type Input = Number;
@@ -104,13 +106,13 @@ impl ProtocolTypes for House {
     const MESSAGES: &'static [&'static str] = &["Report", "First", "Second", "Last"];
     const FILES: &'static [&'static str] = &["diary", "knocks"];
 
-    fn message_kind(message: &Said) -> u8 {
+    fn message_kind(message: &ParentMessage) -> u8 {
         match message {
-            Said::Report(_) => 0,
-            Said::Child(knock) => 1 + Knocker::message_kind(knock),
+            ParentMessage::Report(_) => 0,
+            ParentMessage::Child(child_message) => 1 + Child::message_kind(child_message),
         }
     }
-    fn route(_: &Said) -> Route {
+    fn route(_: &ParentMessage) -> Route {
         Route::Datagram
     }
     fn timer_name((): &()) -> String {
@@ -118,10 +120,10 @@ impl ProtocolTypes for House {
     }
 }
 
-impl Embeds<Knocker> for House {
+impl Embeds<Child> for Parent {
     const FILE_BASE: u8 = 1;
-    fn wrap_message(child: Knock) -> Said {
-        Said::Child(child)
+    fn wrap_message(child: ChildMessage) -> ParentMessage {
+        ParentMessage::Child(child)
     }
     fn wrap_timer((): ()) {}
     fn wrap_record(child: u32) -> u32 {
@@ -135,7 +137,7 @@ impl Embeds<Knocker> for House {
     }
 }
 
-impl Protocol for House {
+impl Protocol for Parent {
     const NAME: &'static str = "house";
     const TITLE: &'static str = "House";
     const SUMMARY: &'static str = "A knocker and a diary.";
@@ -144,7 +146,7 @@ impl Protocol for House {
 
     type Role = ();
     type Config = ();
-    type Node = Inhabitant;
+    type Node = ParentNode;
     type Stable = Vec<u32>;
     type Ghost = ();
 
@@ -167,23 +169,23 @@ impl Protocol for House {
         roster.add(NodeKind::Server, ());
         roster
     }
-    fn boot(_: BootInfo<'_, Self>, _: &Vec<u32>, _: &mut Context<'_, Self>) -> Inhabitant {
-        Inhabitant { knocker: Knocker::default(), heard: Vec::new(), rang: 0 }
+    fn boot(_: BootInfo<'_, Self>, _: &Vec<u32>, _: &mut Context<'_, Self>) -> ParentNode {
+        ParentNode { child: Child::default(), received: Vec::new(), timers_fired: 0 }
     }
 
-    fn step(node: &mut Inhabitant, event: Event<Self>, ctx: &mut Context<'_, Self>) {
+    fn step(node: &mut ParentNode, event: Event<Self>, ctx: &mut Context<'_, Self>) {
         let event = match event {
-            Event::Message { body, .. } => return node.heard.push(body),
+            Event::Message { body, .. } => return node.received.push(body),
             Event::Input(number) => Event::Input(number),
             Event::Durable { file: 1, upto } => Event::Durable { file: 0, upto },
             Event::Timer(()) => {
-                node.rang += 1;
+                node.timers_fired += 1;
                 return;
             }
             _ => return,
         };
-        let Inhabitant { knocker, .. } = node;
-        ctx.embed(|ctx| knocker.step(event, ctx), |number, ctx| ctx.send(NEIGHBOUR, Said::Report(number)));
+        let ParentNode { child, .. } = node;
+        ctx.embed(|ctx| child.step(event, ctx), |number, ctx| ctx.send(NEIGHBOUR, ParentMessage::Report(number)));
     }
 
     fn replay(stable: &mut Vec<u32>, record: &u32) {
@@ -197,9 +199,9 @@ impl Protocol for House {
     }
 }
 
-fn told(interrupt: Option<(&'static str, Interrupt)>) -> World<House> {
-    let plain = [("latency", "1ms"), ("disk", "5ms"), ("jitter", "off")];
-    let mut world = World::<House>::new(&settings::<House>(&plain), &mut Trace::default());
+fn world_after_input(interrupt: Option<(&'static str, Interrupt)>) -> World<Parent> {
+    let options = [("latency", "1ms"), ("disk", "5ms"), ("jitter", "off")];
+    let mut world = World::<Parent>::new(&settings::<Parent>(&options), &mut Trace::default());
     if let Some((before, interrupt)) = interrupt {
         let arm = Fault::SetFailpoint { node: n(1), before, nth: 1, interrupt };
         world.apply(Action::Fault(arm), &mut ()).expect("armed");
@@ -209,41 +211,41 @@ fn told(interrupt: Option<(&'static str, Interrupt)>) -> World<House> {
     world
 }
 
-fn run(world: &mut World<House>) {
+fn run(world: &mut World<Parent>) {
     while world.next_event_time().is_some_and(|time| time <= Time::ZERO + ms(1_000)) {
         let action = world.pop_event().expect("something is due");
         world.apply(action, &mut ()).expect("it has an effect");
     }
 }
 
-fn heard(world: &World<House>) -> Vec<Said> {
-    world.node(n(2)).expect("the neighbour is up").heard.clone()
+fn received(world: &World<Parent>) -> Vec<ParentMessage> {
+    world.node(n(2)).expect("the neighbour is up").received.clone()
 }
 
-const FIRST: Said = Said::Child(Knock::First(7));
-const SECOND: Said = Said::Child(Knock::Second(7));
-const LAST: Said = Said::Child(Knock::Last(1));
+const FIRST: ParentMessage = ParentMessage::Child(ChildMessage::First(7));
+const SECOND: ParentMessage = ParentMessage::Child(ChildMessage::Second(7));
+const LAST: ParentMessage = ParentMessage::Child(ChildMessage::Last(1));
 
 #[test]
-fn a_child_lives_in_its_parents_types() {
-    let world = told(None);
-    assert_eq!(heard(&world), [FIRST, Said::Report(7), SECOND, LAST], "an output stands where it was made");
+fn child_effects_are_wrapped_in_order() {
+    let world = world_after_input(None);
+    assert_eq!(received(&world), [FIRST, ParentMessage::Report(7), SECOND, LAST], "an output stands where it was made");
     assert_eq!(*world.host(n(1)).disk.stable(), [7]);
-    assert_eq!(world.node(n(1)).expect("up").rang, 1);
+    assert_eq!(world.node(n(1)).expect("up").timers_fired, 1);
 }
 
 #[test]
-fn a_crash_between_two_effects_of_a_child_leaves_the_first_and_not_the_second() {
+fn a_crash_between_child_effects_keeps_only_the_earlier_ones() {
     for (before, left) in [
         ("write", vec![]),
         ("First", vec![]),
         ("Report", vec![FIRST]),
-        ("Second", vec![FIRST, Said::Report(7)]),
-        ("sync", vec![FIRST, Said::Report(7), SECOND]),
-        ("Last", vec![FIRST, Said::Report(7), SECOND]),
+        ("Second", vec![FIRST, ParentMessage::Report(7)]),
+        ("sync", vec![FIRST, ParentMessage::Report(7), SECOND]),
+        ("Last", vec![FIRST, ParentMessage::Report(7), SECOND]),
     ] {
-        let world = told(Some((before, Interrupt::Crash(CrashKind::Process))));
-        assert_eq!(heard(&world), left, "crash before {before}");
+        let world = world_after_input(Some((before, Interrupt::Crash(CrashKind::Process))));
+        assert_eq!(received(&world), left, "crash before {before}");
         assert_eq!(world.host(n(1)).disk.stable().len(), usize::from(before == "Last"), "crash before {before}");
         assert!(world.node(n(1)).is_none());
     }
@@ -251,9 +253,9 @@ fn a_crash_between_two_effects_of_a_child_leaves_the_first_and_not_the_second() 
 
 #[test]
 fn a_pause_between_two_effects_of_a_child_only_delays_the_second() {
-    let mut world = told(Some(("Second", Interrupt::Pause)));
-    assert_eq!(heard(&world), [FIRST, Said::Report(7)]);
+    let mut world = world_after_input(Some(("Second", Interrupt::Pause)));
+    assert_eq!(received(&world), [FIRST, ParentMessage::Report(7)]);
     world.apply(Action::Fault(Fault::Resume { node: n(1) }), &mut ()).expect("it was paused");
     run(&mut world);
-    assert_eq!(heard(&world), [FIRST, Said::Report(7), SECOND, LAST]);
+    assert_eq!(received(&world), [FIRST, ParentMessage::Report(7), SECOND, LAST]);
 }

@@ -11,8 +11,8 @@ use worker_api::why::Question;
 use worker_api::{Diagnostic, Reply, Request, RunSource};
 
 use super::daemon::Daemon;
-use super::puppet::Perceived;
-use super::stage::{Stage, ms, n};
+use super::harness::{Harness, ms, n};
+use super::scripted::Observed;
 
 static SYSTEMS: Systems = &[&SystemAdapter::<Daemon>::new()];
 
@@ -29,14 +29,17 @@ fn played(lines: &str) -> Playback {
 
 #[test]
 fn stop_is_a_process_crash_by_default() {
-    let mut stage = Stage::connected(&[]);
-    stage.fault(Fault::Stop { node: n(2) });
-    assert_eq!(stage.world.host(n(2)).health, Health::Crashed);
-    stage.run(ms(5));
-    assert_eq!(stage.diary(1).last(), Some(&Perceived::Lost(2, DisconnectReason::Closed)));
-    assert_eq!(stage.refused(Fault::Stop { node: n(2) }), "n2 is already down");
+    let mut harness = Harness::connected(&[]);
+    harness.fault(Fault::Stop { node: n(2) });
+    assert_eq!(harness.world.host(n(2)).health, Health::Crashed);
+    harness.run_for(ms(5));
+    assert_eq!(harness.events(1).last(), Some(&Observed::Disconnected(2, DisconnectReason::Closed)));
+    assert_eq!(harness.no_effect_reason(Fault::Stop { node: n(2) }), "n2 is already down");
     let flags = "--anything".to_owned();
-    assert_eq!(stage.refused(Fault::RestartWithFlags { node: n(2), flags }), "this system has no start flags");
+    assert_eq!(
+        harness.no_effect_reason(Fault::RestartWithFlags { node: n(2), flags }),
+        "this system has no start flags"
+    );
 }
 
 #[test]
@@ -128,10 +131,10 @@ fn why_names_the_shutdown_and_tries_no_invalid_configuration() {
 }
 
 #[test]
-fn the_fuzzer_injects_the_optional_faults_and_draws_only_valid_settings() {
+fn the_fuzzer_injects_the_optional_faults_and_samples_only_valid_settings() {
     let system = SYSTEMS[0];
-    let hunt = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
-    let plans: Vec<_> = (0..100).map(|seed| hunt.plan(seed)).collect();
+    let fuzzer = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
+    let plans: Vec<_> = (0..100).map(|seed| fuzzer.plan(seed)).collect();
     assert!(plans.iter().all(|plan| system.validate(&plan.settings).is_ok()));
     let commands = || plans.iter().flat_map(|plan| &plan.steps).map(|cue| &cue.command);
     assert!(commands().any(|command| matches!(command, Command::Stop { .. })));

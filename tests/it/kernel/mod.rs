@@ -1,17 +1,17 @@
-//! What a world promises to protocols and to those who watch.
+//! The kernel's guarantees to protocols and observers.
 
-mod chance;
+mod randomness;
 mod clocks;
 mod connections;
-mod courier;
+mod primary_backup;
 mod daemon;
 mod datagrams;
 mod disks;
 mod dropped_connections;
 mod embedding;
-mod interrupts;
+mod failpoints;
 mod lifecycle;
-mod order;
-mod puppet;
-mod stage;
+mod ordering;
+mod scripted;
+mod harness;
 mod streams;

@@ -1,205 +1,205 @@
-//! What flows over a connection: everything, once, in order, however long it takes.
+//! Streams deliver every message once and in order, however long it takes.
 
 use sim::{CrashKind, DisconnectReason, Fault, Span, Time};
 
-use super::puppet::{Order::*, Perceived};
-use super::stage::{Stage, ms, n};
+use super::harness::{Harness, ms, n};
+use super::scripted::{Command::*, Observed};
 
 const NOTHING: [u32; 0] = [];
 
 #[test]
 fn a_cut_stalls_and_nothing_is_lost() {
-    for ways in [vec![(1, 2)], vec![(1, 2), (2, 1)]] {
-        let mut stage = Stage::connected(&[]);
-        stage.tell(1, [Say(2, 1)]);
-        stage.run(Span(500));
-        for &(from, to) in &ways {
-            stage.cut(from, to);
+    for directions in [vec![(1, 2)], vec![(1, 2), (2, 1)]] {
+        let mut harness = Harness::connected(&[]);
+        harness.command(1, [SendStream(2, 1)]);
+        harness.run_for(Span(500));
+        for &(from, to) in &directions {
+            harness.cut(from, to);
         }
         for number in 2..=20 {
-            stage.tell(1, [Say(2, number)]);
-            stage.run(ms(100));
+            harness.command(1, [SendStream(2, number)]);
+            harness.run_for(ms(100));
         }
-        assert_eq!(stage.words(2), NOTHING);
-        for &(from, to) in &ways {
-            stage.mend(from, to);
+        assert_eq!(harness.received(2), NOTHING);
+        for &(from, to) in &directions {
+            harness.heal(from, to);
         }
-        stage.tell(1, [Say(2, 21)]);
-        stage.run(ms(1));
-        assert_eq!(stage.words(2), Vec::from_iter(1..=21), "one latency after the mending, in order");
-        stage.run(ms(60_000));
-        assert_eq!((stage.diary(1).len(), stage.diary(2).len()), (1, 22), "nobody was told of anything");
+        harness.command(1, [SendStream(2, 21)]);
+        harness.run_for(ms(1));
+        assert_eq!(harness.received(2), Vec::from_iter(1..=21), "one latency after the mending, in order");
+        harness.run_for(ms(60_000));
+        assert_eq!((harness.events(1).len(), harness.events(2).len()), (1, 22), "nobody was told of anything");
     }
 }
 
 #[test]
 fn a_stream_keeps_its_order_however_latencies_vary() {
-    let mut stage = Stage::connected(&[("jitter", "on"), ("latency", "2ms")]);
+    let mut harness = Harness::connected(&[("jitter", "on"), ("latency", "2ms")]);
     for number in 1..=300 {
-        stage.tell(1, [Say(2, number)]);
-        stage.run(Span(u64::from(number) * 37 % 1_000));
+        harness.command(1, [SendStream(2, number)]);
+        harness.run_for(Span(u64::from(number) * 37 % 1_000));
     }
-    stage.run(ms(1_000));
-    assert_eq!(stage.words(2), Vec::from_iter(1..=300));
+    harness.run_for(ms(1_000));
+    assert_eq!(harness.received(2), Vec::from_iter(1..=300));
 }
 
-/// A window of ten words.
+/// The send window holds ten messages.
 #[test]
-fn a_one_way_cut_starves_the_other_direction() {
-    let mut stage = Stage::connected(&[("send_window", "640"), ("transport_timeout", "2s")]);
-    stage.cut(1, 2);
+fn a_one_way_cut_blocks_acks_of_the_reverse_direction() {
+    let mut harness = Harness::connected(&[("send_window", "640"), ("transport_timeout", "2s")]);
+    harness.cut(1, 2);
     for number in 1..=30 {
-        stage.tell(2, [Say(1, number)]);
-        stage.run(ms(10));
+        harness.command(2, [SendStream(1, number)]);
+        harness.run_for(ms(10));
     }
-    assert_eq!(stage.words(1), Vec::from_iter(1..=10), "as much as may go unacknowledged");
-    stage.mend(1, 2);
-    stage.run(ms(2));
-    assert_eq!(stage.words(1), Vec::from_iter(1..=30));
-    stage.run(ms(10_000));
-    assert_eq!((stage.diary(2).len(), stage.diary(1).len()), (1, 31));
+    assert_eq!(harness.received(1), Vec::from_iter(1..=10), "as much as may go unacknowledged");
+    harness.heal(1, 2);
+    harness.run_for(ms(2));
+    assert_eq!(harness.received(1), Vec::from_iter(1..=30));
+    harness.run_for(ms(10_000));
+    assert_eq!((harness.events(2).len(), harness.events(1).len()), (1, 31));
 
-    stage.cut(1, 2);
-    let (from, patience) = (stage.now(), ms(2_000));
-    stage.tell(2, [Say(1, 31)]);
-    stage.run(ms(5_000));
-    assert_eq!(stage.words(1).last(), Some(&31), "it did get through");
-    let lost = (Time::ZERO + from + patience, Perceived::Lost(1, DisconnectReason::TimedOut));
-    assert_eq!(stage.dated(2).last(), Some(&lost), "but no acknowledgement came back");
-    assert_eq!(stage.diary(1).len(), 32, "and its reader is not told");
+    harness.cut(1, 2);
+    let (from, timeout) = (harness.now(), ms(2_000));
+    harness.command(2, [SendStream(1, 31)]);
+    harness.run_for(ms(5_000));
+    assert_eq!(harness.received(1).last(), Some(&31), "it did get through");
+    let lost = (Time::ZERO + from + timeout, Observed::Disconnected(1, DisconnectReason::TimedOut));
+    assert_eq!(harness.timed_events(2).last(), Some(&lost), "but no acknowledgement came back");
+    assert_eq!(harness.events(1).len(), 32, "and its reader is not told");
 }
 
 #[test]
-fn the_window_is_counted_once() {
-    let mut stage = Stage::connected(&[("send_window", "640")]);
-    stage.slow(2, 1, ms(100));
+fn stalled_bytes_count_once_against_the_send_window() {
+    let mut harness = Harness::connected(&[("send_window", "640")]);
+    harness.delay(2, 1, ms(100));
     for number in 1..=10 {
-        stage.tell(2, [Say(1, number)]);
+        harness.command(2, [SendStream(1, number)]);
     }
-    stage.cut(1, 2);
-    stage.cut(2, 1);
-    stage.run(ms(50));
-    stage.mend(2, 1);
-    stage.run(ms(200));
-    assert_eq!(stage.words(1), Vec::from_iter(1..=10), "ten words fit, whatever stalled in between");
+    harness.cut(1, 2);
+    harness.cut(2, 1);
+    harness.run_for(ms(50));
+    harness.heal(2, 1);
+    harness.run_for(ms(200));
+    assert_eq!(harness.received(1), Vec::from_iter(1..=10), "ten words fit, whatever stalled in between");
 }
 
 #[test]
-fn acknowledgements_come_back_as_soon_as_their_own_direction_is_mended() {
-    let mut stage = Stage::connected(&[("send_window", "640")]);
-    let say = |stage: &mut Stage, numbers: std::ops::RangeInclusive<u32>| {
-        numbers.for_each(|number| stage.tell(2, [Say(1, number)]));
-        stage.run(ms(10));
+fn acks_resume_as_soon_as_their_direction_heals() {
+    let mut harness = Harness::connected(&[("send_window", "640")]);
+    let send = |harness: &mut Harness, numbers: std::ops::RangeInclusive<u32>| {
+        numbers.for_each(|number| harness.command(2, [SendStream(1, number)]));
+        harness.run_for(ms(10));
     };
-    stage.cut(1, 2);
-    say(&mut stage, 1..=10);
-    stage.cut(2, 1);
-    stage.mend(1, 2);
-    stage.cut(1, 2);
-    stage.mend(2, 1);
-    say(&mut stage, 11..=30);
-    assert_eq!(stage.words(1), Vec::from_iter(1..=20), "the window was open again");
+    harness.cut(1, 2);
+    send(&mut harness, 1..=10);
+    harness.cut(2, 1);
+    harness.heal(1, 2);
+    harness.cut(1, 2);
+    harness.heal(2, 1);
+    send(&mut harness, 11..=30);
+    assert_eq!(harness.received(1), Vec::from_iter(1..=20), "the window was open again");
 }
 
 #[test]
-fn a_host_without_power_opens_no_window() {
-    let mut stage = Stage::connected(&[("send_window", "640")]);
-    stage.crash(2, CrashKind::PowerLoss);
+fn sending_to_a_host_without_power_fills_the_send_window() {
+    let mut harness = Harness::connected(&[("send_window", "640")]);
+    harness.crash(2, CrashKind::PowerLoss);
     for number in 1..=30 {
-        stage.tell(1, [Say(2, number)]);
-        stage.run(ms(10));
+        harness.command(1, [SendStream(2, number)]);
+        harness.run_for(ms(10));
     }
-    let vanished = stage.seen.0.iter().filter(|seen| seen.says.ends_with("the receiver is down")).count();
+    let vanished = harness.trace.0.iter().filter(|seen| seen.text.ends_with("the receiver is down")).count();
     assert_eq!(vanished, 10);
 }
 
 #[test]
-fn a_large_message_takes_as_long_as_it_is_large() {
-    let mut stage = Stage::connected(&[("bandwidth", "1000000")]);
-    stage.tell(2, [Say(1, 9)]);
-    stage.tell(1, [Ship(2, 1, 500_000), Say(2, 2)]);
-    stage.run(ms(5));
-    assert_eq!(stage.words(1), [9], "the other direction has its own wire");
-    stage.run(ms(495));
-    assert_eq!(stage.words(2), NOTHING);
-    stage.run(ms(2));
-    assert_eq!(stage.words(2), [1, 2]);
+fn transmission_time_is_size_over_bandwidth() {
+    let mut harness = Harness::connected(&[("bandwidth", "1000000")]);
+    harness.command(2, [SendStream(1, 9)]);
+    harness.command(1, [SendLarge(2, 1, 500_000), SendStream(2, 2)]);
+    harness.run_for(ms(5));
+    assert_eq!(harness.received(1), [9], "the other direction has its own wire");
+    harness.run_for(ms(495));
+    assert_eq!(harness.received(2), NOTHING);
+    harness.run_for(ms(2));
+    assert_eq!(harness.received(2), [1, 2]);
 
-    stage.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(64) });
-    stage.tell(1, [Say(2, 3)]);
-    stage.run(ms(1_000));
-    assert_eq!(stage.words(2), [1, 2]);
-    stage.run(ms(1));
-    assert_eq!(stage.words(2), [1, 2, 3]);
+    harness.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(64) });
+    harness.command(1, [SendStream(2, 3)]);
+    harness.run_for(ms(1_000));
+    assert_eq!(harness.received(2), [1, 2]);
+    harness.run_for(ms(1));
+    assert_eq!(harness.received(2), [1, 2, 3]);
 }
 
 #[test]
-fn a_cut_takes_what_is_on_the_wire_back_to_the_sender() {
-    let mut stage = Stage::connected(&[("bandwidth", "1000000")]);
-    stage.tell(1, [Ship(2, 1, 10_000_000)]);
-    stage.run(ms(100));
-    stage.cut(1, 2);
-    stage.mend(1, 2);
-    stage.run(ms(10_001));
-    assert_eq!(stage.words(2), [1], "it is sent again from the beginning, and not after itself");
+fn a_cut_restarts_transmissions_in_progress() {
+    let mut harness = Harness::connected(&[("bandwidth", "1000000")]);
+    harness.command(1, [SendLarge(2, 1, 10_000_000)]);
+    harness.run_for(ms(100));
+    harness.cut(1, 2);
+    harness.heal(1, 2);
+    harness.run_for(ms(10_001));
+    assert_eq!(harness.received(2), [1], "it is sent again from the beginning, and not after itself");
 }
 
 #[test]
-fn loss_delays_a_stream_and_nothing_else() {
-    let mut stage = Stage::connected(&[]);
-    stage.fault(Fault::PacketLoss { from: n(1), to: n(2), percent: 30 });
+fn packet_loss_only_delays_a_stream() {
+    let mut harness = Harness::connected(&[]);
+    harness.fault(Fault::PacketLoss { from: n(1), to: n(2), percent: 30 });
     for number in 1..=200 {
-        stage.tell(1, [Say(2, number)]);
-        stage.run(ms(50));
+        harness.command(1, [SendStream(2, number)]);
+        harness.run_for(ms(50));
     }
-    stage.run(ms(10_000));
-    assert_eq!(stage.words(2), Vec::from_iter(1..=200));
-    let at = |number: u32| stage.when(2, &format!("got from 1 #{} ", number + 1)).expect("delivered").0;
+    harness.run_for(ms(10_000));
+    assert_eq!(harness.received(2), Vec::from_iter(1..=200));
+    let at = |number: u32| harness.time_of(2, &format!("got from 1 #{} ", number + 1)).expect("delivered").0;
     let late = (1..=200).filter(|&number| at(number) > 10_000 + u64::from(number - 1) * 50_000 + 1_000).count();
     assert!((60..200).contains(&late), "{late} came late, for lost packets keep back those behind them");
 }
 
 #[test]
-fn what_is_dropped_by_hand_is_sent_again() {
-    let mut stage = Stage::connected(&[]);
-    stage.tell(1, [Say(2, 1), Say(2, 2), Say(2, 3)]);
-    let second = stage.world.network().in_flight(n(1), n(2)).nth(1).expect("three fly").id;
-    stage.fault(Fault::Drop(second));
-    stage.run(ms(199));
-    assert_eq!(stage.words(2), [1]);
-    stage.run(ms(1));
-    assert_eq!(stage.words(2), [1, 2, 3]);
-    assert!(stage.refused(Fault::Drop(second)).contains("no longer in flight"));
-    assert!(stage.refused(Fault::Duplicate(second)).contains("datagram"));
+fn a_manually_dropped_stream_packet_is_retransmitted() {
+    let mut harness = Harness::connected(&[]);
+    harness.command(1, [SendStream(2, 1), SendStream(2, 2), SendStream(2, 3)]);
+    let second = harness.world.network().in_flight(n(1), n(2)).nth(1).expect("three fly").id;
+    harness.fault(Fault::Drop(second));
+    harness.run_for(ms(199));
+    assert_eq!(harness.received(2), [1]);
+    harness.run_for(ms(1));
+    assert_eq!(harness.received(2), [1, 2, 3]);
+    assert!(harness.no_effect_reason(Fault::Drop(second)).contains("no longer in flight"));
+    assert!(harness.no_effect_reason(Fault::Duplicate(second)).contains("datagram"));
 }
 
 #[test]
-fn a_held_lane_waits_for_whoever_holds_it_and_times_nothing_out() {
-    let mut stage = Stage::connected(&[("transport_timeout", "2s")]);
+fn a_held_link_delivers_only_manually_and_never_times_out() {
+    let mut harness = Harness::connected(&[("transport_timeout", "2s")]);
     let (from, to) = (n(1), n(2));
-    stage.tell(1, [Say(2, 1), Toss(2, 2)]);
-    stage.fault(Fault::HoldLink { from, to });
-    stage.tell(1, [Say(2, 3), Toss(2, 4)]);
-    stage.tell(2, [Say(1, 5)]);
-    stage.run(ms(30_000));
-    assert_eq!((stage.words(2), stage.words(1)), (vec![], vec![5]));
-    let numbers: Vec<_> = stage.world.network().in_flight(from, to).map(|flight| flight.id.number).collect();
+    harness.command(1, [SendStream(2, 1), SendDatagram(2, 2)]);
+    harness.fault(Fault::HoldLink { from, to });
+    harness.command(1, [SendStream(2, 3), SendDatagram(2, 4)]);
+    harness.command(2, [SendStream(1, 5)]);
+    harness.run_for(ms(30_000));
+    assert_eq!((harness.received(2), harness.received(1)), (vec![], vec![5]));
+    let numbers: Vec<_> = harness.world.network().in_flight(from, to).map(|packet| packet.id.number).collect();
     assert_eq!(numbers.len(), 4);
-    assert!(stage.deliver(1, 2, numbers[1]).is_err(), "the first word comes first");
-    stage.deliver(1, 2, numbers[0]).expect("by hand");
-    stage.fault(Fault::ReleaseLink { from, to });
-    stage.run(ms(5));
-    assert_eq!(stage.words(2), [1, 2, 3, 4]);
-    assert_eq!((stage.diary(1).len(), stage.diary(2).len()), (2, 5));
+    assert!(harness.deliver(1, 2, numbers[1]).is_err(), "the first word comes first");
+    harness.deliver(1, 2, numbers[0]).expect("by hand");
+    harness.fault(Fault::ReleaseLink { from, to });
+    harness.run_for(ms(5));
+    assert_eq!(harness.received(2), [1, 2, 3, 4]);
+    assert_eq!((harness.events(1).len(), harness.events(2).len()), (2, 5));
 }
 
-/// A window of ten words.
+/// The send window holds ten messages.
 #[test]
-fn who_closes_takes_back_what_its_host_had_no_room_for() {
-    let mut stage = Stage::connected(&[("send_window", "640")]);
-    stage.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(640) });
-    stage.tell(1, (1..=30).map(|number| Say(2, number)).chain([Close(2)]).collect::<Vec<_>>());
-    stage.run(ms(60_000));
-    assert_eq!(stage.words(2), Vec::from_iter(1..=10));
-    assert_eq!(stage.diary(2).last(), Some(&Perceived::Lost(1, DisconnectReason::Closed)));
+fn a_close_drops_data_beyond_the_send_window() {
+    let mut harness = Harness::connected(&[("send_window", "640")]);
+    harness.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(640) });
+    harness.command(1, (1..=30).map(|number| SendStream(2, number)).chain([Close(2)]).collect::<Vec<_>>());
+    harness.run_for(ms(60_000));
+    assert_eq!(harness.received(2), Vec::from_iter(1..=10));
+    assert_eq!(harness.events(2).last(), Some(&Observed::Disconnected(1, DisconnectReason::Closed)));
 }

@@ -1,11 +1,11 @@
-//! What is made of runs for others: a lecture as one link, a page about an incident, and a cluster as somebody configured it.
+//! Exports and imports: a presentation as a link, an incident report as a file, and a cluster from a `zoo.cfg`.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_lecture_is_one_link_that_a_clicker_goes_through() {
-    let page = Page::standing(View::DESKTOP);
+fn a_presentation_is_shared_as_a_link_and_stepped_through() {
+    let page = Page::open_paused(Device::DESKTOP);
     let first = page.clock();
     let add = |page: &Page, note: &str| {
         page.click("button", "Scenarios");
@@ -28,12 +28,12 @@ fn a_lecture_is_one_link_that_a_clicker_goes_through() {
     page.click("button", "Scenarios");
     page.click("button", "Lecture");
     page.screenshot("lecture");
-    page.run("navigator.clipboard.writeText = (text) => { window.copied = text; return Promise.resolve(); }");
+    page.run_js("navigator.clipboard.writeText = (text) => { window.copied = text; return Promise.resolve(); }");
     page.click("button", "Copy link");
-    page.wait_until("it is copied", |page| page.run("return !!window.copied") == true);
-    let link = page.run("return window.copied.split('#')[1]");
+    page.wait_until("it is copied", |page| page.run_js("return !!window.copied") == true);
+    let link = page.run_js("return window.copied.split('#')[1]");
     page.go(&format!("?given-to-a-colleague#{}", link.as_str().unwrap_or_default()));
-    page.wait_until("it is presented", |page| page.run("return !!document.querySelector('.presenting')") == true);
+    page.wait_until("it is presented", |page| page.run_js("return !!document.querySelector('.presenting')") == true);
     page.press("PageDown");
     page.press("PageDown");
     page.wait_until("the first stop", |page| page.clock() == first && page.has("button", "Play"));
@@ -48,9 +48,9 @@ fn a_lecture_is_one_link_that_a_clicker_goes_through() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn an_incident_is_a_page_with_pictures_notes_and_links() {
-    let page = Page::standing(View::DESKTOP);
-    page.run(
+fn an_incident_report_has_pictures_notes_and_links() {
+    let page = Page::open_paused(Device::DESKTOP);
+    page.run_js(
         "const make = URL.createObjectURL;
          URL.createObjectURL = (blob) => { blob.text().then((text) => window.saved = text); return make.call(URL, blob); }",
     );
@@ -62,8 +62,8 @@ fn an_incident_is_a_page_with_pictures_notes_and_links() {
     page.wait_for_text("Note added at this time");
     page.screenshot("incident");
     page.click("button", "Save report");
-    page.wait_until("it is saved", |page| page.run("return !!window.saved") == true);
-    let saved = page.run("return window.saved");
+    page.wait_until("it is saved", |page| page.run_js("return !!window.saved") == true);
+    let saved = page.run_js("return window.saved");
     let saved = saved.as_str().unwrap_or_default();
     for part in
         ["<h1>The night of &lt;the&gt; split</h1>", "Here it was still well", "src=\"data:image/png;base64,", "#v1."]
@@ -76,15 +76,15 @@ fn an_incident_is_a_page_with_pictures_notes_and_links() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_dropped_zoo_cfg_is_a_cluster() {
-    let page = Page::standing(View::DESKTOP);
-    page.run(
+    let page = Page::open_paused(Device::DESKTOP);
+    page.run_js(
         "const text = 'tickTime=2000\\ninitLimit=10\\nsyncLimit=5\\ndataDir=/data\\nserver.1=a:2888:3888\\nserver.2=b:2888:3888\\nserver.3=c:2888:3888\\n';
          const data = new DataTransfer(); data.items.add(new File([text], 'zoo.cfg'));
          window.dispatchEvent(new DragEvent('dragover', { dataTransfer: data, cancelable: true }));
          window.wasSaid = getComputedStyle(document.querySelector('.dropping')).display;
          window.dispatchEvent(new DragEvent('drop', { dataTransfer: data, cancelable: true }))",
     );
-    assert_ne!(page.run("return window.wasSaid"), "none", "the page says what can be dropped");
+    assert_ne!(page.run_js("return window.wasSaid"), "none", "the page says what can be dropped");
     page.wait_until("three servers elect", |page| page.has("button", "n3, …") && !page.has("button", "n4, …"));
     page.wait_for_text("ZooKeeper as configured, 3 servers");
     let script = page.find("textbox", "Script of this branch").value();
@@ -94,9 +94,9 @@ fn a_dropped_zoo_cfg_is_a_cluster() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_zoo_cfg_needs_its_dynamic_file() {
-    let page = Page::standing(View::DESKTOP);
+    let page = Page::open_paused(Device::DESKTOP);
     let drop_files = |count: usize| {
-        page.run(&format!(
+        page.run_js(&format!(
             "const files = [
                  new File(['tickTime=2000\\rdynamicConfigFile=/etc/zk/servers.cfg\\r'], 'zoo.cfg'),
                  new File([[1, 2, 3, 4, 5].map((id) => `server.${{id}}=zk${{id}}:2888:3888\\n`).join('')], 'servers.cfg'),

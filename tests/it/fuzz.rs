@@ -1,4 +1,4 @@
-//! The hunt: the same seed is the same run, nothing is violated without a flaw, and what it finds plays.
+//! The fuzzer: it is deterministic, finds no violation without a seeded bug, and its counterexamples replay.
 
 use std::collections::BTreeMap;
 
@@ -10,52 +10,52 @@ use lab::shrink;
 
 use super::command_line::{json, netsplit};
 
-fn hunt(system: &'static dyn System, flaw: Option<&str>) -> Fuzzer {
+fn fuzzer(system: &'static dyn System, bug: Option<&str>) -> Fuzzer {
     let mut settings = Settings::defaults(system.options());
-    if let Some(flaw) = flaw {
-        system::set_bug(system, &mut settings, flaw, true).expect("a flaw of the system");
+    if let Some(bug) = bug {
+        system::set_bug(system, &mut settings, bug, true).expect("a flaw of the system");
     }
     Fuzzer { system, settings, fixed_options: Vec::new() }
 }
 
-fn first(hunt: &Fuzzer, seeds: std::ops::Range<u64>) -> Option<FailingRun> {
-    let seed = seeds.into_iter().find(|seed| hunt.run(*seed).violation.is_some())?;
-    let plan = hunt.plan(seed);
-    let tried = plan.run(hunt.system);
-    shrink::shrink(hunt.system, seed, plan, tried, &mut |_| true)
+fn first_counterexample(fuzzer: &Fuzzer, seeds: std::ops::Range<u64>) -> Option<FailingRun> {
+    let seed = seeds.into_iter().find(|seed| fuzzer.run(*seed).violation.is_some())?;
+    let plan = fuzzer.plan(seed);
+    let result = plan.run(fuzzer.system);
+    shrink::shrink(fuzzer.system, seed, plan, result, &mut |_| true)
 }
 
 #[test]
 fn a_seed_is_the_same_run_every_time() {
     for system in SYSTEMS {
-        let hunt = hunt(*system, None);
-        let told = |seed| {
-            let tried = hunt.run(seed);
-            (hunt.plan(seed), tried.events, tried.is_meaningful, tried.effective)
+        let fuzzer = fuzzer(*system, None);
+        let summary = |seed| {
+            let result = fuzzer.run(seed);
+            (fuzzer.plan(seed), result.events, result.is_meaningful, result.effective)
         };
         for seed in 1..6 {
-            assert_eq!(told(seed), told(seed), "{} {seed}", system.name());
+            assert_eq!(summary(seed), summary(seed), "{} {seed}", system.name());
         }
-        assert_ne!(hunt.plan(1).steps, hunt.plan(2).steps);
+        assert_ne!(fuzzer.plan(1).steps, fuzzer.plan(2).steps);
     }
 }
 
 #[test]
-fn without_a_flaw_nothing_is_violated() {
+fn no_property_is_violated_without_a_seeded_bug() {
     for system in SYSTEMS {
-        let hunt = hunt(*system, None);
+        let fuzzer = fuzzer(*system, None);
         let mut counted = 0;
         for seed in 1..151 {
-            let tried = hunt.run(seed);
-            assert_eq!(tried.violation, None, "{} {seed}", system.name());
-            counted += u64::from(tried.is_meaningful);
+            let result = fuzzer.run(seed);
+            assert_eq!(result.violation, None, "{} {seed}", system.name());
+            counted += u64::from(result.is_meaningful);
         }
         assert!(counted > 50, "{}: only {counted} of 150 runs count", system.name());
     }
 }
 
-/// They may take hundreds or thousands of runs, which the score card counts.
-const RARE: &[&str] = &[
+/// Bugs that take hundreds or thousands of runs to find. The scorecard measures them.
+const RARE_BUGS: &[&str] = &[
     "renews_at_one_server",
     "index_lost",
     "session_without_checks",
@@ -81,7 +81,7 @@ const RARE: &[&str] = &[
 ];
 
 /// Bugs that the fuzzer first finds after seed 150, with that seed. The test starts there.
-const FIRST_FOUND: &[(&str, u64)] = &[
+const FIRST_FAILING_SEEDS: &[(&str, u64)] = &[
     ("vote_reset", 210),
     ("snapshot_over_own", 221),
     ("vote_not_persisted", 232),
@@ -92,48 +92,49 @@ const FIRST_FOUND: &[(&str, u64)] = &[
 ];
 
 #[test]
-fn flaws_are_found_and_what_is_found_plays() {
+fn seeded_bugs_are_found_and_their_counterexamples_replay() {
     let mut missed = Vec::new();
     for system in SYSTEMS {
-        for (flaw, place) in system.seeded_bugs().iter().zip(0..) {
-            let hunt = hunt(*system, Some(flaw.name));
-            let from = FIRST_FOUND.iter().find(|(name, _)| *name == flaw.name).map_or(1, |(_, seed)| *seed);
-            let mut seeds = if RARE.contains(&flaw.name) { 1..crate::search_size(4, 150) } else { from..from + 149 };
-            let Some(seed) = seeds.find(|seed| hunt.run(*seed).violation.is_some()) else {
-                missed.extend((!RARE.contains(&flaw.name)).then(|| format!("{}: {}", system.name(), flaw.name)));
+        for (bug, index) in system.seeded_bugs().iter().zip(0..) {
+            let fuzzer = fuzzer(*system, Some(bug.name));
+            let from = FIRST_FAILING_SEEDS.iter().find(|(name, _)| *name == bug.name).map_or(1, |(_, seed)| *seed);
+            let mut seeds =
+                if RARE_BUGS.contains(&bug.name) { 1..crate::search_size(4, 150) } else { from..from + 149 };
+            let Some(seed) = seeds.find(|seed| fuzzer.run(*seed).violation.is_some()) else {
+                missed.extend((!RARE_BUGS.contains(&bug.name)).then(|| format!("{}: {}", system.name(), bug.name)));
                 continue;
             };
             // Shrinking takes hundreds of runs, so the short test does it for two bugs per system.
-            if place >= crate::search_size(2, u64::MAX) {
+            if index >= crate::search_size(2, u64::MAX) {
                 continue;
             }
-            let found = first(&hunt, seed..seed + 1).expect("it violates a property");
-            let text = found.script(&hunt);
-            let script = Script::parse(&text).unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
-            let played = catalogue::play(&script, RecordOptions::default())
-                .unwrap_or_else(|problem| panic!("{problem:?}\n{text}"));
+            let counterexample = first_counterexample(&fuzzer, seed..seed + 1).expect("it violates a property");
+            let text = counterexample.script(&fuzzer);
+            let script = Script::parse(&text).unwrap_or_else(|error| panic!("{error:?}\n{text}"));
+            let played =
+                catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|error| panic!("{error:?}\n{text}"));
             assert!(played.ok(), "{:?}\n{text}", played.failures);
-            assert!(found.command_count() <= 20, "{} entries\n{text}", found.command_count());
+            assert!(counterexample.command_count() <= 20, "{} entries\n{text}", counterexample.command_count());
         }
     }
     assert!(missed.is_empty(), "not found within 150 runs: {missed:?}");
 }
 
-/// Two machines with a lock each lose updates, whatever silence is taken for.
+/// Two machines with separate locks lose updates with or without the bug.
 #[test]
-fn what_is_violated_without_the_flaw_as_well_is_no_find() {
-    let mut hunt = hunt(catalogue::find("mutex").expect("known"), Some("silence_is_death"));
+fn a_violation_counts_only_if_it_needs_the_seeded_bug() {
+    let mut fuzzer = fuzzer(catalogue::find("mutex").expect("known"), Some("silence_is_death"));
     for (name, value) in [("machines", "2"), ("locks", "own")] {
-        system::set_option(hunt.system, &mut hunt.settings, name, value).expect("allowed");
-        hunt.fixed_options.push(name.to_owned());
+        system::set_option(fuzzer.system, &mut fuzzer.settings, name, value).expect("allowed");
+        fuzzer.fixed_options.push(name.to_owned());
     }
-    assert!((1..200).all(|seed| hunt.run(seed).violation.is_none()));
-    hunt.settings.clear_bugs();
-    assert!((1..200).any(|seed| hunt.run(seed).violation.is_some()));
+    assert!((1..200).all(|seed| fuzzer.run(seed).violation.is_none()));
+    fuzzer.settings.clear_bugs();
+    assert!((1..200).any(|seed| fuzzer.run(seed).violation.is_some()));
 }
 
 #[test]
-fn the_command_line_reports_what_it_finds() {
+fn the_command_line_reports_the_counterexample() {
     let args = ["fuzz", "zab", "--flaw", "vote_by_id", "--seeds", "1..1000", "--json"];
     let (report, code) = json(&args);
     assert_eq!(code, Some(1));
@@ -182,7 +183,7 @@ fn shards_and_resumption_run_every_seed_once() {
 }
 
 #[test]
-fn what_a_hunt_is_told_wrongly_exits_2() {
+fn invalid_arguments_exit_2() {
     for args in [
         &["fuzz", "nowhere"][..],
         &["fuzz", "zab", "--flaw", "nothing"],

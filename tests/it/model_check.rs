@@ -1,17 +1,17 @@
-//! Searches of every system, each remembered step held to what the kernel makes of it, and their counts.
+//! Model-checks every system, verifying each memoized step against the kernel.
 
 use catalogue::{SYSTEMS, find_model_checker};
 use engine::model_check::{Limits, ModelCheckReport};
 use engine::system::{System, model_check_settings};
 
-fn search(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -> ModelCheckReport {
+fn model_check(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -> ModelCheckReport {
     let system = find_model_checker(system.name()).expect("it is there");
     let settings = model_check_settings(system, options).expect("known options");
     system.model_check(&settings, limits, 1, &mut |_| {})
 }
 
 #[test]
-fn what_is_remembered_of_a_step_is_what_the_kernel_makes_of_it() {
+fn memoized_steps_match_the_kernel() {
     for system in SYSTEMS {
         for (delivery, connections, resets) in [
             ("fifo", "given", 0),
@@ -32,19 +32,19 @@ fn what_is_remembered_of_a_step_is_what_the_kernel_makes_of_it() {
                 ..Limits::default()
             };
             let options = [("delivery", delivery), ("connections", connections)];
-            let report = search(*system, &options, &limits);
+            let report = model_check(*system, &options, &limits);
             assert!(report.states == limits.states || report.is_complete, "{} {delivery}", system.name());
             assert!(report.violations.is_empty(), "{} {delivery}: {:?}", system.name(), report.violations);
         }
     }
 }
 
-/// Where a step leads from two states that a search takes for one may differ in what is counted, so this is also about
-/// which of them is expanded.
+/// States with the same key may differ in their counters, so this also checks that the choice of which one to expand is
+/// deterministic.
 #[test]
 fn the_report_is_the_same_for_any_number_of_threads() {
     for system in SYSTEMS {
-        for (delivery, flaw) in [("fifo", None), ("unordered", None), ("fifo", system.seeded_bugs().first())] {
+        for (delivery, bug) in [("fifo", None), ("unordered", None), ("fifo", system.seeded_bugs().first())] {
             let limits = Limits {
                 states: crate::search_size(300, 1_000),
                 operations: 2,
@@ -57,8 +57,8 @@ fn the_report_is_the_same_for_any_number_of_threads() {
             };
             let system = find_model_checker(system.name()).expect("it is there");
             let mut settings = model_check_settings(system, &[("delivery", delivery)]).expect("known options");
-            if let Some(flaw) = flaw {
-                settings.set_bug(flaw, true);
+            if let Some(bug) = bug {
+                settings.set_bug(bug, true);
             }
             let [one, two, three] = [1, 2, 3].map(|jobs| system.model_check(&settings, &limits, jobs, &mut |_| {}));
             assert_eq!(one, two, "{} {delivery}", system.name());

@@ -1,19 +1,19 @@
-//! A person's own run is kept, whatever is opened, and what was done is named and can be taken back.
+//! The user's run survives opening other runs, and every change can be undone.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
 fn title(page: &Page) -> String {
-    page.run("return document.querySelector('.bar .title').innerText").as_str().unwrap_or_default().to_string()
+    page.run_js("return document.querySelector('.bar .title').innerText").as_str().unwrap_or_default().to_string()
 }
 
 fn is_down(page: &Page, node: &str) -> bool {
-    page.all("button").iter().any(|thing| thing.name.starts_with(node) && thing.name.ends_with("down"))
+    page.all("button").iter().any(|element| element.name.starts_with(node) && element.name.ends_with("down"))
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn each_run_is_an_entry_of_the_browsers_history() {
-    let page = Page::standing(View::DESKTOP);
+    let page = Page::open_paused(Device::DESKTOP);
     let mine = title(&page);
     page.find("button", "n3, …").focus();
     page.press("k");
@@ -28,7 +28,7 @@ fn each_run_is_an_entry_of_the_browsers_history() {
     page.back();
     page.wait_until("one's own run is back", |page| title(page) == mine && is_down(page, "n3"));
     assert_eq!(page.clock(), instant);
-    page.run("history.forward()");
+    page.run_js("history.forward()");
     page.wait_until("and the other", |page| title(page) == "Split brain: two primaries accept writes");
     page.back();
     page.wait_until("as often as one likes", |page| is_down(page, "n3"));
@@ -38,8 +38,8 @@ fn each_run_is_an_entry_of_the_browsers_history() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn undo_leads_back_to_ones_own_run() {
-    let page = Page::standing(View::DESKTOP);
+fn undo_returns_to_the_users_run() {
+    let page = Page::open_paused(Device::DESKTOP);
     assert!(page.find("button", "Undo").is_disabled());
     page.find("button", "n2, …").focus();
     page.press("k");
@@ -56,30 +56,30 @@ fn undo_leads_back_to_ones_own_run() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn on_a_phone_undo_stays_in_sight() {
-    let page = Page::standing(View::PHONE);
+fn undo_stays_visible_on_a_phone() {
+    let page = Page::open_paused(Device::PHONE);
     page.click("button", "n2, …");
     page.click("button", "Crash");
     page.wait_for_text("n2 crashes");
     page.screenshot("phone-undo");
-    page.run("document.querySelector('.stage > .undo').click()");
+    page.run_js("document.querySelector('.stage > .undo').click()");
     page.wait_until("it is up again", |page| !is_down(page, "n2"));
-    assert!(page.find("button", "Undo").place()[2] >= 44.0);
+    assert!(page.find("button", "Undo").bounds()[2] >= 44.0);
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn settings_of_one_visit_are_one_branch() {
-    let page = Page::standing(View::DESKTOP);
+fn options_changed_in_one_dialog_create_one_branch() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Options");
     page.find("textbox", "backups…").focus();
-    page.run("document.activeElement.select()");
+    page.run_js("document.activeElement.select()");
     page.type_text("4");
     page.press("Enter");
     page.wait_for_text("Based on “");
     page.click("button", "Three zones…");
     page.wait_until("it is set", |page| {
-        page.run("return document.querySelector('.presets button:nth-child(2)').ariaPressed") == "true"
+        page.run_js("return document.querySelector('.presets button:nth-child(2)').ariaPressed") == "true"
     });
     page.press("Escape");
     page.find("button", "n5, …");

@@ -1,5 +1,5 @@
-//! A small service as people run them: clients ask a primary, which writes, tells its backups, waits for most of them
-//! and answers; heartbeats, patience and retries besides. Here to see how far a disturbance spreads.
+//! A minimal primary-backup service with heartbeats, timeouts and retries. It generates realistic traffic to measure how
+//! far a small change spreads.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,27 +10,32 @@ use sim::{
 };
 use text::{Inspect, Text};
 
-use super::stage::{ms, settings};
+use super::harness::{ms, settings};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Courier;
+pub struct PrimaryBackup;
 
-/// A client and its operation there.
+/// A client's index and its operation number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Inspect)]
 pub struct Operation(u16, u32);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum Letter {
-    Ask(Operation),
-    Copy(Operation),
-    Copied(Operation),
-    Done(Operation),
-    Beat,
+pub enum Message {
+    #[inspect(name = "Ask")]
+    Request(Operation),
+    #[inspect(name = "Copy")]
+    Replicate(Operation),
+    #[inspect(name = "Copied")]
+    Ack(Operation),
+    #[inspect(name = "Done")]
+    Response(Operation),
+    #[inspect(name = "Beat")]
+    Heartbeat,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Timer {
-    Beat,
+    Heartbeat,
     Suspect,
     Retry(Operation),
 }
@@ -39,7 +44,7 @@ pub enum Timer {
 pub struct Node {
     next: u32,
     waiting: BTreeMap<Operation, u32>,
-    /// Records on their way to disk, and who wants to hear of them.
+    /// Unsynced records: the record number, the node to acknowledge to, and the operation.
     writing: Vec<(u64, NodeId, Operation)>,
 }
 
@@ -57,8 +62,8 @@ impl fmt::Display for Operation {
     }
 }
 
-impl ProtocolTypes for Courier {
-    type Message = Letter;
+impl ProtocolTypes for PrimaryBackup {
+    type Message = Message;
     type Timer = Timer;
     type Record = Operation;
     type Input = Operation;
@@ -67,19 +72,19 @@ impl ProtocolTypes for Courier {
     type Response = Operation;
     const MESSAGES: &'static [&'static str] = &["Ask", "Copy", "Copied", "Done", "Beat"];
 
-    fn message_kind(message: &Letter) -> u8 {
+    fn message_kind(message: &Message) -> u8 {
         match message {
-            Letter::Ask(_) => 0,
-            Letter::Copy(_) => 1,
-            Letter::Copied(_) => 2,
-            Letter::Done(_) => 3,
-            Letter::Beat => 4,
+            Message::Request(_) => 0,
+            Message::Replicate(_) => 1,
+            Message::Ack(_) => 2,
+            Message::Response(_) => 3,
+            Message::Heartbeat => 4,
         }
     }
-    fn route(message: &Letter) -> Route {
+    fn route(message: &Message) -> Route {
         match message {
-            Letter::Copy(_) | Letter::Copied(_) => Route::Stream(0),
-            Letter::Ask(_) | Letter::Done(_) | Letter::Beat => Route::Datagram,
+            Message::Replicate(_) | Message::Ack(_) => Route::Stream(0),
+            Message::Request(_) | Message::Response(_) | Message::Heartbeat => Route::Datagram,
         }
     }
     fn timer_name(timer: &Timer) -> String {
@@ -87,15 +92,15 @@ impl ProtocolTypes for Courier {
     }
 }
 
-impl Courier {
-    fn ask(operation: Operation, ctx: &mut Context<'_, Courier>) {
-        ctx.send(PRIMARY, Letter::Ask(operation));
-        let patience = ms(40 + ctx.random("retry", 40));
-        ctx.set_timer(Timer::Retry(operation), patience);
+impl PrimaryBackup {
+    fn send_request(operation: Operation, ctx: &mut Context<'_, PrimaryBackup>) {
+        ctx.send(PRIMARY, Message::Request(operation));
+        let timeout = ms(40 + ctx.random("retry", 40));
+        ctx.set_timer(Timer::Retry(operation), timeout);
     }
 }
 
-impl Protocol for Courier {
+impl Protocol for PrimaryBackup {
     const NAME: &'static str = "courier";
     const TITLE: &'static str = "Courier";
     const SUMMARY: &'static str = "A primary, backups and clients.";
@@ -131,7 +136,7 @@ impl Protocol for Courier {
 
     fn boot(_: BootInfo<'_, Self>, _: &u64, ctx: &mut Context<'_, Self>) -> Node {
         match ctx.me() {
-            PRIMARY => ctx.set_timer(Timer::Beat, ms(20)),
+            PRIMARY => ctx.set_timer(Timer::Heartbeat, ms(20)),
             NodeId(..SERVERS) => {
                 ctx.connect(PRIMARY, 0);
                 ctx.set_timer(Timer::Suspect, ms(200));
@@ -145,40 +150,40 @@ impl Protocol for Courier {
         match event {
             Event::Input(operation) => {
                 node.waiting.insert(operation, 0);
-                Courier::ask(operation, ctx);
+                PrimaryBackup::send_request(operation, ctx);
             }
-            Event::Message { from, body: body @ (Letter::Ask(operation) | Letter::Copy(operation)) } => {
+            Event::Message { from, body: body @ (Message::Request(operation) | Message::Replicate(operation)) } => {
                 let number = ctx.write(operation);
                 ctx.sync(0);
                 node.writing.push((number, from, operation));
-                if let Letter::Ask(_) = body {
+                if let Message::Request(_) = body {
                     node.waiting.insert(operation, 1);
-                    ctx.broadcast(backups(), Letter::Copy(operation));
+                    ctx.broadcast(backups(), Message::Replicate(operation));
                 }
             }
             Event::Durable { upto, .. } => {
                 let durable = node.writing.iter().filter(|(number, ..)| *number <= upto);
                 for (_, from, operation) in durable.filter(|_| ctx.me() != PRIMARY).cloned().collect::<Vec<_>>() {
-                    ctx.send(from, Letter::Copied(operation));
+                    ctx.send(from, Message::Ack(operation));
                 }
                 node.writing.retain(|(number, ..)| *number > upto);
             }
-            Event::Message { body: Letter::Copied(operation), .. } => {
+            Event::Message { body: Message::Ack(operation), .. } => {
                 let copies = node.waiting.entry(operation).or_default();
                 *copies += 1;
                 if *copies == u32::from(SERVERS / 2 + 1) {
-                    ctx.send(NodeId(operation.0), Letter::Done(operation));
+                    ctx.send(NodeId(operation.0), Message::Response(operation));
                 }
             }
-            Event::Message { body: Letter::Done(operation), .. } => {
+            Event::Message { body: Message::Response(operation), .. } => {
                 node.waiting.remove(&operation);
                 ctx.cancel_timer(Timer::Retry(operation));
             }
-            Event::Message { body: Letter::Beat, .. } => ctx.set_timer(Timer::Suspect, ms(200)),
-            Event::Timer(Timer::Retry(operation)) => Courier::ask(operation, ctx),
-            Event::Timer(Timer::Beat) => {
-                ctx.broadcast(backups(), Letter::Beat);
-                ctx.set_timer(Timer::Beat, ms(20));
+            Event::Message { body: Message::Heartbeat, .. } => ctx.set_timer(Timer::Suspect, ms(200)),
+            Event::Timer(Timer::Retry(operation)) => PrimaryBackup::send_request(operation, ctx),
+            Event::Timer(Timer::Heartbeat) => {
+                ctx.broadcast(backups(), Message::Heartbeat);
+                ctx.set_timer(Timer::Heartbeat, ms(20));
             }
             Event::Timer(Timer::Suspect) | Event::Disconnected { .. } => {
                 if ctx.me() != PRIMARY {
@@ -200,9 +205,9 @@ impl Protocol for Courier {
     }
 }
 
-/// A message that was sent: when, between whom, what, and when it arrived, if it did.
+/// A message with its send time and, unless it was lost, its arrival time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Posted {
+pub struct SentMessage {
     pub sent: Time,
     pub from: NodeId,
     pub to: NodeId,
@@ -211,30 +216,30 @@ pub struct Posted {
 }
 
 #[derive(Default)]
-struct PostOffice(BTreeMap<PacketId, Posted>);
+struct MessageLog(BTreeMap<PacketId, SentMessage>);
 
-impl Observer<Courier> for PostOffice {
+impl Observer<PrimaryBackup> for MessageLog {
     const READS_NOTES: bool = false;
-    fn observe(&mut self, entry: TraceEntry<'_, Courier>) {
+    fn observe(&mut self, entry: TraceEntry<'_, PrimaryBackup>) {
         match entry.event {
-            TraceEvent::Sent { packet_id: flight, to, body } => {
-                let posted =
-                    Posted { sent: entry.time, from: entry.node, to, body: format!("{body:?}"), arrived: None };
-                self.0.insert(flight, posted);
+            TraceEvent::Sent { packet_id: packet, to, body } => {
+                let message =
+                    SentMessage { sent: entry.time, from: entry.node, to, body: format!("{body:?}"), arrived: None };
+                self.0.insert(packet, message);
             }
-            TraceEvent::Delivered { packet_id: flight, .. } => {
-                self.0.get_mut(&flight).expect("sent before").arrived = Some(entry.time);
+            TraceEvent::Delivered { packet_id: packet, .. } => {
+                self.0.get_mut(&packet).expect("sent before").arrived = Some(entry.time);
             }
             _ => {}
         }
     }
 }
 
-/// Everything that was sent in eight seconds of work, with one operation more and some faults.
-pub fn post(loss: &str, extra: Option<Time>, faults: &[(Time, Fault)]) -> Vec<Posted> {
-    let mut office = PostOffice::default();
-    let mut world: World<Courier> = World::new(&settings::<Courier>(&[("loss", loss)]), &mut office);
-    let mut plan: Vec<(Time, Action<Courier>)> =
+/// Returns all messages of an eight-second workload, with an optional extra operation and the given faults.
+pub fn sent_messages(loss: &str, extra: Option<Time>, faults: &[(Time, Fault)]) -> Vec<SentMessage> {
+    let mut log = MessageLog::default();
+    let mut world: World<PrimaryBackup> = World::new(&settings::<PrimaryBackup>(&[("loss", loss)]), &mut log);
+    let mut plan: Vec<(Time, Action<PrimaryBackup>)> =
         faults.iter().map(|(at, fault)| (*at, Action::Fault(fault.clone()))).collect();
     for client in SERVERS..SERVERS + CLIENTS {
         let offer = |turn: u32| Action::Input { node: NodeId(client), input: Operation(client, turn) };
@@ -246,10 +251,10 @@ pub fn post(loss: &str, extra: Option<Time>, faults: &[(Time, Fault)]) -> Vec<Po
     for (at, action) in plan {
         while world.next_event_time().is_some_and(|time| time <= at) {
             let due = world.pop_event().expect("something is due");
-            world.apply(due, &mut office).expect("it has an effect");
+            world.apply(due, &mut log).expect("it has an effect");
         }
         world.advance_to(at);
-        world.apply(action, &mut office).expect("it has an effect");
+        world.apply(action, &mut log).expect("it has an effect");
     }
-    office.0.into_values().collect()
+    log.0.into_values().collect()
 }

@@ -1,4 +1,4 @@
-//! The run as beats and silences: golden tables for recorded runs, and the pace that follows from nothing else.
+//! Auto pace: golden tables of bursts and idle periods, and limits on their screen time.
 
 use engine::pacing::Pacing;
 use engine::play::Playback;
@@ -11,7 +11,7 @@ use sim::{Span, Time};
 use worker_api::PaceSegment;
 use worker_api::frame::Position;
 
-const TOLD: [(&str, &str); 5] = [
+const GOLDEN_SCENARIOS: [(&str, &str); 5] = [
     ("zab", "opening"),
     ("zab", "minority_partition"),
     ("replication", "two_primaries"),
@@ -25,7 +25,7 @@ fn played(system: &str, name: &str) -> Playback {
     catalogue::play(&Script::parse(text).expect("reads"), RecordOptions::default()).expect("plays")
 }
 
-fn stretches(played: &Playback) -> Vec<PaceSegment> {
+fn segments(played: &Playback) -> Vec<PaceSegment> {
     played.engine.timeline_data().pacing.segments(played.end.time)
 }
 
@@ -33,62 +33,62 @@ fn timeline(played: &Playback) -> Timeline {
     Timeline::new(played.system.start(&played.settings, RecordOptions::default()), played.schedule.clone())
 }
 
-/// Every stretch with its length there and here, and where the whole stands by its end.
+/// Lists each segment with its start, simulated duration, screen time and cumulative screen time.
 fn table(played: &Playback) -> String {
     let mut text = format!("{:>12} {:>12} {:>9} {:>9}\n", "from", "lasts", "on screen", "by then");
     let (mut from, mut screen) = (Time::ZERO, 0);
-    for stretch in stretches(played) {
-        screen += u64::from(stretch.screen_ms);
-        let lasts = stretch.until.since(from).to_string();
-        let here = format!("{:.2} s", f64::from(stretch.screen_ms) / 1e3);
-        let what = match (stretch.is_burst, stretch.is_idle) {
+    for segment in segments(played) {
+        screen += u64::from(segment.screen_ms);
+        let duration = segment.until.since(from).to_string();
+        let here = format!("{:.2} s", f64::from(segment.screen_ms) / 1e3);
+        let kind = match (segment.is_burst, segment.is_idle) {
             (true, _) => "beat",
             (_, true) => "silence",
             _ => "",
         };
         let line = format!(
-            "{:>12} {lasts:>12} {here:>9} {:>9} {what}",
+            "{:>12} {duration:>12} {here:>9} {:>9} {kind}",
             from.to_string(),
             format!("{:.1} s", screen as f64 / 1e3)
         );
         text.push_str(line.trim_end());
         text.push('\n');
-        from = stretch.until;
+        from = segment.until;
     }
     text
 }
 
 #[test]
-fn beats_and_silences_of_recorded_runs() {
-    for (system, name) in TOLD {
+fn bursts_and_idle_periods_match_the_golden_tables() {
+    for (system, name) in GOLDEN_SCENARIOS {
         let path = format!("{}/tests/data/stories/{system}-{name}.txt", env!("CARGO_MANIFEST_DIR"));
         expect_file![path].assert_eq(&table(&played(system, name)));
     }
 }
 
-/// Wherever one comes from, and whatever was seen before: the pace is that of the recorded run.
+/// The pace depends only on the position, not on how the playhead got there.
 #[test]
-fn seeking_recording_and_playing_go_at_one_pace() {
-    for (system, name) in TOLD {
+fn the_pace_after_a_seek_equals_the_recorded_pace() {
+    for (system, name) in GOLDEN_SCENARIOS {
         let played = played(system, name);
         let mut run = timeline(&played);
         let mut from = Time::ZERO;
-        let all = stretches(&played);
-        // The last stretch may go on behind the end of the script.
+        let all = segments(&played);
+        // The last segment may extend beyond the end of the script.
         let whole = &all[..all.len().saturating_sub(2)];
-        for stretch in whole.iter().rev().step_by(1 + whole.len() / 60).chain(&whole[..whole.len().min(20)]) {
+        for segment in whole.iter().rev().step_by(1 + whole.len() / 60).chain(&whole[..whole.len().min(20)]) {
             let began =
-                whole.iter().rev().find(|other| other.until < stretch.until).map_or(Time::ZERO, |other| other.until);
+                whole.iter().rev().find(|other| other.until < segment.until).map_or(Time::ZERO, |other| other.until);
             for part in [0, 1, 2] {
-                from = Time(began.0 + stretch.until.since(began).0 * part / 3);
+                from = Time(began.0 + segment.until.since(began).0 * part / 3);
                 run.seek(Position { time: from, seq: u32::MAX }, u64::MAX);
                 let alone = pace(&run, &Pacing::default(), Time::ZERO);
                 let known = pace(&run, &played.engine.timeline_data().pacing, Time(played.end.time.0 - 1));
                 assert_eq!(alone, known, "{system}/{name} at {from}");
-                assert_eq!(alone.until, stretch.until, "{system}/{name} at {from}");
+                assert_eq!(alone.until, segment.until, "{system}/{name} at {from}");
                 assert_eq!(
                     (alone.is_burst, alone.is_idle),
-                    (stretch.is_burst, stretch.is_idle),
+                    (segment.is_burst, segment.is_idle),
                     "{system}/{name} at {from}"
                 );
             }
@@ -98,34 +98,34 @@ fn seeking_recording_and_playing_go_at_one_pace() {
 }
 
 #[test]
-fn no_scenario_stands_still() {
+fn no_segment_takes_too_much_screen_time() {
     for system in catalogue::SYSTEMS {
         for (name, _) in system.scenarios() {
             let mut from = Time::ZERO;
-            for stretch in stretches(&played(system.name(), name)).iter().take(2_000) {
-                let lasts = stretch.until.since(from);
-                // Where calls flow something moves all the time, at twice the speed of life.
-                let flows = !stretch.is_burst && !stretch.is_idle && lasts >= Span::millis(100);
-                let longest = match (stretch.is_burst, flows) {
+            for segment in segments(&played(system.name(), name)).iter().take(2_000) {
+                let duration = segment.until.since(from);
+                // Segments with aggregate traffic are always animated, and play at twice real time.
+                let has_traffic = !segment.is_burst && !segment.is_idle && duration >= Span::millis(100);
+                let longest = match (segment.is_burst, has_traffic) {
                     (true, _) => 14_000,
-                    (_, true) => lasts.0 / 2_000,
+                    (_, true) => duration.0 / 2_000,
                     _ => 1_800,
                 };
-                assert!(u64::from(stretch.screen_ms) <= longest, "{}/{name}: {stretch:?}", system.name());
-                from = stretch.until;
+                assert!(u64::from(segment.screen_ms) <= longest, "{}/{name}: {segment:?}", system.name());
+                from = segment.until;
             }
         }
     }
 }
 
-/// Time-outs of seconds and elections of milliseconds are both watchable without touching a control.
+/// Timeouts of seconds and elections of milliseconds are both watchable without changing the speed.
 #[test]
 fn nothing_takes_too_long_to_watch() {
-    for (system, name) in TOLD {
+    for (system, name) in GOLDEN_SCENARIOS {
         let played = played(system, name);
-        for stretch in stretches(&played) {
-            let longest = if stretch.is_burst { 14_000 } else { 1_800 };
-            assert!(stretch.screen_ms <= longest, "{system}/{name}: {stretch:?}");
+        for segment in segments(&played) {
+            let longest = if segment.is_burst { 14_000 } else { 1_800 };
+            assert!(segment.screen_ms <= longest, "{system}/{name}: {segment:?}");
         }
     }
     let opening = played("zab", "opening");

@@ -1,11 +1,11 @@
-//! Conditions of a run: distance, clients, options; each change is a branch, says so, and can be undone.
+//! The Options dialog, the scenario menu and other controls. Each change of an option is a branch that can be undone.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_distance_is_a_branch_that_can_be_undone() {
-    let page = Page::standing(View::DESKTOP);
+fn a_latency_preset_creates_a_branch_that_can_be_undone() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Options");
     page.screenshot("setup");
     page.click("button", "Three continents…");
@@ -23,20 +23,22 @@ fn a_distance_is_a_branch_that_can_be_undone() {
     });
 }
 
-/// A run that plays is seen anew many times while somebody types.
+/// A playing run renders many times between two key presses.
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn what_is_typed_while_the_run_plays_stays_until_it_is_given() {
-    let page = Page::standing(View::DESKTOP);
+fn typed_text_survives_rendering_until_submitted() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Play");
     page.click("button", "Options");
     let seed = || page.find("textbox", "seed");
     seed().focus();
-    page.run("document.activeElement.select()");
+    page.run_js("document.activeElement.select()");
     for letter in ["4", "2"] {
         page.type_text(letter);
-        let at = page.run("return document.querySelector('.clock').textContent");
-        page.wait_until("time goes on", |page| page.run("return document.querySelector('.clock').textContent") != at);
+        let at = page.run_js("return document.querySelector('.clock').textContent");
+        page.wait_until("time goes on", |page| {
+            page.run_js("return document.querySelector('.clock').textContent") != at
+        });
         std::thread::sleep(std::time::Duration::from_millis(400));
     }
     assert_eq!(seed().value(), "42");
@@ -48,28 +50,28 @@ fn what_is_typed_while_the_run_plays_stays_until_it_is_given() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn another_system_is_two_clicks_away_and_so_is_another_language() {
-    let page = Page::standing(View::DESKTOP);
+    let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Scenarios");
-    page.run("[...document.querySelectorAll('.menu summary')].find((s) => s.innerText.includes('Zab')).click()");
+    page.run_js("[...document.querySelectorAll('.menu summary')].find((s) => s.innerText.includes('Zab')).click()");
     page.screenshot("menu");
     page.click("button", "Leader election in a five-server ZooKeeper ensemble…");
     page.wait_until("five servers are there", |page| page.has("button", "n5, …"));
     page.click("button", "中文");
     page.wait_for_text("场景");
-    assert_eq!(page.run("return document.documentElement.lang"), "zh-Hans");
+    assert_eq!(page.run_js("return document.documentElement.lang"), "zh-Hans");
     page.click("button", "English");
     page.find("button", "Scenarios");
 }
 
-/// Typed letter by letter: what it finds must not take the field away.
+/// The query is typed one key at a time, so the field must survive each change of the results.
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_scenario_is_found_by_words() {
-    let page = Page::standing(View::DESKTOP);
+fn a_scenario_is_found_by_search() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Scenarios");
     page.find("searchbox", "Search scenarios").focus();
     let shown = |page: &Page| {
-        page.run(
+        page.run_js(
             "return [...document.querySelectorAll('.menu details[open] b')].map((title) => title.textContent).join()",
         )
     };
@@ -77,7 +79,7 @@ fn a_scenario_is_found_by_words() {
     page.wait_until("others are gone", |page| !shown(page).to_string().contains("two primaries"));
     page.type_text("knows no such words");
     page.wait_for_text("No matching scenarios.");
-    page.run("document.activeElement.value = ''");
+    page.run_js("document.activeElement.value = ''");
     page.type_text("two primaries");
     page.wait_until("the best match is first", |page| {
         shown(page).as_str().is_some_and(|all| all.starts_with("Split brain: two"))
@@ -92,8 +94,8 @@ fn a_scenario_is_found_by_words() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn clients_are_told_what_to_ask_for() {
-    let page = Page::standing(View::DESKTOP);
+fn a_workload_is_applied_to_the_clients() {
+    let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Options");
     page.choose("Operations…", "reads");
     page.choose("Interval per client", "500ms");
@@ -108,8 +110,8 @@ fn clients_are_told_what_to_ask_for() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_node_is_copied_as_text_even_without_a_clipboard() {
-    let page = Page::standing(View::DESKTOP);
-    page.run("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
+    let page = Page::open_paused(Device::DESKTOP);
+    page.run_js("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
     page.click("button", "n1, …");
     page.click("button", "Copy state as text");
     let text = page.find("textbox", "Copy state as text").value();
@@ -123,11 +125,11 @@ fn a_node_is_copied_as_text_even_without_a_clipboard() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_sheet_of_a_phone_opens_by_its_handle() {
-    let page = Page::open(View::PHONE).patient(40);
+    let page = Page::open(Device::PHONE).with_timeout_secs(40);
     page.wait_until("n1 leads", |page| page.has("button", "n1, primary…"));
-    // What the run is about lies over it at first.
+    // The intro covers the handle at first.
     page.click("button", "Close");
-    let top = |page: &Page| page.find("button", "Details").place()[1];
+    let top = |page: &Page| page.find("button", "Details").bounds()[1];
     let rest = top(&page);
     let (x, y) = page.find("button", "Details").centre();
     page.swipe(&[(x, y), (x, y - 60), (x, y - 110)]);
@@ -137,5 +139,5 @@ fn the_sheet_of_a_phone_opens_by_its_handle() {
     page.screenshot("phone-sheet");
     page.click("button", "Details");
     page.wait_until("at rest", |page| (rest - top(page)).abs() < 2.0);
-    page.fits();
+    page.assert_fits_width();
 }

@@ -1,14 +1,14 @@
-//! The words of `page` do what they say, tried on a few controls of our own.
+//! Tests of the harness itself, on a page of simple controls.
 
 use std::cell::RefCell;
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
-/// A page with one of each, that writes down what happens to it.
+/// Replaces the page by one control of each kind, and a log of their events.
 fn page_of_controls() -> Page {
-    let page = Page::open(View::DESKTOP);
+    let page = Page::open(Device::DESKTOP);
     page.find("heading", "Netsplit");
-    page.run(
+    page.run_js(
         "document.body.innerHTML = `
             <button id=go>Go</button> <button disabled>Stop</button> <button aria-label='Split the net'>✂</button>
             <label>Seed <input id=seed value=1></label> <button hidden>Hidden</button>
@@ -31,7 +31,7 @@ fn page_of_controls() -> Page {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn things_are_found_by_role_and_name() {
+fn elements_are_found_by_role_and_name() {
     let page = page_of_controls();
     let names: Vec<String> = page.all("button").into_iter().map(|button| button.name).collect();
     assert_eq!(names, ["Go", "Stop", "Split the net", "n1, leading"]);
@@ -39,17 +39,17 @@ fn things_are_found_by_role_and_name() {
     assert!(!page.find("button", "Go").is_disabled());
     assert_eq!(page.find("button", "Split the net").text(), "✂");
     assert_eq!(page.find("button", "n1, leading").attribute("tabindex").as_deref(), Some("0"));
-    assert_eq!(page.find("button", "n1, …").place()[2], 40.0);
+    assert_eq!(page.find("button", "n1, …").bounds()[2], 40.0);
     assert!(!page.has("button", "n1") && !page.has("button", "n2, …"));
     assert!(!page.has("button", "Hidden") && page.has("textbox", "Seed"));
-    assert!(page.nameless().is_empty());
-    page.run("document.getElementById('go').textContent = ''");
-    assert_eq!(page.nameless(), ["button"]);
+    assert!(page.unnamed_controls().is_empty());
+    page.run_js("document.getElementById('go').textContent = ''");
+    assert_eq!(page.unnamed_controls(), ["button"]);
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn hands_on_mouse_and_keyboard() {
+fn mouse_and_keyboard_input_reach_the_page() {
     let page = page_of_controls();
     page.click("button", "Go");
     page.wait_for_text("went;");
@@ -64,7 +64,7 @@ fn hands_on_mouse_and_keyboard() {
     seed.focus();
     page.type_text("7");
     assert_eq!(seed.value(), "427");
-    page.run("document.getElementById('told').textContent = ''");
+    page.run_js("document.getElementById('told').textContent = ''");
     page.hover_at((150, 350));
     page.drag((150, 350), (250, 450));
     page.click_at((110, 310));
@@ -75,8 +75,8 @@ fn hands_on_mouse_and_keyboard() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_address_and_the_way_back() {
-    let page = Page::open_at(View::PROJECTOR, "?seed=1#zab/opening").patient(20);
+fn navigation_reload_and_back_work() {
+    let page = Page::open_at(Device::PROJECTOR, "?seed=1#zab/opening").with_timeout_secs(20);
     assert_eq!(page.address(), "?seed=1#zab/opening");
     page.go("index.html");
     page.reload();
@@ -88,18 +88,18 @@ fn the_address_and_the_way_back() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn complaints_of_the_page_are_heard() {
-    let mut page = Page::open(View::DESKTOP);
+fn console_errors_are_collected() {
+    let mut page = Page::open(Device::DESKTOP);
     page.find("heading", "Netsplit");
-    assert_eq!(page.complaints(), [""; 0]);
-    page.expect_complaints();
-    page.run("console.error('on purpose'); fetch('no-such-file'); new Image().src = 'http://127.0.0.1:1/elsewhere'");
-    page.run("new Worker('start.js', { type: 'module' })");
-    let heard = RefCell::new(String::new());
+    assert_eq!(page.console_errors(), [""; 0]);
+    page.expect_console_errors();
+    page.run_js("console.error('on purpose'); fetch('no-such-file'); new Image().src = 'http://127.0.0.1:1/elsewhere'");
+    page.run_js("new Worker('start.js', { type: 'module' })");
+    let errors = RefCell::new(String::new());
     page.wait_until("an error, a missing file, a breach of the policy and a failing worker are heard", |page| {
-        heard.borrow_mut().push_str(&page.complaints().join("\n"));
+        errors.borrow_mut().push_str(&page.console_errors().join("\n"));
         ["on purpose", "404", "Content Security Policy", "document is not defined"]
             .iter()
-            .all(|part| heard.borrow().contains(part))
+            .all(|part| errors.borrow().contains(part))
     });
 }

@@ -14,7 +14,7 @@ use crate::run::Overrides;
 use crate::terminal::{BAD, GOOD, print, progress_bar, spinner, styled};
 
 #[derive(Args)]
-pub struct ExploreArgs {
+pub struct ModelCheckArgs {
     /// The system, as shown by `netsplit list`
     system: String,
     #[command(flatten)]
@@ -64,8 +64,8 @@ enum Network {
     Set,
 }
 
-pub fn explore(args: &ExploreArgs) -> Result<ExitCode, BadInput> {
-    let bad = |problem| BadInput::of(&args.system, problem);
+pub fn model_check(args: &ModelCheckArgs) -> Result<ExitCode, BadInput> {
+    let bad = |diagnostic| BadInput::of(&args.system, diagnostic);
     let system = catalogue::find_model_checker(&args.system).map_err(bad)?;
     let network = args.network.map(|network| match network {
         Network::Fifo => ("delivery", "fifo"),
@@ -103,8 +103,8 @@ pub fn explore(args: &ExploreArgs) -> Result<ExitCode, BadInput> {
         let violations: Vec<_> = report
             .violations
             .iter()
-            .map(|found| {
-                json!({"property": found.property, "depth": found.depth, "says": found.message, "script": found.script})
+            .map(|counterexample| {
+                json!({"property": counterexample.property, "depth": counterexample.depth, "says": counterexample.message, "script": counterexample.script})
             })
             .collect();
         let summary = json!({
@@ -119,9 +119,10 @@ pub fn explore(args: &ExploreArgs) -> Result<ExitCode, BadInput> {
         if report.violations.is_empty() {
             print(&format!("{}\n", styled(GOOD, "no invariant violated")));
         }
-        for found in &report.violations {
-            let verdict = styled(BAD, format!("{} is violated at depth {}", found.property, found.depth));
-            print(&format!("\n{verdict}: {}\n\n{}", found.message, found.script));
+        for counterexample in &report.violations {
+            let verdict =
+                styled(BAD, format!("{} is violated at depth {}", counterexample.property, counterexample.depth));
+            print(&format!("\n{verdict}: {}\n\n{}", counterexample.message, counterexample.script));
         }
     }
     Ok(if report.violations.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })

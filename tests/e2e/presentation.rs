@@ -1,9 +1,9 @@
-//! Present mode, as a lecturer uses it: by the remote's keys, with no word of the future.
+//! Presentation mode: stepping with a clicker's keys, looping, and hiding the future.
 
-use crate::page::{Page, View};
+use crate::page::{Device, Page};
 
 fn presenting() -> Page {
-    let page = Page::open(View::PROJECTOR).patient(60);
+    let page = Page::open(Device::PROJECTOR).with_timeout_secs(60);
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     page.press("Space");
     page.press("p");
@@ -13,9 +13,9 @@ fn presenting() -> Page {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_lecture_goes_from_beat_to_beat() {
+fn page_keys_step_through_a_presentation() {
     let page = presenting();
-    page.fits();
+    page.assert_fits_width();
     page.screenshot("present");
     let before = page.clock();
     page.press("PageDown");
@@ -33,8 +33,8 @@ fn a_lecture_goes_from_beat_to_beat() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_story_has_an_end() {
-    let page = Page::open_at(View::PROJECTOR, "#replication/asynchronous_loses_on_failover").patient(60);
+fn stepping_stops_at_the_end_of_the_scenario() {
+    let page = Page::open_at(Device::PROJECTOR, "#replication/asynchronous_loses_on_failover").with_timeout_secs(60);
     page.find("button", "n1, …");
     page.press("End");
     page.wait_until("it is live", |page| page.has("button", "Pause"));
@@ -54,7 +54,7 @@ fn a_story_has_an_end() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_future_is_not_told() {
+fn the_future_is_hidden() {
     let page = presenting();
     page.press("p");
     page.press("End");
@@ -65,11 +65,11 @@ fn the_future_is_not_told() {
     page.wait_until("outside of present mode the marks are there", |page| page.text().contains("primary ready"));
     page.press("p");
     page.find("button", "Exit");
-    let bars = page.run("return document.querySelectorAll('.present-dock .leader').length");
+    let bars = page.run_js("return document.querySelectorAll('.present-dock .leader').length");
     assert_eq!(bars, 0, "who will lead is not told");
-    let labels = page.run("return document.querySelectorAll('.present-ruler span').length");
+    let labels = page.run_js("return document.querySelectorAll('.present-ruler span').length");
     assert!(labels.as_u64().is_some_and(|count| count <= 6), "{labels}");
-    let sizes = page.run(
+    let sizes = page.run_js(
         "return Math.min(...[...document.querySelectorAll('.presenting *')].filter((e) =>
             [...e.childNodes].some((n) => n.nodeType == 3 && n.textContent.trim()) && e.getClientRects().length &&
             !e.closest('.unseen, kbd, svg')).map((e) => parseFloat(getComputedStyle(e).fontSize)))",
@@ -79,7 +79,7 @@ fn the_future_is_not_told() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_range_loops_and_the_link_is_a_code() {
+fn a_range_loops_and_the_link_is_shown_as_a_qr_code() {
     let page = presenting();
     let first = page.clock();
     page.press("l");
@@ -93,6 +93,6 @@ fn a_range_loops_and_the_link_is_a_code() {
     page.press("l");
     page.press("q");
     page.find("image", "The link as a QR code");
-    page.wait_until("it is drawn", |page| page.run("return !!document.querySelector('.qr path[d^=M]')") == true);
+    page.wait_until("it is drawn", |page| page.run_js("return !!document.querySelector('.qr path[d^=M]')") == true);
     page.screenshot("present-qr");
 }

@@ -1,4 +1,4 @@
-//! A protocol without a will of its own: its nodes do what they are told, and remember what they perceive.
+//! A protocol whose nodes execute the test's commands and record their events.
 
 use std::fmt;
 
@@ -9,51 +9,50 @@ use sim::{
 use text::{Inspect, Text};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Puppet;
+pub struct Scripted;
 
-/// What a node is told to do. Peers are numbered from 1, as their names are.
+/// An instruction to a node. Peers are numbered from 1, like their names.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Order {
+pub enum Command {
     Connect(u16),
     Close(u16),
     KeepAlive(u16, Span),
     /// A small message over the connection.
-    Say(u16, u32),
-    /// A large one: its number, and bytes.
-    Ship(u16, u32, u32),
-    /// A datagram.
-    Toss(u16, u32),
-    Set(&'static str, Span),
-    Cancel(&'static str),
+    SendStream(u16, u32),
+    /// A large message over the connection: peer, number and size in bytes.
+    SendLarge(u16, u32, u32),
+    SendDatagram(u16, u32),
+    SetTimer(&'static str, Span),
+    CancelTimer(&'static str),
     Write(u8, u32),
     Sync(u8),
-    Draw(&'static str),
+    Sample(&'static str),
     Invoke,
-    /// Whenever this is perceived, do that.
-    On(Perceived, Vec<Order>),
+    /// Executes the commands whenever this event occurs.
+    On(Observed, Vec<Command>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Orders(pub Vec<Order>);
+pub struct Commands(pub Vec<Command>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum Perceived {
+pub enum Observed {
     Connected(u16),
-    Lost(u16, DisconnectReason),
+    Disconnected(u16, DisconnectReason),
     Word(u16, u32),
     Freight(u16, u32),
     Card(u16, u32),
     Fired(&'static str),
     Durable(u8, u64),
-    Drew(u64),
-    Numbered(u64),
+    Sampled(u64),
+    Written(u64),
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Node {
-    /// With the node's own clock.
-    pub diary: Vec<(Time, Perceived)>,
-    habits: Vec<(Perceived, Vec<Order>)>,
+    /// With times on the node's monotonic clock.
+    pub events: Vec<(Time, Observed)>,
+    triggers: Vec<(Observed, Vec<Command>)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -63,21 +62,21 @@ pub enum Message {
     Card(u32),
 }
 
-fn name(id: NodeId) -> u16 {
+fn node_number(id: NodeId) -> u16 {
     id.0 + 1
 }
 
-impl fmt::Display for Orders {
+impl fmt::Display for Commands {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{:?}", self.0)
     }
 }
 
-impl ProtocolTypes for Puppet {
+impl ProtocolTypes for Scripted {
     type Message = Message;
     type Timer = &'static str;
     type Record = (u8, u32);
-    type Input = Orders;
+    type Input = Commands;
     type Output = ();
     type Operation = u64;
     type Response = u64;
@@ -116,37 +115,37 @@ impl ProtocolTypes for Puppet {
 }
 
 impl Node {
-    fn obey(&mut self, orders: Vec<Order>, ctx: &mut Context<'_, Puppet>) {
-        for order in orders {
-            let peer = |name: u16| NodeId(name - 1);
-            match order {
-                Order::Connect(to) => ctx.connect(peer(to), 0),
-                Order::Close(to) => ctx.close(peer(to), 0),
-                Order::KeepAlive(to, after) => ctx.keep_alive(peer(to), 0, after),
-                Order::Say(to, number) => ctx.send(peer(to), Message::Word(number)),
-                Order::Ship(to, number, bytes) => ctx.send(peer(to), Message::Freight(number, bytes)),
-                Order::Toss(to, number) => ctx.send(peer(to), Message::Card(number)),
-                Order::Set(timer, after) => ctx.set_timer(timer, after),
-                Order::Cancel(timer) => ctx.cancel_timer(timer),
-                Order::Write(file, number) => {
-                    let numbered = ctx.write((file, number));
-                    self.diary.push((ctx.monotonic(), Perceived::Numbered(numbered)));
+    fn execute(&mut self, commands: Vec<Command>, ctx: &mut Context<'_, Scripted>) {
+        for command in commands {
+            let peer = |node_number: u16| NodeId(node_number - 1);
+            match command {
+                Command::Connect(to) => ctx.connect(peer(to), 0),
+                Command::Close(to) => ctx.close(peer(to), 0),
+                Command::KeepAlive(to, after) => ctx.keep_alive(peer(to), 0, after),
+                Command::SendStream(to, number) => ctx.send(peer(to), Message::Word(number)),
+                Command::SendLarge(to, number, bytes) => ctx.send(peer(to), Message::Freight(number, bytes)),
+                Command::SendDatagram(to, number) => ctx.send(peer(to), Message::Card(number)),
+                Command::SetTimer(timer, after) => ctx.set_timer(timer, after),
+                Command::CancelTimer(timer) => ctx.cancel_timer(timer),
+                Command::Write(file, number) => {
+                    let record_number = ctx.write((file, number));
+                    self.events.push((ctx.monotonic(), Observed::Written(record_number)));
                 }
-                Order::Sync(file) => ctx.sync(file),
-                Order::Draw(purpose) => {
-                    let drawn = ctx.random(purpose, 1_000_000);
-                    self.diary.push((ctx.monotonic(), Perceived::Drew(drawn)));
+                Command::Sync(file) => ctx.sync(file),
+                Command::Sample(purpose) => {
+                    let sampled = ctx.random(purpose, 1_000_000);
+                    self.events.push((ctx.monotonic(), Observed::Sampled(sampled)));
                 }
-                Order::Invoke => {
+                Command::Invoke => {
                     ctx.invoke(0);
                 }
-                Order::On(cue, then) => self.habits.push((cue, then)),
+                Command::On(trigger, then) => self.triggers.push((trigger, then)),
             }
         }
     }
 }
 
-impl Protocol for Puppet {
+impl Protocol for Scripted {
     const NAME: &'static str = "puppet";
     const TITLE: &'static str = "Puppets";
     const SUMMARY: &'static str = "Nodes that do what they are told.";
@@ -206,28 +205,28 @@ impl Protocol for Puppet {
         let mut node = Node::default();
         let (nodes, eager) = *setup.config;
         if eager {
-            let later = name(ctx.me()) + 1..=nodes;
-            node.obey(later.map(Order::Connect).collect(), ctx);
+            let later = node_number(ctx.me()) + 1..=nodes;
+            node.execute(later.map(Command::Connect).collect(), ctx);
         }
         node
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
-        let perceived = match event {
-            Event::Input(Orders(orders)) => return node.obey(orders, ctx),
-            Event::Message { from, body: Message::Word(number) } => Perceived::Word(name(from), number),
-            Event::Message { from, body: Message::Freight(number, _) } => Perceived::Freight(name(from), number),
-            Event::Message { from, body: Message::Card(number) } => Perceived::Card(name(from), number),
-            Event::Timer(timer) => Perceived::Fired(timer),
-            Event::Durable { file, upto } => Perceived::Durable(file, upto),
-            Event::Connected { peer, .. } => Perceived::Connected(name(peer)),
-            Event::Disconnected { peer, reason: why, .. } => Perceived::Lost(name(peer), why),
+        let observed = match event {
+            Event::Input(Commands(commands)) => return node.execute(commands, ctx),
+            Event::Message { from, body: Message::Word(number) } => Observed::Word(node_number(from), number),
+            Event::Message { from, body: Message::Freight(number, _) } => Observed::Freight(node_number(from), number),
+            Event::Message { from, body: Message::Card(number) } => Observed::Card(node_number(from), number),
+            Event::Timer(timer) => Observed::Fired(timer),
+            Event::Durable { file, upto } => Observed::Durable(file, upto),
+            Event::Connected { peer, .. } => Observed::Connected(node_number(peer)),
+            Event::Disconnected { peer, reason, .. } => Observed::Disconnected(node_number(peer), reason),
         };
-        ctx.note("perceived {0}", [NoteArg::from(format!("{perceived:?}"))]);
-        node.diary.push((ctx.monotonic(), perceived.clone()));
-        let habits: Vec<_> = node.habits.iter().filter(|(cue, _)| *cue == perceived).cloned().collect();
-        for (_, orders) in habits {
-            node.obey(orders, ctx);
+        ctx.note("perceived {0}", [NoteArg::from(format!("{observed:?}"))]);
+        node.events.push((ctx.monotonic(), observed.clone()));
+        let triggers: Vec<_> = node.triggers.iter().filter(|(trigger, _)| *trigger == observed).cloned().collect();
+        for (_, commands) in triggers {
+            node.execute(commands, ctx);
         }
     }
 
@@ -235,11 +234,11 @@ impl Protocol for Puppet {
         stable.push(*record);
     }
 
-    fn parse_input(text: &str) -> Result<Orders, Text> {
+    fn parse_input(text: &str) -> Result<Commands, Text> {
         Err(format!("a puppet takes no words: {text}").into())
     }
 
-    fn workload(_kind: &str, _client: NodeId, _ordinal: u64, _bits: u64) -> Option<Orders> {
+    fn workload(_kind: &str, _client: NodeId, _ordinal: u64, _bits: u64) -> Option<Commands> {
         None
     }
 }
