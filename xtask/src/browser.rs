@@ -6,6 +6,8 @@ use std::{
     process::Command,
 };
 
+use anyhow::{Context as _, anyhow};
+
 use crate::{
     install::find_on_path,
     run::{TaskResult, output_of, run},
@@ -28,13 +30,12 @@ pub fn chromium() -> TaskResult<PathBuf> {
         pair = find_installed();
     }
     let Some((browser, driver)) = pair else {
-        return Err(
+        return Err(anyhow!(
             "the browser tests need Chromium or Chrome, and the chromedriver of the same version, on the PATH \
              (Debian: `apt-get install chromium chromium-driver`; Fedora: `dnf install chromium chromedriver`; \
              macOS: `brew install --cask google-chrome chromedriver`; CHROMEDRIVER may name a driver elsewhere), \
              or leave them out with `cargo xtask test --fast`"
-                .into(),
-        );
+        ));
     };
     if let (Some(one), Some(other)) = (major_version(&browser), major_version(&driver))
         && one != other
@@ -66,7 +67,7 @@ pub fn firefox() -> TaskResult<PathBuf> {
             println!("{reason}");
         }
     }
-    browser().ok_or("no firefox or firefox-esr on the PATH")?;
+    browser().context("no firefox or firefox-esr on the PATH")?;
     geckodriver()
 }
 
@@ -88,7 +89,7 @@ fn apt_install(packages: &[&str]) -> TaskResult {
     let apt = |args: &[&str]| run(Command::new("apt-get").args(args).env("DEBIAN_FRONTEND", "noninteractive"));
     apt(&["update", "-qq"])?;
     apt(&[&["install", "-y", "-qq", "--no-install-recommends"], packages].concat())
-        .map_err(|error| format!("{error}; install {} by hand", packages.join(" and ")))
+        .map_err(|error| anyhow!("{error}; install {} by hand", packages.join(" and ")))
 }
 
 fn major_version(program: &Path) -> Option<u32> {

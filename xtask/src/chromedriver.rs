@@ -9,6 +9,8 @@ use std::{
     time::Duration,
 };
 
+use anyhow::anyhow;
+
 use crate::run::{TaskResult, io_error};
 
 /// A running chromedriver on loopback. Dropping it closes its browsers too.
@@ -33,7 +35,7 @@ impl Chromedriver {
                 None => drop(process.wait()),
             }
         }
-        Err(format!("{} did not start", program.display()))
+        Err(anyhow!("{} did not start", program.display()))
     }
 
     /// Returns when the browsers have quit and their profiles are deleted.

@@ -2,6 +2,8 @@
 
 use std::process::Command;
 
+use anyhow::{Context as _, anyhow};
+
 use crate::{
     Args, root,
     run::{TaskResult, run},
@@ -14,7 +16,7 @@ const DEFAULT_RUNS: u32 = 8;
 pub fn conformance(mut args: Args) -> TaskResult {
     let record = args.flag("--record");
     let runs = match args.value("--runs")? {
-        Some(runs) => runs.parse().ok().filter(|runs| *runs > 0).ok_or("--runs needs a positive integer")?,
+        Some(runs) => runs.parse().ok().filter(|runs| *runs > 0).context("--runs needs a positive integer")?,
         None => DEFAULT_RUNS,
     };
     let product = args.positional();
@@ -22,10 +24,10 @@ pub fn conformance(mut args: Args) -> TaskResult {
     let products = match product.as_deref() {
         None => PRODUCTS.to_vec(),
         Some(product) if PRODUCTS.contains(&product) => vec![product],
-        Some(other) => return Err(format!("unknown product `{other}`; expected one of {}", PRODUCTS.join(", "))),
+        Some(other) => return Err(anyhow!("unknown product `{other}`; expected one of {}", PRODUCTS.join(", "))),
     };
     if !cfg!(target_os = "linux") {
-        return Err("the conformance experiments need Linux".into());
+        return Err(anyhow!("the conformance experiments need Linux"));
     }
 
     let results = if record { root().join("tests/data/conformance") } else { target().join("conformance") };

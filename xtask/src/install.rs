@@ -9,6 +9,8 @@ use std::{
     process::Command,
 };
 
+use anyhow::{Context as _, anyhow};
+
 use crate::run::{TaskResult, output_of, run};
 
 /// One way to get a tool.
@@ -68,7 +70,7 @@ impl Tool {
                 Err(reason) => println!("{reason}"),
             }
         }
-        Err(format!("{package} {version} could not be installed; put `{}` on the PATH", self.program))
+        Err(anyhow!("{package} {version} could not be installed; put `{}` on the PATH", self.program))
     }
 
     /// A description and the command that installs from `source`; `None` if this machine lacks the installer.
@@ -121,10 +123,10 @@ pub fn fill_cache(home: &Path, works: impl Fn() -> bool, fill: impl FnOnce(&Path
         return Ok(());
     }
     let lock = sibling(home, "lock");
-    let lock = fs::File::create(&lock).map_err(|error| format!("{}: {error}", lock.display()))?;
+    let lock = fs::File::create(&lock).map_err(|error| anyhow!("{}: {error}", lock.display()))?;
     if lock.try_lock().is_err() {
         println!("waiting for another process that is filling {}", home.display());
-        lock.lock().map_err(|error| format!("lock of {}: {error}", home.display()))?;
+        lock.lock().map_err(|error| anyhow!("lock of {}: {error}", home.display()))?;
     }
     if works() {
         return Ok(());
@@ -132,10 +134,10 @@ pub fn fill_cache(home: &Path, works: impl Fn() -> bool, fill: impl FnOnce(&Path
     let partial = sibling(home, "partial");
     let _ = fs::remove_dir_all(&partial);
     let _ = fs::remove_dir_all(home);
-    fs::create_dir_all(&partial).map_err(|error| format!("{}: {error}", partial.display()))?;
+    fs::create_dir_all(&partial).map_err(|error| anyhow!("{}: {error}", partial.display()))?;
     fill(&partial)?;
-    fs::rename(&partial, home).map_err(|error| format!("{}: {error}", home.display()))?;
-    if works() { Ok(()) } else { Err(format!("{} was filled, but its tool does not run", home.display())) }
+    fs::rename(&partial, home).map_err(|error| anyhow!("{}: {error}", home.display()))?;
+    if works() { Ok(()) } else { Err(anyhow!("{} was filled, but its tool does not run", home.display())) }
 }
 
 /// `with_extension` would take the last number of a version for an extension.
@@ -149,9 +151,9 @@ pub fn cache_dir() -> TaskResult<PathBuf> {
     let base = folder("XDG_CACHE_HOME")
         .or_else(|| folder("LOCALAPPDATA"))
         .or_else(|| folder("HOME").map(|home| home.join(".cache")))
-        .ok_or("neither XDG_CACHE_HOME nor HOME is set: where should the tools go?")?;
+        .context("neither XDG_CACHE_HOME nor HOME is set: where should the tools go?")?;
     let tools = base.join("netsplit").join("tools");
-    fs::create_dir_all(&tools).map_err(|error| format!("{}: {error}", tools.display()))?;
+    fs::create_dir_all(&tools).map_err(|error| anyhow!("{}: {error}", tools.display()))?;
     Ok(tools)
 }
 

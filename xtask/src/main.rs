@@ -1,5 +1,6 @@
 //! `cargo xtask COMMAND`: builds, serves, tests and packages Netsplit. See `docs/building.md`.
 
+mod background;
 mod bench;
 mod browser;
 mod chromedriver;
@@ -16,10 +17,12 @@ mod tools;
 
 use std::{env, path::PathBuf, process::ExitCode};
 
+use anyhow::anyhow;
+
 use run::TaskResult;
 
 const HELP: &str = "\
-cargo xtask <verb>
+cargo xtask <command>
 
   serve    install missing tools, then run `trunk serve`
              --port <n>        instead of 8080
@@ -27,7 +30,7 @@ cargo xtask <verb>
   build    build the size-optimised static site in dist/
              --quick           one worker and no link-time optimisation: larger, but built sooner
              --into <folder>   instead of dist/
-  test     format, clippy, native tests, tests in Chromium, end-to-end tests of the page that trunk builds
+  test     format, clippy, rustdoc, native tests, tests in Chromium, end-to-end tests of the page that trunk builds
              --fast            skip everything that needs a browser
              --all             also Firefox, the size-optimised site and long fuzzing
   e2e      build the page with trunk, then run the end-to-end tests
@@ -79,12 +82,12 @@ fn main() -> ExitCode {
             print!("{HELP}");
             Ok(())
         }
-        other => Err(format!("no verb `{other}`; `cargo xtask help` lists them")),
+        other => Err(anyhow!("unknown command `{other}`; `cargo xtask help` lists them")),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
-            eprintln!("xtask: {reason}");
+            eprintln!("xtask: {reason:#}");
             ExitCode::FAILURE
         }
     }
@@ -128,7 +131,7 @@ impl Args {
         if let Some((_, value)) = arg.split_once('=') {
             return Ok(Some(value.to_string()));
         }
-        if at < self.0.len() { Ok(Some(self.0.remove(at))) } else { Err(format!("{name} wants a value")) }
+        if at < self.0.len() { Ok(Some(self.0.remove(at))) } else { Err(anyhow!("{name} needs a value")) }
     }
 
     pub fn positional(&mut self) -> Option<String> {
@@ -139,7 +142,7 @@ impl Args {
     pub fn finish(&self) -> TaskResult {
         match self.0.first() {
             None => Ok(()),
-            Some(arg) => Err(format!("`{arg}` is not understood here; `cargo xtask help` lists what is")),
+            Some(arg) => Err(anyhow!("`{arg}` is an unknown argument; see `cargo xtask help`")),
         }
     }
 }
@@ -151,12 +154,12 @@ mod tests {
     #[test]
     fn arguments_are_consumed_one_by_one() {
         let mut args = Args(["--port", "81", "--open", "rest"].map(String::from).to_vec());
-        assert_eq!(args.value("--port"), Ok(Some("81".into())));
+        assert_eq!(args.value("--port").unwrap().as_deref(), Some("81"));
         assert!(args.flag("--open") && !args.flag("--open"));
         assert!(args.finish().is_err());
         assert_eq!(args.positional().as_deref(), Some("rest"));
-        assert_eq!(args.finish(), Ok(()));
+        assert!(args.finish().is_ok());
         assert!(Args(vec!["--port".into()]).value("--port").is_err());
-        assert_eq!(Args(vec!["--port=82".into()]).value("--port"), Ok(Some("82".into())));
+        assert_eq!(Args(vec!["--port=82".into()]).value("--port").unwrap().as_deref(), Some("82"));
     }
 }

@@ -2,6 +2,7 @@
 
 use std::{env, fs, path::Path, process::Command};
 
+use anyhow::Context as _;
 use flate2::{Compression, write::GzEncoder};
 
 use crate::{
@@ -22,7 +23,7 @@ pub fn package(args: Args) -> TaskResult {
 
     let program = format!("netsplit{}", env::consts::EXE_SUFFIX);
     let built = target().join("release").join(&program);
-    let version = output_of(&built, &["--version"]).ok_or("the program does not start")?;
+    let version = output_of(&built, &["--version"]).context("the program does not start")?;
     let rustc = output_of("rustc", &["-vV"]).unwrap_or_default();
     let host = rustc.lines().find_map(|line| line.strip_prefix("host: ")).unwrap_or(env::consts::ARCH);
     let name = format!("{}-{host}", version.replace(' ', "-"));

@@ -3,20 +3,32 @@
 use std::{
     env,
     path::Path,
-    process::{Command, Stdio},
+    process::{Child, Command, Stdio},
 };
 
-/// Everything here fails with one sentence for the person at the terminal.
-pub type TaskResult<T = ()> = Result<T, String>;
+use anyhow::{Context as _, anyhow, ensure};
+
+pub type TaskResult<T = ()> = anyhow::Result<T>;
 
 /// Runs a command with inherited output. A non-zero exit code is an error.
 pub fn run(command: &mut Command) -> TaskResult {
+    let mut process = spawn(command)?;
+    wait(&mut process, command)
+}
+
+pub fn spawn(command: &mut Command) -> TaskResult<Child> {
     // CI builds once, so incremental compilation only costs time.
     if env::var_os("CI").is_some() {
         command.env("CARGO_INCREMENTAL", "0");
     }
-    let status = command.status().map_err(|error| format!("could not start `{}`: {error}", command_line(command)))?;
-    if status.success() { Ok(()) } else { Err(format!("`{}` ended with {status}", command_line(command))) }
+    command.spawn().with_context(|| format!("could not start `{}`", command_line(command)))
+}
+
+/// Waits for the process that `command` started. A non-zero exit code is an error.
+pub fn wait(process: &mut Child, command: &Command) -> TaskResult {
+    let status = process.wait()?;
+    ensure!(status.success(), "`{}` ended with {status}", command_line(command));
+    Ok(())
 }
 
 /// Returns a program's trimmed standard output, or `None` if it fails.
@@ -25,8 +37,8 @@ pub fn output_of(program: impl AsRef<std::ffi::OsStr>, args: &[&str]) -> Option<
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_string())
 }
 
-pub fn io_error(path: &Path, error: &std::io::Error) -> String {
-    format!("{}: {error}", path.display())
+pub fn io_error(path: &Path, error: &std::io::Error) -> anyhow::Error {
+    anyhow!("{}: {error}", path.display())
 }
 
 pub fn command_line(command: &Command) -> String {

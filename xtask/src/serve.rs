@@ -2,6 +2,8 @@
 
 use std::net::TcpStream;
 
+use anyhow::anyhow;
+
 use crate::{
     Args,
     run::{TaskResult, run},
@@ -10,13 +12,13 @@ use crate::{
 
 pub fn serve(mut args: Args) -> TaskResult {
     let port = match args.value("--port")? {
-        Some(port) => port.parse::<u16>().map_err(|_| format!("`{port}` is no port"))?,
+        Some(port) => port.parse::<u16>().map_err(|_| anyhow!("`{port}` is not a port number"))?,
         None => 8080,
     };
     let open = args.flag("--open");
     args.finish()?;
     if TcpStream::connect(("127.0.0.1", port)).is_ok() {
-        return Err(format!("port {port} is taken; try --port <another>"));
+        return Err(anyhow!("port {port} is taken; try --port <another>"));
     }
     let mut trunk = tools::ensure_trunk()?.trunk("serve");
     trunk.args(["--port", &port.to_string()]).args(open.then_some("--open"));

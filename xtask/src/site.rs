@@ -6,6 +6,8 @@ use std::{
     thread,
 };
 
+use anyhow::anyhow;
+
 use crate::{
     Args,
     files::{content_hash, list_dir, read, recreate_dir, rename, write},
@@ -27,7 +29,7 @@ const EXPORT_FILES: &str = "export_files";
 pub fn build(mut args: Args) -> TaskResult {
     let is_quick = args.flag("--quick");
     let into = args.value("--into")?.map_or_else(|| Ok(root().join("dist")), std::path::absolute);
-    let into = into.map_err(|error| format!("--into: {error}"))?;
+    let into = into.map_err(|error| anyhow!("--into: {error}"))?;
     args.finish()?;
     let tools = tools::ensure_trunk()?;
     if is_quick { quick(&tools, &into) } else { published(&tools, &into) }?;
@@ -117,6 +119,6 @@ fn shrink(wasm_opt: &Path, files: &[PathBuf]) -> TaskResult {
     thread::scope(|scope| {
         let other = scope.spawn(|| second.iter().try_for_each(shrink_one));
         first.iter().try_for_each(shrink_one)?;
-        other.join().map_err(|_| "a thread panicked".to_owned())?
+        other.join().map_err(|_| anyhow!("a thread panicked"))?
     })
 }

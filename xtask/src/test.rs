@@ -1,14 +1,19 @@
-//! `cargo xtask test`, `e2e` and `shots`. The checks that fail soonest run first.
+//! `cargo xtask test`, `e2e` and `shots`.
 
 use std::{
     ffi::OsStr,
     path::{Path, PathBuf},
     process::Command,
+    thread,
     time::Instant,
 };
 
+use anyhow::{Context as _, anyhow};
+
 use crate::{
-    Args, browser,
+    Args,
+    background::Background,
+    browser,
     chromedriver::Chromedriver,
     root,
     run::{TaskResult, run},
@@ -42,6 +47,8 @@ pub fn test(mut args: Args) -> TaskResult {
         tools::ensure_component(&["fmt", "--version"], "rustfmt")?;
         tools::ensure_component(&["clippy", "--version"], "clippy")
     })?;
+    // Installing mostly waits for the network, so it runs while the native code compiles.
+    let browser_tools = (!fast).then(|| thread::spawn(install_browser_tools));
     steps.step("format", || {
         cargo(&["fmt", "--all", "--check"])?;
         cargo(&["fmt", "--manifest-path", BASELINES, "-p", "baselines", "-p", "conformance", "--check"])
@@ -50,20 +57,29 @@ pub fn test(mut args: Args) -> TaskResult {
         cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])?;
         cargo(&["clippy", "--manifest-path", BASELINES, "--all-targets", "--", "-D", "warnings"])
     })?;
-    steps.step("native tests", || {
-        cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
-        let mut tests = Command::new("cargo");
-        run(tests.arg("test").args(TESTED_PACKAGES).current_dir(root()).envs(all.then_some((LONG_FUZZING, "1"))))
+    steps.step("rustdoc", || {
+        let mut doc = Command::new("cargo");
+        doc.args(["doc", "--workspace", "--lib", "--no-deps"]).env("RUSTDOCFLAGS", "-D warnings");
+        run(doc.current_dir(root()))
     })?;
-    if fast {
+    steps.step("native build", || {
+        cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
+        run(native_tests(all).arg("--no-run"))
+    })?;
+    let Some(browser_tools) = browser_tools else {
+        steps.step("native tests", || run(&mut native_tests(all)))?;
         steps.end("; the browser tests were skipped");
         return Ok(());
-    }
+    };
 
-    let (tools, chromedriver) = steps.step("browser tools", || Ok((tools::ensure_trunk()?, browser::chromium()?)))?;
+    let (tools, chromedriver) =
+        steps.step("browser tools", || browser_tools.join().expect("installing does not panic"))?;
+    // The browser steps leave the processor idle for a fifth of their time. The native tests use it.
+    let native = Background::start(native_tests(all), &target().join("native-tests.log"))?;
     steps.step("trunk build", || site::development(&tools, &development_site()))?;
     steps.step("tests in Chromium", || in_browser(&tools, "CHROMEDRIVER", &chromedriver, "dev", &[]))?;
     steps.step("end-to-end tests", || end_to_end(&chromedriver, &development_site(), &e2e_filters(false)))?;
+    steps.step("rest of the native tests", || native.finish())?;
     let mut ending = String::new();
     if all {
         match browser::firefox() {
@@ -77,6 +93,19 @@ pub fn test(mut args: Args) -> TaskResult {
     }
     steps.end(&ending);
     Ok(())
+}
+
+fn native_tests(long_fuzzing: bool) -> Command {
+    let mut tests = Command::new("cargo");
+    tests.arg("test").args(TESTED_PACKAGES).current_dir(root()).envs(long_fuzzing.then_some((LONG_FUZZING, "1")));
+    tests
+}
+
+/// Returns the tools for trunk, and the path of chromedriver.
+fn install_browser_tools() -> TaskResult<(Tools, PathBuf)> {
+    let chromedriver = browser::chromium()?;
+    tools::axe()?;
+    Ok((tools::ensure_trunk()?, chromedriver))
 }
 
 /// Runs only the end-to-end tests.
@@ -135,7 +164,7 @@ fn cargo(args: &[&str]) -> TaskResult {
 
 /// wasm-bindgen's runner takes the driver that is named, and its settings from webdriver.json.
 pub fn in_browser(tools: &Tools, variable: &str, driver: &Path, profile: &str, filter: &[&str]) -> TaskResult {
-    let runner = tools.find("wasm-bindgen-test-runner").ok_or("wasm-bindgen came without its test runner")?;
+    let runner = tools.find("wasm-bindgen-test-runner").context("wasm-bindgen came without its test runner")?;
     let mut tests = Command::new("cargo");
     tests.args(["test", "--target", WASM_TARGET, "--package", "browser", "--profile", profile]).args(filter);
     tests.current_dir(root());
@@ -176,7 +205,7 @@ impl Steps {
     fn step<T>(&mut self, name: &str, work: impl FnOnce() -> TaskResult<T>) -> TaskResult<T> {
         println!("\n== {name}");
         let started = Instant::now();
-        let outcome = work().map_err(|error| format!("step \"{name}\" failed: {error}"))?;
+        let outcome = work().map_err(|error| anyhow!("step \"{name}\" failed: {error:#}"))?;
         self.done += 1;
         println!("== {name}: {:.1} s", started.elapsed().as_secs_f64());
         Ok(outcome)

@@ -2,6 +2,8 @@
 
 use std::{env, ffi::OsString, fs, path::PathBuf, process::Command};
 
+use anyhow::{Context as _, anyhow};
+
 use crate::{
     files::read,
     install::{Source, Tool, cache_dir, executable, fill_cache, find_on_path, npm_install},
@@ -67,7 +69,7 @@ pub fn ensure_trunk() -> TaskResult<Tools> {
     let wasm_bindgen = Tool {
         program: "wasm-bindgen",
         package: "wasm-bindgen-cli",
-        version: locked_version(&lock, "wasm-bindgen").ok_or("Cargo.lock has no wasm-bindgen")?,
+        version: locked_version(&lock, "wasm-bindgen").context("Cargo.lock has no wasm-bindgen")?,
         // It runs after every edit, so it is worth optimising.
         sources: &[Source::Binstall, Source::Cargo { flags: &[], opt_level: "1" }],
     };
@@ -93,7 +95,7 @@ pub fn geckodriver() -> TaskResult<PathBuf> {
 
 fn path_of(tool: &Tool) -> TaskResult<PathBuf> {
     let tools = Tools { folders: tool.install()?.into_iter().collect() };
-    tools.find(tool.program).ok_or_else(|| format!("{} was not found after its installation", tool.program))
+    tools.find(tool.program).ok_or_else(|| anyhow!("{} was not found after its installation", tool.program))
 }
 
 /// Returns the path of axe-core's script, which the end-to-end tests check accessibility with.
@@ -104,7 +106,7 @@ pub fn axe() -> TaskResult<PathBuf> {
     fill_cache(
         &home,
         || script.is_file(),
-        |partial| run(&mut npm_install("axe-core", AXE_VERSION, partial).ok_or(missing)?),
+        |partial| run(&mut npm_install("axe-core", AXE_VERSION, partial).context(missing)?),
     )?;
     Ok(script)
 }
@@ -116,7 +118,7 @@ pub fn ensure_component(probe: &[&str], name: &str) -> TaskResult {
     }
     println!("installing {name} with rustup");
     run(Command::new("rustup").args(["component", "add", name]))
-        .map_err(|error| format!("{error}; install {name} for this toolchain by hand"))
+        .map_err(|error| anyhow!("{error}; install {name} for this toolchain by hand"))
 }
 
 pub fn ensure_wasm_target() -> TaskResult {
@@ -126,7 +128,7 @@ pub fn ensure_wasm_target() -> TaskResult {
     }
     println!("installing the {WASM_TARGET} target with rustup (half a minute)");
     run(Command::new("rustup").args(["target", "add", WASM_TARGET]))
-        .map_err(|error| format!("{error}; install the {WASM_TARGET} target for this toolchain by hand"))
+        .map_err(|error| anyhow!("{error}; install the {WASM_TARGET} target for this toolchain by hand"))
 }
 
 fn locked_version(lock: &str, package: &str) -> Option<String> {
