@@ -1,16 +1,19 @@
 //! Embeds scenario scripts in the binary. Their transcripts are left out; only tests read those, from the files.
 
-/// Expands to the part of a scenario file before its transcript.
+/// Builds [`Controls::SCENARIOS`](crate::Controls::SCENARIOS) from names. Each is a file `scenarios/NAME.txt` next to the
+/// calling crate's manifest.
 #[macro_export]
-macro_rules! scenario {
-    ($path:literal) => {{
-        const FILE: &str = include_str!($path);
-        const SCRIPT: [u8; $crate::scenario::script_len(FILE)] = $crate::scenario::prefix(FILE);
-        match std::str::from_utf8(&SCRIPT) {
-            Ok(text) => text,
-            Err(_) => FILE,
-        }
-    }};
+macro_rules! scenarios {
+    ($($name:literal),* $(,)?) => {
+        &[$(($name, {
+            const FILE: &str = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/scenarios/", $name, ".txt"));
+            const SCRIPT: [u8; $crate::scenario::script_len(FILE)] = $crate::scenario::prefix(FILE);
+            match std::str::from_utf8(&SCRIPT) {
+                Ok(script) => script,
+                Err(_) => FILE,
+            }
+        })),*]
+    };
 }
 
 /// Returns the length of a scenario file before the line `---`.

@@ -62,6 +62,11 @@ pub struct Bank {
     cells: LiteMap<Account, AccountState>,
 }
 
+/// A withdrawal would make a balance negative.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("there is not enough money")]
+pub struct InsufficientFunds;
+
 impl Bank {
     pub fn state(&self, account: Account) -> AccountState {
         self.cells.get(&account).copied().unwrap_or(AccountState { balance: INITIAL_BALANCE, version: 0 })
@@ -71,12 +76,12 @@ impl Bank {
     ///
     /// # Errors
     /// The balance would become negative.
-    pub fn plan(&self, account: Account, step: Step) -> Result<Option<Change>, &'static str> {
+    pub fn plan(&self, account: Account, step: Step) -> Result<Option<Change>, InsufficientFunds> {
         let AccountState { balance, version } = self.state(account);
         let (after, moves) = match step {
             Step::Get => return Ok(None),
             Step::Set(value) => (value, false),
-            Step::Add(amount) if balance + amount < 0 => return Err("there is not enough money"),
+            Step::Add(amount) if balance + amount < 0 => return Err(InsufficientFunds),
             Step::Add(amount) => (balance + amount, true),
         };
         let new_state = AccountState { balance: after, version: version + 1 };

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use text::Inspect;
 
 use super::clock::Clock;
+use super::embed::Embeds;
 use super::id::NodeId;
 use super::protocol::{Protocol, ProtocolTypes};
 use super::random::{self, KeyedRng};
@@ -78,18 +79,6 @@ pub struct Context<'a, K: ProtocolTypes> {
     effects: Vec<Effect<K>>,
     file_base: u8,
     channel_base: u8,
-}
-
-/// Implemented by a parent protocol that runs the protocol `C` inside its nodes; see [`Context::embed`].
-pub trait Embeds<C: ProtocolTypes>: ProtocolTypes {
-    /// The offsets added to the child's file and channel numbers.
-    const FILE_BASE: u8 = 0;
-    const CHANNEL_BASE: u8 = 0;
-    fn wrap_message(child: C::Message) -> Self::Message;
-    fn wrap_timer(child: C::Timer) -> Self::Timer;
-    fn wrap_record(child: C::Record) -> Self::Record;
-    fn wrap_operation(child: C::Operation) -> Self::Operation;
-    fn wrap_response(child: C::Response) -> Self::Response;
 }
 
 impl<'a, K: ProtocolTypes> Context<'a, K> {

@@ -81,7 +81,7 @@ pub trait Protocol: ProtocolTypes {
     /// One sentence for the menu.
     const SUMMARY: &'static str;
     /// An example input that any client accepts, for error hints: `put x 1`.
-    const SAMPLE_INPUT: &'static str;
+    const SAMPLE_INPUT: &'static str = "";
 
     /// Distinguishes the nodes of the roster at boot, such as server and client.
     type Role: StateValue + Copy;
@@ -94,10 +94,12 @@ pub trait Protocol: ProtocolTypes {
     /// Bounded history variables for properties that a single state cannot decide. Nodes cannot read them.
     type Ghost: StateValue + Default;
 
-    fn options() -> &'static [OptionSpec];
-    fn seeded_bugs() -> &'static [SeededBug];
-    fn milestones() -> &'static [Milestone];
-    fn properties() -> &'static [Property<Self>];
+    /// The system's own options, cluster size first. [`NETWORK_OPTIONS`](crate::NETWORK_OPTIONS) are added to them.
+    const OPTIONS: &'static [OptionSpec] = &[];
+    const SEEDED_BUGS: &'static [SeededBug] = &[];
+    /// Every milestone that a node passes to [`Context::mark`].
+    const MILESTONES: &'static [Milestone] = &[];
+    const PROPERTIES: &'static [Property<Self>] = &[];
 
     /// Checks the constraints between options. Scripts, links and the page report the error; the fuzzer avoids such settings.
     ///
@@ -148,9 +150,11 @@ pub trait Protocol: ProtocolTypes {
         None
     }
     /// Generates a client's `ordinal`-th input in the workload `kind` from 64 uniform random bits.
-    fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Self::Input>;
+    fn workload(_kind: &str, _client: NodeId, _ordinal: u64, _bits: u64) -> Option<Self::Input> {
+        None
+    }
     /// The name and description of each workload.
-    const WORKLOADS: &'static [(&'static str, &'static str)];
+    const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
 
     /// Updates the ghost state. Called for every trace event.
     fn observe(_ghost: &mut Self::Ghost, _observation: Observation<'_, Self>) {}
@@ -198,6 +202,40 @@ pub struct Property<P: Protocol> {
     pub expectation: Expectation,
     pub check: fn(&World<P>) -> PropertyResult,
 }
+
+impl<P: Protocol> Property<P> {
+    /// Declares an invariant.
+    pub const fn always(name: &'static str, description: &'static str, check: fn(&World<P>) -> PropertyResult) -> Self {
+        Property { name, description, expectation: Expectation::Always, check }
+    }
+
+    /// Declares a property that must hold in at least one state.
+    pub const fn sometimes(
+        name: &'static str,
+        description: &'static str,
+        check: fn(&World<P>) -> PropertyResult,
+    ) -> Self {
+        Property { name, description, expectation: Expectation::Sometimes, check }
+    }
+
+    /// Declares a liveness property.
+    pub const fn eventually(
+        name: &'static str,
+        description: &'static str,
+        check: fn(&World<P>) -> PropertyResult,
+    ) -> Self {
+        Property { name, description, expectation: Expectation::Eventually, check }
+    }
+}
+
+// Deriving these would require `P: Copy`.
+impl<P: Protocol> Clone for Property<P> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<P: Protocol> Copy for Property<P> {}
 
 /// The result of checking a [`Property`] in one state.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use text::{Text, text};
 
+use super::protocol::Protocol;
 use super::time::Span;
 
 /// The declaration of an option.
@@ -56,8 +57,9 @@ pub enum OptionRange {
     Choice(&'static [&'static str]),
 }
 
-/// Why a product refuses to start with a configuration whose options are each within their range.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// An option's value is out of range, or the product would refuse to start with it.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{reason}")]
 pub struct InvalidSetting {
     /// The name of the option that the error points at.
     pub option: &'static str,
@@ -163,6 +165,22 @@ impl Settings {
         settings
     }
 
+    /// Returns a protocol's defaults with the given `(name, value)` overrides. For tests and benchmarks.
+    ///
+    /// # Errors
+    /// A value is outside its option's range.
+    ///
+    /// # Panics
+    /// An option does not exist.
+    pub fn with_options<P: Protocol>(options: &[(&str, &str)]) -> Result<Settings, InvalidSetting> {
+        let mut settings = Settings::defaults(P::OPTIONS);
+        for (name, value) in options {
+            let spec = P::OPTIONS.iter().chain(NETWORK_OPTIONS).find(|spec| spec.name == *name);
+            settings.set(spec.unwrap_or_else(|| panic!("there is no option `{name}`")), value)?;
+        }
+        Ok(settings)
+    }
+
     /// Returns the settings of an embedded protocol: its defaults, overridden by this system's options. `names` has pairs of
     /// the child's and the parent's option name. The child's range must include the parent's.
     pub fn for_child(&self, child_options: &[OptionSpec], names: &[(&str, &str)]) -> Settings {
@@ -179,9 +197,9 @@ impl Settings {
     ///
     /// # Errors
     /// The value is outside the option's range.
-    pub fn set(&mut self, spec: &OptionSpec, value: &str) -> Result<(), Text> {
+    pub fn set(&mut self, spec: &OptionSpec, value: &str) -> Result<(), InvalidSetting> {
         let value = spec.range.normalize(value);
-        check_value(spec, &value)?;
+        check_value(spec, &value).map_err(|reason| InvalidSetting { option: spec.name, reason })?;
         self.values.insert(spec.name, value);
         Ok(())
     }

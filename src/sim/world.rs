@@ -52,7 +52,8 @@ pub(super) struct Failpoint {
 }
 
 /// The reason why an action changed nothing.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0}")]
 pub struct NoEffect(pub Text);
 
 impl<P: Protocol> World<P> {

@@ -1,0 +1,53 @@
+//! The cluster view (the stage): nodes, messages and groups.
+
+use serde::{Deserialize, Serialize};
+use sim::{NodeId, Protocol, World};
+use text::Text;
+
+use crate::{Epoch, LegendLine, MembershipMatrix, MessageView, NodeView};
+
+/// How a system's nodes and messages appear on the stage.
+pub trait ClusterView: Protocol {
+    /// The role names that selectors such as `crash primary` accept.
+    const ROLES: &'static [&'static str];
+    /// Whether the system has a leader. If not, time without one is not reported.
+    const HAS_LEADER: bool = true;
+    /// How the leader is chosen, as a clause.
+    const ELECTION_RULE: &'static str = "";
+
+    /// Describes a node. While it is down, the view is derived from its disk.
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView;
+
+    /// Describes a message in flight.
+    fn message_view(world: &World<Self>, from: NodeId, body: &Self::Message) -> MessageView;
+
+    /// Explains the shapes and fills that [`ClusterView::message_view`] uses.
+    fn legend() -> Vec<LegendLine>;
+
+    /// Returns the current leader by the system's own criterion, with its epoch.
+    fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        None
+    }
+
+    /// Returns the sets of nodes to highlight, such as the sides of a partition.
+    fn node_groups(_world: &World<Self>) -> Vec<NodeGroup> {
+        Vec::new()
+    }
+
+    /// Returns each member's view of the others, in systems with a membership protocol.
+    fn membership(_world: &World<Self>) -> MembershipMatrix {
+        MembershipMatrix::default()
+    }
+}
+
+/// A highlighted set of nodes, such as one side of a partition or the participants in doubt.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeGroup {
+    pub members: Vec<NodeId>,
+    /// The group's voters and all voters, if the system has quorums: 3 of 5.
+    pub share: Option<(u32, u32)>,
+    /// `quorum`, `in doubt`
+    pub label: Text,
+    /// Whether the group can make progress. If so, it is tinted and has a bold outline.
+    pub can_progress: bool,
+}

@@ -1,0 +1,17 @@
+//! Hints for the fuzzer.
+
+use sim::Settings;
+
+/// Selects the optional faults and the settings that the fuzzer uses.
+pub trait FuzzHints {
+    /// Whether the fuzzer injects `stop`. Turning it on changes the run of every seed.
+    const FUZZ_STOP: bool = false;
+    /// Whether the fuzzer injects `forget`. Healing does not restore those connections, so the liveness properties must
+    /// hold by the system's own timeouts and keepalives.
+    const FUZZ_FORGET: bool = false;
+
+    /// Whether the properties are meant to hold with these settings. The fuzzer skips those that violate them by design.
+    fn is_fuzzable(_settings: &Settings) -> bool {
+        true
+    }
+}

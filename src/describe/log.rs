@@ -1,0 +1,65 @@
+//! The view of a replicated log.
+
+use std::fmt::Display;
+
+use serde::{Deserialize, Serialize};
+use text::Text;
+
+use crate::Epoch;
+
+const MAX_LOG_CELLS: u64 = 16;
+
+/// The tail of a log, drawn as cells with pointers.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogView {
+    /// The number of entries before the first cell.
+    pub offset: u64,
+    /// The label of the snapshot that replaces those entries; empty if there is none to show.
+    pub snapshot: String,
+    pub cells: Vec<LogCell>,
+    pub pointers: Vec<LogPointer>,
+    /// The labels of the pointers that are before the first cell.
+    pub lagging: Vec<String>,
+}
+
+impl LogView {
+    /// Builds the tail of a log whose last index is `last` and which is compacted through `base`. `cells` returns the cells
+    /// after a given index.
+    pub fn tail(
+        last: u64,
+        base: u64,
+        snapshot_label: impl Display,
+        cells: impl FnOnce(u64) -> Vec<LogCell>,
+    ) -> LogView {
+        let offset = last.saturating_sub(MAX_LOG_CELLS).max(base);
+        let snapshot = if offset > 0 && offset == base { snapshot_label.to_string() } else { String::new() };
+        LogView { offset, snapshot, cells: cells(offset), ..LogView::default() }
+    }
+}
+
+/// One log entry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogCell {
+    pub label: String,
+    pub title: Text,
+    pub epoch: Option<Epoch>,
+    pub state: CellState,
+}
+
+/// How far an entry has progressed. Volatile entries are dashed, committed ones filled, and applied ones underlined.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum CellState {
+    Volatile,
+    Durable,
+    Committed,
+    Applied,
+    Truncated,
+}
+
+/// A marker at a log cell, such as a follower's match index.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogPointer {
+    /// The index into [`LogView::cells`].
+    pub cell: u32,
+    pub label: Text,
+}

@@ -1,0 +1,216 @@
+//! The view of one node.
+
+use serde::{Deserialize, Serialize};
+use sim::{NodeId, Protocol, Span, Time, World};
+use text::Text;
+
+use crate::{Badge, BelievedLock, CallStream, Load, LockQueueView, LogView, ResourceLog};
+
+/// The displayed state of one node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeView {
+    /// The role in a word or two: `primary`, `backup of n1`.
+    pub label: Text,
+    /// A short second line below the label: `SNAP 40 %`, `votes n5`.
+    pub detail: Text,
+    /// The first word of the role, for selectors such as `crash primary`.
+    pub role: String,
+    pub role_style: RoleStyle,
+    /// Epoch, term or promotion number, with its letter: `e4`.
+    pub epoch: Option<Epoch>,
+    /// Whether a higher epoch exists elsewhere.
+    pub has_stale_epoch: bool,
+    /// At most two timers, drawn as shrinking arcs.
+    pub gauges: Vec<Gauge>,
+    /// The last and the committed log position, formatted like the log's cell labels.
+    pub last: Option<String>,
+    pub committed: Option<String>,
+    pub log: Option<LogView>,
+    /// The log's title, if the log is also shown next to the node on the stage: `revisions`.
+    pub log_title: Option<Text>,
+    /// The remaining time of a client's session, by its own clock.
+    pub session: Option<Gauge>,
+    /// The replicated tree or map, in display order. Shown next to the stage.
+    pub tree: Vec<TreeEntry>,
+    /// Its positions in the replicated log, for conditions in scripts.
+    pub progress: Vec<LogProgress>,
+    /// Label and value, for the inspector.
+    pub rows: Vec<Row>,
+    /// Quorums that it is collecting, such as votes or the acknowledgements of an entry.
+    pub tallies: Vec<Tally>,
+    /// The program listing of each thread.
+    pub threads: Vec<ThreadView>,
+    /// Its current vote in an election where votes are broadcast, drawn as a needle. The first tally is its vote count.
+    pub vote_for: Option<NodeId>,
+    /// Its vote or replication state per peer, drawn on the outline in that peer's direction.
+    pub peers: Vec<(NodeId, PeerStatus)>,
+    /// The locks that it manages, with their holders and waiters.
+    pub queues: Vec<LockQueueView>,
+    /// The locks that it believes it holds.
+    pub beliefs: Vec<BelievedLock>,
+    pub resource_log: Option<ResourceLog>,
+    pub badge: Option<Badge>,
+    /// Its utilization, in systems that model load.
+    pub load: Option<Load>,
+    /// Its outgoing request flows, when requests are too frequent to draw individually.
+    pub call_streams: Vec<CallStream>,
+}
+
+impl NodeView {
+    /// Creates a view whose label is the name of its role.
+    pub fn of_role(role: &'static str) -> NodeView {
+        NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
+    }
+
+    /// Whether the node takes part in an election. If so, its first tally is the vote count.
+    pub fn is_voting(&self) -> bool {
+        self.vote_for.is_some() || self.peers.iter().any(|(_, status)| matches!(status, PeerStatus::Vote(_)))
+    }
+}
+
+/// The protocol-independent style of a node's role, which determines its outline.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RoleStyle {
+    /// A single outline.
+    #[default]
+    Follower,
+    /// A double outline and a filled crown. Drawn as `UnconfirmedLeader` unless the system reports it as the leader.
+    Leader,
+    /// A hollow crown: only the node itself believes that it leads.
+    UnconfirmedLeader,
+    /// A dotted outline: in an election.
+    Looking,
+    /// A thin outline and an eye.
+    Observer,
+    /// Catching up: a partial outline that shows the progress in percent.
+    Joining(u8),
+}
+
+/// A node's view of one peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PeerStatus {
+    /// The node requested this peer's vote.
+    Vote(Vote),
+    /// The node replicates its log to this peer.
+    Replication(ReplicationState),
+}
+
+/// The state of replication to a follower, like etcd's `tracker.StateType`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ReplicationState {
+    /// One message at a time, until the match index is found.
+    Probe,
+    /// Pipelined, without waiting for responses.
+    Replicate,
+    /// A snapshot is being sent.
+    Snapshot,
+}
+
+/// An epoch, term or promotion number. Everything that belongs to it is drawn in one colour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Epoch {
+    pub kind: EpochKind,
+    pub number: u64,
+}
+
+/// The protocol's name for its epochs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum EpochKind {
+    Epoch,
+    Term,
+    Promotion,
+}
+
+impl EpochKind {
+    /// Returns the prefix of the number, as in `e4`.
+    pub fn letter(self) -> char {
+        match self {
+            EpochKind::Epoch => 'e',
+            EpochKind::Term => 't',
+            EpochKind::Promotion => 'p',
+        }
+    }
+}
+
+/// How far a node has taken its log through one stage, such as `applied` up to 8.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogProgress {
+    pub stage: String,
+    pub upto: u64,
+}
+
+/// A labelled value in the inspector.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Row {
+    pub label: Text,
+    pub value: Text,
+}
+
+impl Row {
+    pub fn new(label: impl Into<Text>, value: impl Into<Text>) -> Row {
+        Row { label: label.into(), value: value.into() }
+    }
+}
+
+/// A thread's program listing and program counter.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ThreadView {
+    /// Its name: `t1`.
+    pub title: String,
+    /// Its state in a few words: `sleeps: t2 has a`.
+    pub state: Text,
+    pub lines: Vec<String>,
+    /// The index of the next line, from 0; `None` if it has none to run.
+    pub current: Option<u32>,
+}
+
+/// One entry of a tree or a map.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TreeEntry {
+    /// The number of levels below the root.
+    pub depth: u32,
+    pub name: String,
+    pub value: String,
+    /// The session or lease that owns the entry; `gauge` is its remaining time.
+    pub owner: Option<Text>,
+    pub gauge: Option<Gauge>,
+    /// The clients that watch the entry.
+    pub watchers: Vec<String>,
+}
+
+/// A timer that was set for `span` and fires at `ends_at`, both in world time.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Gauge {
+    pub label: Text,
+    pub ends_at: Time,
+    pub span: Span,
+}
+
+/// Returns gauges for the first two pending timers of a node that have a label.
+pub fn gauges<P: Protocol>(
+    world: &World<P>,
+    id: NodeId,
+    label: impl Fn(&P::Timer) -> Option<&'static str>,
+) -> Vec<Gauge> {
+    let timers = world.host(id).timers();
+    let gauges = timers.filter_map(|(timer, pending)| {
+        Some(Gauge { label: label(timer)?.into(), ends_at: pending.fires_at, span: pending.span })
+    });
+    gauges.take(2).collect()
+}
+
+/// The progress towards a quorum: `3 needs 2 of 3`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Tally {
+    pub title: Text,
+    pub needed: u32,
+    pub votes: Vec<(NodeId, Vote)>,
+}
+
+/// One node's contribution to a [`Tally`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Vote {
+    Granted,
+    Pending,
+    Rejected,
+}
