@@ -74,7 +74,8 @@ impl Beam<'_> {
             vec![Configuration { state: TransitionTable::START, pending: 0, used_pools: Vec::new(), last_step: None }];
         for (_, is_return, timed_op) in events {
             if is_return {
-                let slot = self.slots.iter().position(|open| *open == Some(timed_op)).expect("it was called");
+                let slot =
+                    self.slots.iter().position(|open| *open == Some(timed_op)).expect("a return follows its call");
                 frontier = self.pass_return(slot, frontier, width, keep_going);
                 self.slots[slot] = None;
                 if frontier.is_empty() {
@@ -146,7 +147,7 @@ impl Beam<'_> {
     ) -> Vec<Configuration> {
         let mut passed = Vec::new();
         let mut seen: LookupMap<(StateId, Slots), Vec<Vec<u32>>> = LookupMap::default();
-        let returning = self.timed_ops[self.slots[slot].expect("it is open") as usize].op;
+        let returning = self.timed_ops[self.slots[slot].expect("the slot is occupied") as usize].op;
         // Best first: by indeterminate operations used, plus the estimated distance to the returning operation.
         let mut queue: BTreeMap<(u32, u32), VecDeque<Configuration>> = BTreeMap::new();
         let mut enqueue = |queue: &mut BTreeMap<(u32, u32), VecDeque<Configuration>>,

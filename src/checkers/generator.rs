@@ -167,7 +167,9 @@ impl ReferenceSystem {
                 })
             }
             (ModelKind::MultiRegister, _) => Some(Value::list(input.as_list()?.iter().map(|micro_op| {
-                let Some([function, key, value]) = micro_op.as_list() else { unreachable!("made so") };
+                let Some([function, key, value]) = micro_op.as_list() else {
+                    unreachable!("a micro-operation has three parts")
+                };
                 if value.is_nil() {
                     return Value::list([function.clone(), key.clone(), register(&self.registers, key)]);
                 }
@@ -214,7 +216,9 @@ impl ReferenceSystem {
                 Some(input.clone())
             }
             (ModelKind::ListAppend, _) => Some(Value::list(input.as_list()?.iter().map(|micro_op| {
-                let Some([function, key, value]) = micro_op.as_list() else { unreachable!("made so") };
+                let Some([function, key, value]) = micro_op.as_list() else {
+                    unreachable!("a micro-operation has three parts")
+                };
                 if value.is_nil() {
                     return Value::list([function.clone(), key.clone(), self.list(key)]);
                 }
@@ -240,14 +244,14 @@ pub fn corrupt(kind: ModelKind, mut entries: Vec<HistoryEntry>) -> Vec<HistoryEn
     let reads: Vec<usize> =
         (0..entries.len()).filter(|&at| entries[at].phase == Phase::Ok && &*entries[at].function == read).collect();
     if kind == ModelKind::Mutex {
-        let at = *reads.last().expect("someone acquires");
+        let at = *reads.last().expect("the history has an acquire");
         let again = HistoryEntry { process: Value::Int(-1), ..entries[at].clone() };
         entries.push(HistoryEntry { phase: Phase::Invoke, ..again.clone() });
         entries.push(again);
         return entries;
     }
     if matches!(kind, ModelKind::Register | ModelKind::CasRegister) {
-        entries[*reads.last().expect("someone reads")].value = Value::Int(77);
+        entries[*reads.last().expect("the history has a read")].value = Value::Int(77);
         return entries;
     }
     let key = |at: usize| (kind == ModelKind::KeyValue).then(|| entries[at].value.as_pair().expect("a key").0.clone());
@@ -266,7 +270,7 @@ pub fn corrupt(kind: ModelKind, mut entries: Vec<HistoryEntry>) -> Vec<HistoryEn
             return entries;
         }
     }
-    panic!("nothing to spoil")
+    panic!("the history has no read to corrupt")
 }
 
 /// Generates a history of one register whose clients call again as soon as they get a response. Most clients have an
@@ -296,7 +300,7 @@ pub fn contended_register(clients: u64, operations: u64, timeout_percent: u64, s
                 }
             }
             some @ Some(_) => {
-                let (function, value, _) = some.take().expect("just seen");
+                let (function, value, _) = some.take().expect("checked above");
                 let phase = if rng.below(100) < timeout_percent { Phase::Info } else { Phase::Ok };
                 entries.push(entry(process, phase, function, value));
             }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 pub use checker_types::EventNumber;
 
-use text::{Text, text};
+use text::{Diagnostic, Text, text};
 
 use super::value::Value;
 
@@ -28,6 +28,11 @@ impl SourcePosition {
         if entry > 0 { text!("entry {entry}") } else { text!("line {line}") }
     }
 
+    /// Returns an error at this position.
+    pub fn error(self, message: impl Into<Text>, hint: impl Into<Text>) -> Diagnostic {
+        Diagnostic::new(message, hint).at(self.line, self.column)
+    }
+
     /// Returns the position after `consumed`, a text that starts at this position.
     pub fn after(self, consumed: &str) -> SourcePosition {
         let column = |text: &str| text.chars().count() as u32;
@@ -44,20 +49,6 @@ impl SourcePosition {
 impl fmt::Display for SourcePosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.text())
-    }
-}
-
-/// An error in a history, with its position and a hint.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Complaint {
-    pub position: SourcePosition,
-    pub message: Text,
-    pub hint: Text,
-}
-
-impl Complaint {
-    pub fn new(position: SourcePosition, message: impl Into<Text>, hint: impl Into<Text>) -> Complaint {
-        Complaint { position, message: message.into(), hint: hint.into() }
     }
 }
 
@@ -83,7 +74,7 @@ impl Phase {
 }
 
 /// One event of a recorded history: a call or a return.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryEntry {
     pub process: Value,
     pub phase: Phase,
@@ -127,7 +118,7 @@ impl History {
     ///
     /// # Errors
     /// A return without a matching call, a call by a process that has one in flight, or time going backwards.
-    pub fn from_entries(entries: impl IntoIterator<Item = HistoryEntry>) -> Result<History, Complaint> {
+    pub fn from_entries(entries: impl IntoIterator<Item = HistoryEntry>) -> Result<History, Diagnostic> {
         let mut history = History::default();
         let mut in_flight: BTreeMap<Value, (usize, Option<i64>)> = BTreeMap::new();
         for entry in entries {
@@ -137,9 +128,7 @@ impl History {
                 let call = (history.operations.len(), entry.time);
                 if let Some((earlier_index, _)) = in_flight.insert(entry.process.clone(), call) {
                     let pending = &history.operations[earlier_index];
-                    return Err(Complaint::new(
-                        entry.position,
-                        text!(
+                    return Err(entry.position.error(text!(
                             "process {process} invokes {function} before its {pending} ({place}) has completed",
                             process = entry.process,
                             function = entry.function,
@@ -160,8 +149,7 @@ impl History {
                 continue;
             }
             let Some((index, started)) = in_flight.remove(&entry.process) else {
-                return Err(Complaint::new(
-                    entry.position,
+                return Err(entry.position.error(
                     text!(
                         "process {process} completes {function} without invoking it",
                         process = entry.process,
@@ -172,8 +160,7 @@ impl History {
             };
             let operation = &mut history.operations[index];
             if operation.function != entry.function {
-                return Err(Complaint::new(
-                    entry.position,
+                return Err(entry.position.error(
                     text!(
                         "process {process} invoked {invoked} ({place}) but completes {function}",
                         process = entry.process,
@@ -187,8 +174,7 @@ impl History {
             if let (Some(started), Some(ended)) = (started, entry.time)
                 && ended < started
             {
-                return Err(Complaint::new(
-                    entry.position,
+                return Err(entry.position.error(
                     text!(
                         "time goes backwards: {function} was invoked at {started} and completed at {ended}",
                         function = operation.function
@@ -204,9 +190,7 @@ impl History {
         }
         Ok(history)
     }
-}
 
-impl History {
     /// Returns the history of the first `events` events. Operations that succeed later become indeterminate, but those
     /// that fail later stay failed.
     pub fn prefix(&self, events: EventNumber) -> History {

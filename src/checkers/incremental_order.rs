@@ -135,7 +135,7 @@ impl<M: Model> IncrementalOrder<M> {
             let Some(next) = states.last().and_then(|state| model.step(state, op)) else { return false };
             states.push(next);
         }
-        self.state = states.pop().expect("there is a first");
+        self.state = states.pop().expect("the list starts with one element");
         let added = new.iter().map(|(call, returned)| (call.clone(), *returned));
         let following = self.placed.split_off(position).into_iter().map(|placed| (placed.call, placed.returned));
         let replayed = added.chain(following).collect::<Vec<_>>().into_iter().zip(states);

@@ -24,16 +24,16 @@
 
 mod beam;
 pub mod generator;
-mod incremental_order;
-mod queue_intervals;
 pub mod history;
+mod incremental_order;
 pub mod linearizability;
-mod pending_list;
-mod visited;
 pub mod model;
 pub mod models;
+mod pending_list;
+mod queue_intervals;
 mod queue_pairing;
 pub mod sequential;
 mod sweep;
+mod visited;
 
 pub use checker_types::{report, value};

@@ -300,7 +300,7 @@ fn sort_items(bounds: &[Bounds], items: &[usize]) -> Vec<usize> {
             }
         }
         // Two interval orders that do not contradict each other have a common minimal element.
-        let Some(position) = ready.pop() else { unreachable!("values out of order are refused before") };
+        let Some(position) = ready.pop() else { unreachable!("out-of-order values were rejected earlier") };
         is_placed[position] = true;
         order.push(items[position]);
     }

@@ -19,8 +19,11 @@ pub fn check(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
         Verdict::Violated => {
             let is_stuck =
                 |timed_op: &&TimedOp<OpId>| timed_op.ret.is_some() && !search.longest.contains(&timed_op.operation);
-            let culprit =
-                timed_ops.iter().filter(is_stuck).min_by_key(|timed_op| timed_op.ret).expect("something is stuck");
+            let culprit = timed_ops
+                .iter()
+                .filter(is_stuck)
+                .min_by_key(|timed_op| timed_op.ret)
+                .expect("some completed operation is not in the order");
             report.violation = Some(HistoryViolation {
                 operation: culprit.operation,
                 prefix: culprit.ret.map_or(0, |ret| ret + 1),
@@ -121,7 +124,7 @@ impl<'m> Search<'m> {
                 if self.path.len() > self.longest.len() + 1 {
                     self.longest = self.order();
                 }
-                let frame = self.path.pop().expect("just seen");
+                let frame = self.path.pop().expect("checked above");
                 self.moves.truncate(frame.first_move);
                 frame.last_move.into_iter().for_each(|chosen| self.undo(chosen));
                 continue;

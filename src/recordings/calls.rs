@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use checkers::history::{Complaint, HistoryEntry, Phase, SourcePosition};
+use checkers::history::{HistoryEntry, Phase, SourcePosition};
 use checkers::value::Value;
-use text::Text;
+use text::{Diagnostic, Text};
 
 use crate::transaction::{is_transaction, micro_operation};
 
@@ -87,6 +87,6 @@ pub(super) fn number_entries(entries: &mut [HistoryEntry], numbers: &[u32]) {
     }
 }
 
-pub(super) fn no_function(position: SourcePosition, hint: Text) -> Complaint {
-    Complaint::new(position, "missing function: neither this entry nor its invocation has one", hint)
+pub(super) fn no_function(position: SourcePosition, hint: Text) -> Diagnostic {
+    position.error("missing function: neither this entry nor its invocation has one", hint)
 }

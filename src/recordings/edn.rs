@@ -1,17 +1,16 @@
 //! Histories in EDN. `clojure_reader` parses each form; this module finds the forms and their positions.
 
-use std::borrow::Cow;
-
-use checkers::history::{Complaint, Phase, SourcePosition};
+use checkers::history::{Phase, SourcePosition};
 use checkers::value::Value;
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::{Code, Error};
-use text::{Text, text};
+use text::{Diagnostic, Text, text};
 
-use super::Events;
 use super::calls::{PendingCalls, RawEntry, no_function};
-use super::example;
+use super::clojure::normalize_clojure;
 use super::nemesis::{self, NemesisEvent};
+use super::options::example;
+use super::parse::Events;
 
 const MAX_DEPTH: u32 = 100;
 fn entry_hint() -> Text {
@@ -19,7 +18,7 @@ fn entry_hint() -> Text {
     text!("an entry looks like {example}; :type is :invoke, :ok, :fail or :info")
 }
 
-pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
+pub(super) fn parse(text: &str) -> Result<Events, Diagnostic> {
     let text = normalize_clojure(text);
     let mut forms = Forms { text: &text, at: 0, position: SourcePosition::START, open: None, is_nested: false };
     forms.enter_history();
@@ -41,7 +40,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
             form = inside;
         }
         let Edn::Map(_) = form else {
-            return Err(Complaint::new(position, "expected an operation map", entry_hint()));
+            return Err(position.error("expected an operation map", entry_hint()));
         };
         if number == 1 && form.get(&Edn::key("process")).is_none() {
             if form.get(&Edn::key("valid?")).is_some() {
@@ -63,7 +62,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
                     "entries are out of order: :index {index} follows :index {last}",
                     last = last_index.unwrap_or(0)
                 );
-                return Err(Complaint::new(position, message, "entries must be sorted by :index"));
+                return Err(position.error(message, "entries must be sorted by :index"));
             }
             last_index = Some(*index);
         }
@@ -78,45 +77,45 @@ fn is_results_file(text: &str) -> bool {
     text.trim_start().starts_with('{') && text.contains(":valid?")
 }
 
-fn results_file_error(position: SourcePosition) -> Complaint {
+fn results_file_error(position: SourcePosition) -> Diagnostic {
     let message = "this is the output of Jepsen's checkers (results.edn), not a history";
-    Complaint::new(position, message, "use history.edn from the same directory")
+    position.error(message, "use history.edn from the same directory")
 }
 
 /// Parses the first value of the text, and ignores the rest.
-pub(super) fn value(text: &str) -> Result<Value, Complaint> {
+pub(super) fn value(text: &str) -> Result<Value, Diagnostic> {
     let text = normalize_clojure(text);
     let (form, _) = edn::read(&text).map_err(|error| diagnostic(&error, SourcePosition::START))?;
     read_value(&form, SourcePosition::START, 0)
 }
 
 /// Parses a text that must be exactly one value.
-pub(super) fn only_value(text: &str) -> Result<Value, Complaint> {
+pub(super) fn only_value(text: &str) -> Result<Value, Diagnostic> {
     let normalized = normalize_clojure(text);
     let (_, rest) = edn::read(&normalized).map_err(|error| diagnostic(&error, SourcePosition::START))?;
     let rest = rest.trim_start();
     if !rest.is_empty() {
         let position = SourcePosition::START.after(&normalized[..normalized.len() - rest.len()]);
-        return Err(Complaint::new(position, "found more than one value", "put several values in brackets: [1 2]"));
+        return Err(position.error("found more than one value", "put several values in brackets: [1 2]"));
     }
     value(text)
 }
 
-fn raw_entry(form: &Edn, process: Option<Value>, position: SourcePosition) -> Result<RawEntry, Complaint> {
+fn raw_entry(form: &Edn, process: Option<Value>, position: SourcePosition) -> Result<RawEntry, Diagnostic> {
     let field = |name: &'static str| form.get(&Edn::key(name));
-    let missing = |name: &str| {
-        Complaint::new(position, text!("missing field :{name}", name = Text::verbatim(name)), entry_hint())
-    };
+    let missing =
+        |name: &str| position.error(text!("missing field :{name}", name = Text::verbatim(name)), entry_hint());
     let process = process.ok_or_else(|| missing("process"))?;
     let phase = match field("type").ok_or_else(|| missing("type"))? {
-        Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => Phase::from_name(name)
-            .ok_or_else(|| Complaint::new(position, text!("unknown type :{name}"), entry_hint()))?,
-        _ => return Err(Complaint::new(position, ":type must be a keyword", entry_hint())),
+        Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name) => {
+            Phase::from_name(name).ok_or_else(|| position.error(text!("unknown type :{name}"), entry_hint()))?
+        }
+        _ => return Err(position.error(":type must be a keyword", entry_hint())),
     };
     let function = match field("f") {
         None | Some(Edn::Nil) => None,
         Some(Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name)) => Some(name.as_ref().into()),
-        Some(_) => return Err(Complaint::new(position, ":f must be a keyword", entry_hint())),
+        Some(_) => return Err(position.error(":f must be a keyword", entry_hint())),
     };
     let value = match field("value") {
         Some(value) if matches!(phase, Phase::Invoke | Phase::Ok) => Some(read_value(value, position, 0)?),
@@ -143,9 +142,9 @@ pub(super) fn is_nemesis(process: &Value) -> bool {
     process.as_name().is_some_and(|name| name.trim_start_matches(':').starts_with("nemesis"))
 }
 
-fn read_value(form: &Edn, position: SourcePosition, depth: u32) -> Result<Value, Complaint> {
+fn read_value(form: &Edn, position: SourcePosition, depth: u32) -> Result<Value, Diagnostic> {
     if depth > MAX_DEPTH {
-        return Err(Complaint::new(position, "value is nested too deeply", "use flatter values"));
+        return Err(position.error("value is nested too deeply", "use flatter values"));
     }
     let inside = |form: &Edn| read_value(form, position, depth + 1);
     Ok(match form {
@@ -189,14 +188,13 @@ impl<'t> Forms<'t> {
         }
     }
 
-    fn next(&mut self) -> Result<Option<(Edn<'t>, SourcePosition)>, Complaint> {
+    fn next(&mut self) -> Result<Option<(Edn<'t>, SourcePosition)>, Diagnostic> {
         loop {
             let rest = &self.text[self.at..];
             let Some(first) = rest.chars().next() else {
                 return match self.open {
                     None => Ok(None),
-                    Some((bracket, position)) => Err(Complaint::new(
-                        self.position,
+                    Some((bracket, position)) => Err(self.position.error(
                         text!(
                             "unexpected end of input: the `{bracket}` on line {line} is not closed",
                             line = position.line
@@ -253,7 +251,7 @@ impl<'t> Forms<'t> {
     }
 }
 
-fn diagnostic(error: &Error, start: SourcePosition) -> Complaint {
+fn diagnostic(error: &Error, start: SourcePosition) -> Diagnostic {
     let line = error.line.map_or(0, |line| line as u32 - 1);
     let column = error.column.map_or(0, |column| column as u32 - 1);
     let column = if line == 0 { start.column + column } else { column + 1 };
@@ -274,81 +272,12 @@ fn diagnostic(error: &Error, start: SourcePosition) -> Complaint {
         Code::InvalidChar => (text!("invalid character literal"), example(r"\a \newline \u0041")),
         _ => (text!("invalid EDN"), text!("check for a missing or extra bracket or quote before it")),
     };
-    Complaint::new(position, message, hint)
-}
-
-/// Rewrites syntax that Clojure prints but `clojure_reader` rejects: `\b`, `\f` and `\u0041` in strings, integers with the
-/// suffix N or M, and `##NaN` and `##Inf`, which become keywords.
-fn normalize_clojure(text: &str) -> Cow<'_, str> {
-    let is_unsupported = |pair: &[u8]| match pair {
-        [b'\\', next] => !matches!(next, b't' | b'r' | b'n' | b'\\' | b'"'),
-        [digit, b'N' | b'M'] => digit.is_ascii_digit(),
-        [b'#', next] => *next == b'#',
-        _ => false,
-    };
-    if !text.as_bytes().windows(2).any(is_unsupported) {
-        return Cow::Borrowed(text);
-    }
-    let mut normalized = String::with_capacity(text.len());
-    let mut chars = text.chars().peekable();
-    let (mut in_string, mut in_comment, mut in_number) = (false, false, false);
-    while let Some(char) = chars.next() {
-        let next = chars.peek().copied();
-        match char {
-            '\n' => in_comment = false,
-            _ if in_comment => (),
-            '\\' if in_string => {
-                let escaped = chars.next().unwrap_or('\\');
-                match escaped {
-                    'b' => normalized.push('\u{8}'),
-                    'f' => normalized.push('\u{c}'),
-                    'u' => {
-                        let digits: String = chars.clone().take(4).collect();
-                        let read = u32::from_str_radix(&digits, 16).ok().and_then(char::from_u32);
-                        match read {
-                            // Quotes and backslashes must stay escaped.
-                            Some(quote @ ('"' | '\\')) => normalized.extend(['\\', quote]),
-                            Some(read) => normalized.push(read),
-                            None => normalized.push('\u{fffd}'),
-                        }
-                        if digits.len() == 4 && digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
-                            chars.nth(3);
-                        }
-                    }
-                    other => normalized.extend(['\\', other]),
-                }
-                continue;
-            }
-            '\\' => {
-                normalized.push(char);
-                normalized.extend(chars.next());
-                continue;
-            }
-            '#' if !in_string && next == Some('#') => {
-                normalized.push_str(" :");
-                chars.next();
-                continue;
-            }
-            '"' => in_string = !in_string,
-            ';' if !in_string => in_comment = true,
-            'N' | 'M' if in_number && !next.is_some_and(char::is_alphanumeric) => {
-                normalized.push(' ');
-                in_number = false;
-                continue;
-            }
-            _ => (),
-        }
-        let inside_word =
-            normalized.ends_with(|last: char| last.is_alphanumeric() || matches!(last, ':' | '_' | '.' | '/'));
-        in_number = !in_string && !in_comment && char.is_ascii_digit() && (in_number || !inside_word);
-        normalized.push(char);
-    }
-    Cow::Owned(normalized)
+    position.error(message, hint)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{normalize_clojure, value};
+    use super::value;
 
     #[test]
     fn values_are_parsed_or_rejected_with_a_position() {
@@ -384,19 +313,7 @@ mod tests {
         ] {
             let diagnostic = value(invalid).expect_err(invalid);
             assert!(diagnostic.message.contains(message), "{invalid}: {diagnostic:?}");
-            assert_eq!(
-                (diagnostic.position.line, diagnostic.position.column),
-                (1, column),
-                "{invalid}: {diagnostic:?}"
-            );
+            assert_eq!((diagnostic.line, diagnostic.column), (1, column), "{invalid}: {diagnostic:?}");
         }
-    }
-
-    #[test]
-    fn only_numbers_lose_their_suffix() {
-        for same in [":x1N ", "a1N ", "\"1N\"", "; 1N", "\\N "] {
-            assert_eq!(normalize_clojure(same), same);
-        }
-        assert_eq!(normalize_clojure("[1N -22M]"), "[1  -22 ]");
     }
 }

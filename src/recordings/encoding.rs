@@ -4,8 +4,7 @@ use std::borrow::Cow;
 use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
-use text::{Text, text};
-use worker_api::Diagnostic;
+use text::{Diagnostic, Text, text};
 use worker_api::decode_utf16;
 
 /// The parsed history takes many times as much memory, and wasm has less of it.

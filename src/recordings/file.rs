@@ -1,20 +1,15 @@
-//! Checks a history file, and converts the result for the page.
+//! Checks a history file, for the command line or the page.
 
-use std::collections::BTreeMap;
-
-use checkers::models::{self, ConsistencyModel};
-use checkers::report::{CheckReport, Conflict};
-use sim::Time;
-use text::{Text, text};
-use worker_api::frame::{Outcome, Position};
-use worker_api::history::{
-    CheckOptions, CheckView, CheckedRecording, HistoryRow, HistoryView, OperationView, Recording,
-};
-use worker_api::{Diagnostic, FaultBar, Reply};
+use checkers::models;
+use checkers::report::{CheckReport, Conflict, Verdict};
+use text::{Diagnostic, Text, text};
+use worker_api::Reply;
+use worker_api::history::{CheckOptions, Recording};
 
 use crate::initial::{self, Overrides};
 use crate::notes::notes;
-use crate::{DecisiveAssumption, Fault, History, ModelKind, NilReads, ParsedHistory, Recorded, Value, assumption};
+use crate::options::model_hint;
+use crate::{DecisiveAssumption, History, ModelKind, NilReads, ParsedHistory, assumption, view};
 
 /// On the page, the verdict is "unknown" after this long.
 const TIME_LIMIT_MICROS: u64 = 60_000_000;
@@ -23,6 +18,7 @@ const PROGRESS_INTERVAL_MICROS: u64 = 200_000;
 /// The result of checking a file.
 pub struct FileReport {
     pub parsed: ParsedHistory,
+    /// The model, as given or inferred.
     pub kind: ModelKind,
     pub report: CheckReport,
     /// The operations that certainly conflict with the one that cannot be linearized.
@@ -31,6 +27,12 @@ pub struct FileReport {
     pub assumption: Option<DecisiveAssumption>,
     /// Warnings and hints to show with the verdict.
     pub notes: Vec<Text>,
+}
+
+impl FileReport {
+    pub fn verdict(&self) -> Verdict {
+        self.report.verdict
+    }
 }
 
 /// Parses a history and checks it. `keep_going` is called periodically with the numbers of operations and of states explored;
@@ -88,7 +90,7 @@ pub fn check_file_with(
 
 fn no_model_error(history: &History) -> Diagnostic {
     let function = history.operations.first().map(|operation| operation.function.to_string()).unwrap_or_default();
-    Diagnostic::new(text!("no model supports the function `{function}`"), crate::model_hint())
+    Diagnostic::new(text!("no model supports the function `{function}`"), model_hint())
 }
 
 /// Answers the page's request to check a file. `clock` returns microseconds; `send` gets progress reports.
@@ -111,81 +113,8 @@ pub fn handle_request(
         }
         now - start < TIME_LIMIT_MICROS
     })?;
-    let FileReport {
-        parsed: ParsedHistory { history, faults, format },
-        kind,
-        report: check_report,
-        conflict,
-        notes,
-        ..
-    } = report;
-    // A history need not have timestamps, so its time axis counts events.
-    let end = |prefix: u32| Some(event_position(prefix.saturating_sub(1)));
-    let verdict_view = CheckView {
-        conflict,
-        ..CheckView::from_report(check_report, kind, ConsistencyModel::Linearizable, end, |operation| operation)
-    };
-    let faults = faults.into_iter().map(fault_bar).collect();
-    let view = HistoryView { check: Some(verdict_view), faults, ..history_view(&history) };
-    let initial = crate::default_initial(format, kind, &history).map(|value| value.to_string()).unwrap_or_default();
-    let (format, micros) = (format.name().to_owned(), clock() - start);
-    Ok(Reply::CheckedRecording(Box::new(CheckedRecording { history: view, format, initial, notes, micros })))
-}
-
-fn event_position(event: u32) -> Position {
-    Position::at(Time(u64::from(event)))
-}
-
-/// The bar spans the client events between the fault's start and its end.
-fn fault_bar(fault: Fault) -> FaultBar {
-    let from = Time(u64::from(fault.from));
-    FaultBar {
-        line: fault.description.clone(),
-        description: Text::verbatim(&fault.description),
-        label: fault.description,
-        entry: u32::MAX,
-        from,
-        to: fault.to.map(|to| Time(u64::from(to.saturating_sub(1))).max(from)),
-        ..FaultBar::default()
-    }
-}
-
-fn history_view(history: &History) -> HistoryView {
-    let mut processes: BTreeMap<&Value, u32> =
-        history.operations.iter().map(|operation| (&operation.process, 0)).collect();
-    for (row, index) in (0..).zip(processes.values_mut()) {
-        *index = row;
-    }
-    let uses_entry_numbers = history.operations.first().is_some_and(|operation| operation.position.entry > 0);
-    let operation_view = |operation: &crate::Operation| {
-        let (outcome, ended, response) = match &operation.outcome {
-            Recorded::Ok { at, value } if *value == operation.input => (Outcome::Ok, Some(*at), String::new()),
-            Recorded::Ok { at, value } => (Outcome::Ok, Some(*at), value.to_string()),
-            Recorded::Failed { at } => (Outcome::Failed, Some(*at), String::new()),
-            Recorded::Indeterminate => (Outcome::Indeterminate, None, String::new()),
-        };
-        let request = match &operation.input {
-            Value::Nil => operation.function.to_string(),
-            value => format!("{} {value}", operation.function),
-        };
-        let (invoked_at, completed_at) = (event_position(operation.called_at), ended.map(event_position));
-        OperationView {
-            row: processes[&operation.process],
-            request,
-            response: Text::verbatim(response),
-            outcome,
-            invoked_at,
-            completed_at,
-            entry: if uses_entry_numbers { operation.position.entry } else { operation.position.line },
-        }
-    };
-    HistoryView {
-        operations: history.operations.iter().map(operation_view).collect(),
-        rows: processes.keys().map(|process| HistoryRow { name: process.to_string(), node: None }).collect(),
-        uses_entry_numbers,
-        event_count: u64::from(history.events),
-        ..HistoryView::default()
-    }
+    let checked = view::checked_recording(report, &|| clock() - start);
+    Ok(Reply::CheckedRecording(Box::new(checked)))
 }
 
 #[cfg(test)]

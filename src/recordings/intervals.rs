@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use checkers::history::{Complaint, Phase, SourcePosition};
+use checkers::history::{Phase, SourcePosition};
 use checkers::value::Value;
 use serde_json::Value as Json;
-use text::{Text, text};
+use text::{Diagnostic, Text, text};
 
-use super::Events;
 use super::calls::{PendingCalls, RawEntry, no_function};
 use super::json_lines::{field, missing_field, restore_numeric_keys, value};
+use super::parse::Events;
 
 const PROCESS: &[&str] = &["process", "clientid", "client_id", "client"];
 const FUNCTION: &[&str] = &["op", "f"];
@@ -51,8 +51,8 @@ struct Interval {
 }
 
 impl Interval {
-    fn read(json: &Json, position: SourcePosition, number: u32) -> Result<Interval, Complaint> {
-        let error = |message: Text| Complaint::new(position, message, entry_hint());
+    fn read(json: &Json, position: SourcePosition, number: u32) -> Result<Interval, Diagnostic> {
+        let error = |message: Text| position.error(message, entry_hint());
         let read = |json: Option<&Json>| json.map(|json| value(json, position)).transpose();
         let time = |names: &[&str]| {
             let field = first_field(json, names);
@@ -87,7 +87,7 @@ impl Interval {
 
 /// Splits the operations into events, ordered by time. Operations that meet at one instant are concurrent, unless they belong to
 /// the same process.
-pub(super) fn parse(objects: &[(Json, SourcePosition)]) -> Result<Events, Complaint> {
+pub(super) fn parse(objects: &[(Json, SourcePosition)]) -> Result<Events, Diagnostic> {
     let intervals = objects.iter().zip(1..).map(|((json, position), number)| Interval::read(json, *position, number));
     let mut operations = intervals.collect::<Result<Vec<_>, _>>()?;
     operations.sort_by_key(|operation| (operation.call, operation.returned.unwrap_or(Instant::MAX)));

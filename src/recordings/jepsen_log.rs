@@ -3,13 +3,14 @@
 //! A log may end with Jepsen's analysis, which quotes operations without a log level or logger name. So if any line has one, only
 //! those lines are read.
 
-use checkers::history::{Complaint, Phase, SourcePosition};
+use checkers::history::{Phase, SourcePosition};
 use checkers::value::Value;
-use text::text;
+use text::{Diagnostic, text};
 
 use super::calls::{PendingCalls, RawEntry, no_function};
+use super::edn;
 use super::nemesis::NemesisEvent;
-use super::{Events, edn};
+use super::parse::Events;
 
 const LINE_HINT: &str = "a line has a process, type, function and value: `INFO  jepsen.util - 0  :invoke  :write  3`";
 
@@ -73,7 +74,7 @@ pub(super) fn is_operation_line(line: &str) -> bool {
 }
 
 /// Lines that log no operation are ignored.
-pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
+pub(super) fn parse(text: &str) -> Result<Events, Diagnostic> {
     let mut events = Events::default();
     let mut calls = PendingCalls::default();
     let has_logger = text.lines().any(|line| parse_head(line).is_some_and(|head| head.has_logger(line)));
@@ -83,7 +84,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
             if let Some((_, rest)) = line.split_once("jepsen.util")
                 && words(rest).nth(1).is_some_and(|(_, word)| is_client(word))
             {
-                return Err(Complaint::new(position(line.len()), "incomplete line: missing type", LINE_HINT));
+                return Err(position(line.len()).error("incomplete line: missing type", LINE_HINT));
             }
             continue;
         };
@@ -95,29 +96,29 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
             events.nemesis_events.extend(nemesis_event(&line[after..], number, events.entries.len() as u32));
             continue;
         }
-        let process = process.parse().map_err(|_| {
-            Complaint::new(position(at), text!("invalid process {process}"), "a process id is an integer")
-        })?;
+        let process = process
+            .parse()
+            .map_err(|_| position(at).error(text!("invalid process {process}"), "a process id is an integer"))?;
         let rest = &line[after..];
         let Some((at, function)) = words(rest).next() else {
-            return Err(Complaint::new(position(line.len()), "incomplete line: missing function", LINE_HINT));
+            return Err(position(line.len()).error("incomplete line: missing function", LINE_HINT));
         };
         // A transaction may have nil as its function, or none.
         let (name, length) = match function.strip_prefix(':') {
             Some(name) if !name.is_empty() => (Some(name), function.len()),
             _ if function == "nil" => (None, function.len()),
             _ if function.starts_with("[[") => (None, 0),
-            _ => return Err(Complaint::new(position(after + at), text!("invalid function {function}"), LINE_HINT)),
+            _ => return Err(position(after + at).error(text!("invalid function {function}"), LINE_HINT)),
         };
         let from = after + at + length;
         let value = if matches!(phase, Phase::Fail | Phase::Info) {
             Value::Nil
         } else if line[from..].trim().is_empty() {
-            return Err(Complaint::new(position(line.len()), "incomplete line: missing value", LINE_HINT));
+            return Err(position(line.len()).error("incomplete line: missing value", LINE_HINT));
         } else {
             edn::value(&line[from..]).map_err(|diagnostic| {
-                let column = position(from).column + diagnostic.position.column.saturating_sub(1);
-                Complaint { position: SourcePosition { line: number, column, entry: 0 }, ..diagnostic }
+                let column = position(from).column + diagnostic.column.saturating_sub(1);
+                diagnostic.at(number, column)
             })?
         };
         let process = Value::Int(process);

@@ -2,17 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checkers::history::{Complaint, Phase, SourcePosition};
+use checkers::history::{Phase, SourcePosition};
 use checkers::value::Value;
 use serde_json::Value as Json;
 use serde_json::value::RawValue;
-use text::{Text, text};
+use text::{Diagnostic, Text, text};
 
-use super::Events;
 use super::calls::{PendingCalls, RawEntry, no_function};
 use super::edn::is_nemesis;
 use super::intervals;
 use super::nemesis::{self, NemesisEvent};
+use super::parse::Events;
 
 fn line_hint() -> Text {
     let example = Text::verbatim(r#"{"process": 0, "type": "invoke", "f": "write", "value": 3}"#);
@@ -26,15 +26,15 @@ pub(super) fn missing_field(name: &str) -> Text {
 /// Each object with its position.
 type Objects = Vec<(Json, SourcePosition)>;
 
-fn syntax_error(error: &serde_json::Error, start: SourcePosition) -> Complaint {
+fn syntax_error(error: &serde_json::Error, start: SourcePosition) -> Diagnostic {
     let column = error.column() as u32;
     let column = if error.line() == 1 { start.column - 1 + column } else { column };
     let position = SourcePosition { line: start.line + error.line() as u32 - 1, column, entry: 0 };
     let message = if error.is_eof() { "unexpected end of input" } else { "invalid JSON" };
-    Complaint::new(position, message, line_hint())
+    position.error(message, line_hint())
 }
 
-fn by_line(text: &str) -> Result<Objects, Complaint> {
+fn by_line(text: &str) -> Result<Objects, Diagnostic> {
     let mut objects = Objects::new();
     for (line, number) in text.lines().zip(1..).filter(|(line, _)| !line.trim().is_empty()) {
         let position = SourcePosition { line: number, ..SourcePosition::START };
@@ -48,7 +48,7 @@ fn by_line(text: &str) -> Result<Objects, Complaint> {
 }
 
 /// Parses objects separated by whitespace, commas or brackets. `place` is the position of `text` in the file.
-fn concatenated(text: &str, mut position: SourcePosition) -> Result<Objects, Complaint> {
+fn concatenated(text: &str, mut position: SourcePosition) -> Result<Objects, Diagnostic> {
     let (mut objects, mut rest) = (Objects::new(), text);
     loop {
         let next = rest.trim_start_matches(|c: char| c.is_whitespace() || [',', '[', ']'].contains(&c));
@@ -74,7 +74,7 @@ fn nested_history(text: &str) -> Option<&str> {
     (!object.contains_key("process") && list.starts_with('[')).then_some(list)
 }
 
-fn objects(text: &str) -> Result<Objects, Complaint> {
+fn objects(text: &str) -> Result<Objects, Diagnostic> {
     if let Some(list) = nested_history(text) {
         let before = &text[..list.as_ptr() as usize - text.as_ptr() as usize];
         return concatenated(list, SourcePosition::START.after(before));
@@ -100,7 +100,7 @@ fn sort_by_index(objects: &mut Objects) {
     }
 }
 
-pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
+pub(super) fn parse(text: &str) -> Result<Events, Diagnostic> {
     let mut objects = objects(text)?;
     // A metadata object may precede the history.
     let is_header = |json: &Json| {
@@ -119,7 +119,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
     let mut now = None;
     for ((json, position), number) in objects.iter().zip(1..) {
         let (field, position) = (|name: &str| field(json, name), *position);
-        let missing = |name: &str| Complaint::new(position, missing_field(name), line_hint());
+        let missing = |name: &str| position.error(missing_field(name), line_hint());
         let read = |json: &Json| value(json, position);
         let process = read(field("process").ok_or_else(|| missing("process"))?)?;
         if is_nemesis(&process) {
@@ -136,7 +136,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
         }
         let phase = field("type").and_then(Json::as_str).ok_or_else(|| missing("type"))?;
         let phase = Phase::from_name(phase.trim().trim_start_matches(':'))
-            .ok_or_else(|| Complaint::new(position, text!("unknown type `{phase}`"), line_hint()))?;
+            .ok_or_else(|| position.error(text!("unknown type `{phase}`"), line_hint()))?;
         let function = field("f").and_then(Json::as_str).map(|function| function.trim().trim_start_matches(':').into());
         let (key, payload) = (field("key").map(read).transpose()?, field("value").map(read).transpose()?);
         let time = if field("index").is_some() { None } else { field("time").and_then(Json::as_i64) };
@@ -145,7 +145,7 @@ pub(super) fn parse(text: &str) -> Result<Events, Complaint> {
         {
             let message = text!("time goes backwards, from {before} to {time}");
             let hint = "lines must be in chronological order; if the clocks differ, number the lines with `index`";
-            return Err(Complaint::new(position, message, hint));
+            return Err(position.error(message, hint));
         }
         now = time.or(now);
         let raw_entry = RawEntry { process, phase, function, key, value: payload, time, position };
@@ -201,7 +201,7 @@ fn with_numeric_keys(value: &Value, strings: &BTreeSet<Value>) -> Option<Value> 
 /// 2^53: from here on, an f64 cannot represent every integer.
 const MAX_EXACT_INTEGER: f64 = 9_007_199_254_740_992.0;
 
-pub(super) fn value(json: &Json, position: SourcePosition) -> Result<Value, Complaint> {
+pub(super) fn value(json: &Json, position: SourcePosition) -> Result<Value, Diagnostic> {
     Ok(match json {
         Json::Null => Value::Nil,
         Json::Bool(boolean) => Value::Bool(*boolean),
@@ -209,7 +209,7 @@ pub(super) fn value(json: &Json, position: SourcePosition) -> Result<Value, Comp
             if number.is_f64() && number.as_f64().is_some_and(|number| number.abs() >= MAX_EXACT_INTEGER) =>
         {
             let message = text!("{number} cannot be represented exactly");
-            return Err(Complaint::new(position, message, "quote numbers that exceed 64 bits"));
+            return Err(position.error(message, "quote numbers that exceed 64 bits"));
         }
         Json::Number(number) => {
             // Some tools write 50 as 50.0.
@@ -223,7 +223,7 @@ pub(super) fn value(json: &Json, position: SourcePosition) -> Result<Value, Comp
         }
         Json::Object(fields) => {
             let fields = fields.iter().map(|(name, field)| Ok((Value::text(name), value(field, position)?)));
-            Value::map(fields.collect::<Result<Vec<_>, Complaint>>()?)
+            Value::map(fields.collect::<Result<Vec<_>, Diagnostic>>()?)
         }
     })
 }
@@ -236,7 +236,7 @@ mod tests {
     fn spelling_variants_parse_the_same() {
         let plain = r#"{"process": 0, "type": "ok", "f": "write", "value": 50}"#;
         let call = plain.replace("ok", "invoke") + "\n";
-        let read = |text: &str| parse(text).map(|events| format!("{:?}", events.entries)).expect(text);
+        let read = |text: &str| parse(text).expect(text).entries;
         let expected = read(&(call.clone() + plain));
         for (from, to) in [("50", "50.0"), ("\"ok\"", "\" ok \""), ("\"write\"", "\"write \""), ("\"ok\"", "\":OK\"")] {
             assert_eq!(read(&(call.clone() + &plain.replace(from, to))), expected, "{to}");

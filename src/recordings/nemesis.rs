@@ -5,7 +5,7 @@ use checkers::value::Value;
 
 /// An entry of the nemesis.
 #[derive(Clone, Debug)]
-pub(super) struct NemesisEvent {
+pub(crate) struct NemesisEvent {
     pub function: String,
     pub value: Value,
     /// The number of client events before it.

@@ -7,7 +7,7 @@ use worker_api::history::CheckOptions;
 
 use crate::file::{FileReport, check_file_with};
 use crate::{
-    Format, History, ModelKind, NilReads, Recorded, Value, Verdict, decode, default_initial, parse, parse_initial,
+    Format, History, ModelKind, NilReads, Outcome, Value, Verdict, decode, default_initial, parse, parse_initial,
     resolve_names,
 };
 
@@ -21,7 +21,10 @@ fn render(events: &[Event], format: Format, newline: &str) -> String {
             let value = value.replace("nil", "null").replace(' ', ", ");
             format!(r#"{{"process": {process}, "type": "{phase}", "f": "{function}", "value": {value}}}{newline}"#)
         }
-        _ => format!("{{:process {process}, :type :{phase}, :f :{function}, :value {value}}}{newline}"),
+        Format::JepsenEdn => format!("{{:process {process}, :type :{phase}, :f :{function}, :value {value}}}{newline}"),
+        Format::PorcupineKv => {
+            format!("{{:process {process}, :type :{phase}, :f :{function}, :key :k, :value {value}}}{newline}")
+        }
     };
     events.iter().map(line).collect()
 }
@@ -207,7 +210,40 @@ fn events() -> impl Strategy<Value = Vec<Event<'static>>> {
 }
 
 fn formats() -> impl Strategy<Value = Format> {
-    select(&[Format::JepsenEdn, Format::JepsenLog, Format::JsonLines][..])
+    select(Format::ALL.to_vec())
+}
+
+/// Process, call time, and return time if there is one.
+type Interval = (usize, u32, Option<u32>);
+
+/// The operations of up to three processes, not sorted by time.
+fn intervals() -> impl Strategy<Value = Vec<Interval>> {
+    let step = (0..3_usize, 1..4_u32, prop::option::weighted(0.8, 0..6_u32));
+    prop::collection::vec(step, 1..12).prop_map(|steps| {
+        let mut clocks = [0; 3];
+        let interval = |(process, pause, duration): (usize, u32, Option<u32>)| {
+            let call = clocks[process] + pause;
+            clocks[process] = call + duration.unwrap_or(0);
+            (process, call, duration.map(|duration| call + duration))
+        };
+        steps.into_iter().map(interval).collect()
+    })
+}
+
+/// One JSON object per operation. Each writes its own index.
+fn render_intervals(intervals: &[Interval]) -> String {
+    let line = |(index, (process, call, ret)): (usize, &Interval)| {
+        let end = ret.map(|ret| format!(r#", "return": {ret}"#)).unwrap_or_default();
+        format!("{{\"process\": {process}, \"f\": \"write\", \"value\": {index}, \"call\": {call}{end}}}\n")
+    };
+    intervals.iter().enumerate().map(line).collect()
+}
+
+fn valid_files() -> impl Strategy<Value = String> {
+    prop_oneof![
+        4 => (events(), formats()).prop_map(|(events, format)| render(&events, format, "\n")),
+        1 => intervals().prop_map(|intervals| render_intervals(&intervals)),
+    ]
 }
 
 proptest! {
@@ -224,30 +260,45 @@ proptest! {
         let parsed = parse(&format!("{bom}{}{trailer}", render(&events, format, newline)), None).expect("it is valid");
         prop_assert_eq!((parsed.format, parsed.history.events as usize), (format, events.len()));
         prop_assert_eq!(parsed.history.operations.len(), events.iter().filter(|event| event.1 == "invoke").count());
+        let with_key = |value: &str| if format == Format::PorcupineKv { format!("[:k {value}]") } else { value.to_owned() };
         for operation in &parsed.history.operations {
             let index = operation.called_at as usize;
             let (process, _, function, argument) = &events[index];
             prop_assert_eq!((&operation.process, &*operation.function), (&Value::Int(*process as i64), *function));
-            prop_assert_eq!((&operation.input.to_string(), operation.position.line), (argument, operation.called_at + 1));
+            prop_assert_eq!((operation.input.to_string(), operation.position.line), (with_key(argument), operation.called_at + 1));
             let completion = events.iter().zip(0..).skip(index + 1).find(|(event, _)| event.0 == *process);
             match (&operation.outcome, completion) {
-                (Recorded::Ok { at, value }, Some(((_, "ok", _, result), index))) => {
-                    prop_assert_eq!((*at, &value.to_string()), (index, result));
+                (Outcome::Ok { at, value }, Some(((_, "ok", _, result), index))) => {
+                    prop_assert_eq!((*at, value.to_string()), (index, with_key(result)));
                 }
-                (Recorded::Failed { at }, Some(((_, "fail", ..), index))) => prop_assert_eq!(*at, index),
-                (Recorded::Indeterminate, None | Some(((_, "info", ..), _))) => {}
+                (Outcome::Failed { at }, Some(((_, "fail", ..), index))) => prop_assert_eq!(*at, index),
+                (Outcome::Indeterminate, None | Some(((_, "info", ..), _))) => {}
                 mismatch => prop_assert!(false, "{:?}", mismatch),
             }
         }
     }
 
     #[test]
+    fn whole_operations_keep_their_real_time_order(intervals in intervals()) {
+        let mut operations = parse(&render_intervals(&intervals), None).expect("it is valid").history.operations;
+        prop_assert_eq!(operations.len(), intervals.len());
+        operations.sort_by_key(|operation| operation.input.as_int());
+        for (operation, (process, _, ret)) in operations.iter().zip(&intervals) {
+            prop_assert_eq!(&operation.process, &Value::Int(*process as i64));
+            let returned_at = if let Outcome::Ok { at, .. } = operation.outcome { Some(at) } else { None };
+            prop_assert_eq!(returned_at.is_some(), ret.is_some());
+            for (other, (_, call, _)) in operations.iter().zip(&intervals) {
+                prop_assert_eq!(returned_at.is_some_and(|at| at < other.called_at), ret.is_some_and(|ret| ret < *call));
+            }
+        }
+    }
+
+    #[test]
     fn a_damaged_history_gives_a_verdict_or_a_diagnostic(
-        events in events(),
-        format in formats(),
+        file in valid_files(),
         edits in prop::collection::vec((any::<prop::sample::Index>(), 0..4_usize, r#"[\[\]{}()":;#\\ \r\nN0é]{0,2}"#), 1..4),
     ) {
-        let mut chars: Vec<char> = render(&events, format, "\n").chars().collect();
+        let mut chars: Vec<char> = file.chars().collect();
         for (at, removed, inserted) in edits {
             let at = at.index(chars.len());
             chars.splice(at..chars.len().min(at + removed), inserted.chars());

@@ -134,8 +134,8 @@ mod tests {
 
     #[test]
     fn a_read_reveals_adjacent_appends() {
-        let order =
-            AppendOrder::new(&words(&["a1;", "a2;", "b;", "c;"]), &words(&["b;a2;", "a1;"])).expect("told apart");
+        let order = AppendOrder::new(&words(&["a1;", "a2;", "b;", "c;"]), &words(&["b;a2;", "a1;"]))
+            .expect("the words are unambiguous");
         let allows = |last: &str, word| order.allows_append(Some(&last.into()), word);
         assert!(allows("b;", "a2;") && !allows("b;", "c;") && !allows("c;", "a2;"));
         assert!(!order.allows_append(None, "a2;") && order.allows_append(None, "a1;") && !allows("c;", "a1;"));
@@ -152,12 +152,12 @@ mod tests {
     #[test]
     fn repeated_words_do_not_hide_unique_ones() {
         let written = words(&["a;", "b;", "c;", "b;", "d;"]);
-        let order = AppendOrder::new(&written, &words(&["a;b;c;", "b;b;", "a;b;"])).expect("told apart");
+        let order = AppendOrder::new(&written, &words(&["a;b;c;", "b;b;", "a;b;"])).expect("the words are unambiguous");
         let allows = |last: &str, word| order.allows_append(Some(&last.into()), word);
         assert!(allows("a;", "b;") && allows("b;", "b;") && allows("b;", "c;") && allows("b;", "d;"));
         assert!(!allows("a;", "c;") && !allows("a;", "d;") && !order.allows_append(None, "c;"));
         assert_eq!(order.chains(), Some(vec![vec![0], vec![2]]));
         assert_eq!(order.first_contradiction(&words(&["a;b;", "c;b;", "b;c;b;c;"])), Some(2), "c is there twice");
-        assert_eq!(order.first_contradiction(&words(&["a;b;", "b;b;", "a;d;"])), Some(2), "b came behind a");
+        assert_eq!(order.first_contradiction(&words(&["a;b;", "b;b;", "a;d;"])), Some(2), "b follows a");
     }
 }

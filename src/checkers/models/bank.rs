@@ -2,16 +2,17 @@
 //! given, a history is valid if it is valid for some initial balances.
 
 use machines::ledger::Ledger;
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, EventNumber, History};
-use super::super::model::{CheckCase, Deduction, Model, TimedOp};
-use super::super::value::Value;
+use super::Assumptions;
 use super::balances;
 use super::conflict::Cells;
 use super::incremental::ParseOp;
 use super::multi_register::{self, MicroOp};
-use super::{Assumptions, RecordedOp, partition};
+use super::recorded::{RecordedOp, partition};
+use crate::history::{EventNumber, History};
+use crate::model::{CheckCase, Deduction, Model, TimedOp};
+use crate::value::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Op {
@@ -163,28 +164,24 @@ impl ParseOp for BankModel {
     }
 }
 
-pub(super) fn build_case(history: &History, assumptions: &Assumptions) -> Result<CheckCase<BankModel>, Complaint> {
+pub(super) fn build_case(history: &History, assumptions: &Assumptions) -> Result<CheckCase<BankModel>, Diagnostic> {
     Ok(CheckCase {
         model: model(assumptions)?,
         partitions: partition(history, |recorded| Ok(parse_op(recorded)?.map(|op| ((), op))))?,
     })
 }
 
-pub(super) fn model(assumptions: &Assumptions) -> Result<BankModel, Complaint> {
+pub(super) fn model(assumptions: &Assumptions) -> Result<BankModel, Diagnostic> {
     let initial = match &assumptions.initial {
         None | Some(Value::Nil) => Ledger::unknown(),
         Some(value) => Ledger::new(parse_balances(value).ok_or_else(|| {
-            Complaint::new(
-                Default::default(),
-                text!("expected account balances, found {value}"),
-                "use a map from account to balance",
-            )
+            Diagnostic::new(text!("expected account balances, found {value}"), "use a map from account to balance")
         })?),
     };
     Ok(BankModel { initial })
 }
 
-fn parse_op(recorded: &RecordedOp) -> Result<Option<Op>, Complaint> {
+fn parse_op(recorded: &RecordedOp) -> Result<Option<Op>, Diagnostic> {
     match &*recorded.operation.function {
         "read" => match recorded.output {
             None | Some(Value::Nil) => Ok(None),
@@ -207,7 +204,7 @@ fn parse_op(recorded: &RecordedOp) -> Result<Option<Op>, Complaint> {
                     MicroOp::Write(account, balance) => MicroOp::Write(account, amount(balance)?),
                 })
             });
-            let micro_ops: Vec<_> = micro_ops.collect::<Result<_, Complaint>>()?;
+            let micro_ops: Vec<_> = micro_ops.collect::<Result<_, Diagnostic>>()?;
             Ok((!micro_ops.is_empty()).then_some(Op::Transaction(micro_ops)))
         }
         "transfer" => {
@@ -258,7 +255,7 @@ mod tests {
         assert_eq!(
             (open.find_wrong_total(&balanced), known.find_wrong_total(&balanced)),
             (None, None),
-            "nothing moves 3's"
+            "no transfer touches account 3"
         );
         let unbalanced = with(&[parse_op(2, 10, &[(1, 15), (2, 6)]), parse_op(3, 20, &[(1, 10), (2, 10)])]);
         assert_eq!(open.find_wrong_total(&unbalanced), Some((3, 21)), "one of two is wrong");
@@ -335,6 +332,6 @@ mod tests {
             }
             decided += 1;
         }
-        assert!(legal > 500 && illegal > 500 && decided > 2_000, "{legal} legal, {illegal} illegal, {decided} told");
+        assert!(legal > 500 && illegal > 500 && decided > 2_000, "{legal} legal, {illegal} illegal, {decided} decided");
     }
 }

@@ -1,17 +1,22 @@
 //! The checking algorithms for each model.
 
+use text::Diagnostic;
+
 use super::incremental::{IncrementalChecker, OrderTracker};
+use super::prefix::shortest_prefix;
 use super::queue_direct;
 use super::{
     Assumptions, ConsistencyModel, ModelKind, bank, fenced_lock, key_value, list_append, multi_register, mutex, queue,
-    register, search_order, set, shortest_prefix, versioned,
+    register, set, versioned,
 };
-use crate::history::{Complaint, History};
-use crate::linearizability::KeepGoing;
+use crate::history::History;
+use crate::linearizability::{self, KeepGoing};
+use crate::model::InternedCase;
 use crate::report::CheckReport;
+use crate::sequential;
 
-pub(super) type CheckFn = fn(&History, &Assumptions, ConsistencyModel, KeepGoing) -> Result<CheckReport, Complaint>;
-type LinearizabilityFn = fn(&History, &Assumptions, KeepGoing) -> Result<CheckReport, Complaint>;
+pub(super) type CheckFn = fn(&History, &Assumptions, ConsistencyModel, KeepGoing) -> Result<CheckReport, Diagnostic>;
+type LinearizabilityFn = fn(&History, &Assumptions, KeepGoing) -> Result<CheckReport, Diagnostic>;
 
 /// The checker of one model. A program that gets its checkers from [`Checker::of`] in constants links only those.
 #[derive(Clone, Copy, Debug)]
@@ -48,7 +53,7 @@ impl Checker {
         assumptions: &Assumptions,
         consistency: ConsistencyModel,
         keep_going: KeepGoing,
-    ) -> Result<CheckReport, Complaint> {
+    ) -> Result<CheckReport, Diagnostic> {
         let Algorithms { search, direct, .. } = self.algorithms;
         if let (Some(direct), ConsistencyModel::Linearizable) = (direct, consistency) {
             return direct(history, assumptions, keep_going);
@@ -78,13 +83,20 @@ fn can_partition(consistency: ConsistencyModel) -> bool {
     consistency == ConsistencyModel::Linearizable
 }
 
+fn search_order(case: &dyn InternedCase, consistency: ConsistencyModel, keep_going: KeepGoing) -> CheckReport {
+    match consistency {
+        ConsistencyModel::Linearizable => linearizability::check(case, keep_going),
+        ConsistencyModel::SequentiallyConsistent => sequential::check(case, keep_going),
+    }
+}
+
 fn check_register(
     history: &History,
     assumptions: &Assumptions,
     has_cas: bool,
     consistency: ConsistencyModel,
     keep_going: KeepGoing,
-) -> Result<CheckReport, Complaint> {
+) -> Result<CheckReport, Diagnostic> {
     match versioned::detect(history) {
         Some(is_keyed) => Ok(search_order(&versioned::build_case(history, is_keyed)?, consistency, keep_going)),
         None => Ok(search_order(

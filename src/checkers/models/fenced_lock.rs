@@ -2,13 +2,13 @@
 //! than an earlier write. Mutual exclusion is not checked: a lease may expire unnoticed, and then only the tokens are safe.
 
 use litemap::LiteMap;
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, History};
-use super::super::model::{CheckCase, Model, TimedOp};
-use super::super::value::Value;
 use super::incremental::ParseOp;
-use super::{RecordedOp, partition};
+use super::recorded::{RecordedOp, partition};
+use crate::history::History;
+use crate::model::{CheckCase, Model, TimedOp};
+use crate::value::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Op {
@@ -59,7 +59,7 @@ impl ParseOp for FencedLock {
     }
 }
 
-pub(super) fn build_case(history: &History) -> Result<CheckCase<FencedLock>, Complaint> {
+pub(super) fn build_case(history: &History) -> Result<CheckCase<FencedLock>, Diagnostic> {
     let partitions = partition(history, |recorded| Ok(parse_op(recorded)?.map(|op| (op.lock.clone(), op))))?;
     Ok(CheckCase { model: FencedLock, partitions })
 }
@@ -82,7 +82,7 @@ pub(super) fn find_rival(history: &History, culprit: u32) -> Option<(u32, i64, b
     Some((rival.operation, rival.op.token, rival.op.is_write))
 }
 
-fn parse_op(recorded: &RecordedOp) -> Result<Option<Op>, Complaint> {
+fn parse_op(recorded: &RecordedOp) -> Result<Option<Op>, Diagnostic> {
     let is_write = match &*recorded.operation.function {
         "acquire" | "lock" => false,
         "write" => true,

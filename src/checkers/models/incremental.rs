@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::super::history::{History, Outcome};
-use super::super::incremental_order::{CalledOp, IncrementalOrder};
-use super::super::model::Model;
-use super::super::value::Value;
-use super::{ConsistencyModel, RecordedOp};
+use super::ConsistencyModel;
+use super::recorded::RecordedOp;
+use crate::history::{History, Outcome};
+use crate::incremental_order::{CalledOp, IncrementalOrder};
+use crate::model::Model;
+use crate::value::Value;
 
 /// Receives each call and return in order, and maintains a valid order. While it succeeds, the history is consistent. After a
 /// failure another order may still exist, so the caller must run a full check.

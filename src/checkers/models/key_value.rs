@@ -6,17 +6,18 @@ use std::sync::Arc;
 
 use litemap::LiteMap;
 use machines::key_value::{Op as Request, Word};
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, EventNumber, History};
-use super::super::model::{CheckCase, Deduction, Model, TimedOp};
-use super::super::value::Value;
+use super::Assumptions;
 use super::append_order::AppendOrder;
 use super::conflict::Cells;
 use super::incremental::ParseOp;
 use super::narrowing::{Access, narrow_intervals};
+use super::recorded::{RecordedOp, partition};
 use super::rope::Rope;
-use super::{Assumptions, RecordedOp, partition};
+use crate::history::{EventNumber, History};
+use crate::model::{CheckCase, Deduction, Model, TimedOp};
+use crate::value::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Op {
@@ -158,7 +159,7 @@ pub(super) fn build_case(
     history: &History,
     assumptions: &Assumptions,
     per_key: bool,
-) -> Result<CheckCase<KeyValueModel>, Complaint> {
+) -> Result<CheckCase<KeyValueModel>, Diagnostic> {
     let plain = plain_model(assumptions);
     let mut partitions = partition(history, |observed| {
         let op = parse_op(observed)?;
@@ -197,7 +198,7 @@ pub(super) fn build_case(
 pub(super) fn build_plain_case(
     history: &History,
     assumptions: &Assumptions,
-) -> Result<CheckCase<KeyValueModel>, Complaint> {
+) -> Result<CheckCase<KeyValueModel>, Diagnostic> {
     let partitions = partition(history, |recorded| {
         let op = parse_op(recorded)?;
         let key = Arc::clone(op.request.key());
@@ -284,7 +285,7 @@ fn append_orders(initial: &Contents, partitions: &[Vec<TimedOp<Op>>]) -> BTreeMa
     append_orders
 }
 
-fn parse_op(recorded: &RecordedOp) -> Result<Op, Complaint> {
+fn parse_op(recorded: &RecordedOp) -> Result<Op, Diagnostic> {
     let input = &recorded.operation.input;
     let (key, value) = match (input.as_pair(), input.as_list(), input) {
         (Some((key, value)), ..) => (key, value),

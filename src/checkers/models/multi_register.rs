@@ -3,15 +3,16 @@
 use std::collections::BTreeMap;
 
 use machines::multi_register::MultiRegister;
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, History};
-use super::super::model::Deduction;
-use super::super::model::{CheckCase, Model, TimedOp};
-use super::super::value::Value;
+use super::Assumptions;
 use super::conflict::Cells;
 use super::precedence;
-use super::{Assumptions, RecordedOp, partition};
+use super::recorded::{RecordedOp, partition};
+use crate::history::History;
+use crate::model::Deduction;
+use crate::model::{CheckCase, Model, TimedOp};
+use crate::value::Value;
 
 /// One read or write of a transaction: a key and a value.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -107,7 +108,7 @@ pub(super) fn build_case(
     history: &History,
     assumptions: &Assumptions,
     can_partition: bool,
-) -> Result<CheckCase<MultiRegisterModel>, Complaint> {
+) -> Result<CheckCase<MultiRegisterModel>, Diagnostic> {
     let mut partitions = partition(history, |recorded| {
         let op = parse_op(recorded, assumptions.ignores_nil_reads)?;
         Ok((!op.is_empty()).then_some(((), op)))
@@ -130,7 +131,7 @@ fn connected_groups(
             let next = numbers.len();
             *numbers.entry(micro_op.key().clone()).or_insert(next)
         });
-        let first = keys.next().expect("it reads or writes something");
+        let first = keys.next().expect("empty transactions were dropped");
         keys.for_each(|other| sets.union(first, other));
         first_keys.push(first);
     }
@@ -171,7 +172,7 @@ fn is_transaction(value: &Value) -> bool {
 }
 
 /// Returns the micro-operations of a transaction, without the reads of an indeterminate one.
-pub(super) fn parse_op(recorded: &RecordedOp, drop_nil: bool) -> Result<Vec<MicroOp<Value>>, Complaint> {
+pub(super) fn parse_op(recorded: &RecordedOp, drop_nil: bool) -> Result<Vec<MicroOp<Value>>, Diagnostic> {
     let invalid = |found: &Value| recorded.error(text!("expected a register read or write, found {found}"), USAGE_HINT);
     let value = recorded.value();
     let micro_ops: Vec<MicroOp<Value>> = match &*recorded.operation.function {

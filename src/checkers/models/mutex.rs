@@ -4,13 +4,15 @@
 //! `inherit` takes over the lock of a dead owner. It is always valid, because that owner's acquire may never have returned.
 
 use machines::mutex::Mutex;
+use text::Diagnostic;
 
-use super::super::history::{Complaint, History};
-use super::super::model::{CheckCase, Model};
-use super::super::value::Value;
+use super::Assumptions;
 use super::conflict::Cells;
 use super::incremental::ParseOp;
-use super::{Assumptions, RecordedOp, partition};
+use super::recorded::{RecordedOp, partition};
+use crate::history::History;
+use crate::model::{CheckCase, Model};
+use crate::value::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 enum LockAction {
@@ -106,12 +108,12 @@ pub(super) fn model(assumptions: &Assumptions) -> MutexModel {
     }
 }
 
-pub(super) fn build_case(history: &History, assumptions: &Assumptions) -> Result<CheckCase<MutexModel>, Complaint> {
+pub(super) fn build_case(history: &History, assumptions: &Assumptions) -> Result<CheckCase<MutexModel>, Diagnostic> {
     let partitions = partition(history, |recorded| parse_op(recorded).map(|op| Some((op.lock.clone(), op))))?;
     Ok(CheckCase { model: model(assumptions), partitions })
 }
 
-fn parse_op(recorded: &RecordedOp) -> Result<Op, Complaint> {
+fn parse_op(recorded: &RecordedOp) -> Result<Op, Diagnostic> {
     let action = match &*recorded.operation.function {
         "acquire" | "lock" => LockAction::Acquire,
         "inherit" => LockAction::Inherit,

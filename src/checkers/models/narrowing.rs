@@ -6,9 +6,9 @@ use std::slice;
 
 use machines::key_value::Word;
 
-use super::super::history::EventNumber;
-use super::super::model::TimedOp;
 use super::append_order::{AppendOrder, WordId};
+use crate::history::EventNumber;
+use crate::model::TimedOp;
 
 /// An operation's access to its key.
 pub(super) enum Access {

@@ -5,12 +5,14 @@ use std::hash::{Hash, Hasher};
 
 use machines::queue::Queue;
 use sim::fingerprint::StableHasher;
+use text::Diagnostic;
 
-use super::super::history::{Complaint, History};
-use super::super::model::{CheckCase, LookupMap, Model, TimedOp};
-use super::super::queue_pairing::{QueueAction, ValueId};
-use super::super::value::Value;
-use super::{Assumptions, partition};
+use super::Assumptions;
+use super::recorded::partition;
+use crate::history::History;
+use crate::model::{CheckCase, LookupMap, Model, TimedOp};
+use crate::queue_pairing::{QueueAction, ValueId};
+use crate::value::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Op {
@@ -154,7 +156,7 @@ fn initial(assumptions: &Assumptions) -> &[Value] {
 }
 
 /// Parses all operations into a single partition.
-fn parse_ops(history: &History) -> Result<Vec<Vec<TimedOp<Op>>>, Complaint> {
+fn parse_ops(history: &History) -> Result<Vec<Vec<TimedOp<Op>>>, Diagnostic> {
     partition(history, |recorded| {
         let op = match (&*recorded.operation.function, recorded.output) {
             ("enqueue" | "push" | "put", _) => Op::Enqueue(recorded.operation.input.clone()),
@@ -170,7 +172,7 @@ fn parse_ops(history: &History) -> Result<Vec<Vec<TimedOp<Op>>>, Complaint> {
 pub(super) fn actions(
     history: &History,
     assumptions: &Assumptions,
-) -> Result<(Vec<ValueId>, Vec<TimedOp<QueueAction>>), Complaint> {
+) -> Result<(Vec<ValueId>, Vec<TimedOp<QueueAction>>), Diagnostic> {
     let mut numbers: LookupMap<Value, ValueId> = LookupMap::default();
     let mut number = |value: &Value| {
         let next = numbers.len() as ValueId;
@@ -180,7 +182,7 @@ pub(super) fn actions(
     let actions = parse_ops(history)?.into_iter().flatten().map(|TimedOp { operation, session, op, call, ret }| {
         let op = match &op {
             Op::Enqueue(value) => QueueAction::Enqueue(number(value)),
-            Op::EnqueueUnobserved => unreachable!("nothing is known yet of what was taken"),
+            Op::EnqueueUnobserved => unreachable!("only `build_case` creates this operation"),
             Op::Dequeue(Value::Nil) => QueueAction::DequeueEmpty,
             Op::Dequeue(value) => QueueAction::Dequeue(Some(number(value))),
             Op::DequeueUnknown => QueueAction::Dequeue(None),
@@ -195,7 +197,7 @@ pub(super) fn build_case(
     history: &History,
     assumptions: &Assumptions,
     in_real_time: bool,
-) -> Result<CheckCase<QueueModel>, Complaint> {
+) -> Result<CheckCase<QueueModel>, Diagnostic> {
     let initial = initial(assumptions).to_vec();
     let mut partitions = parse_ops(history)?;
     let mut model = QueueModel { initial, dequeue_intervals: None, has_unknown_dequeue: false };

@@ -1,8 +1,11 @@
 //! Linearizability of queues without the general search: `queue_intervals` for unique values, otherwise `queue_pairing`.
 
+use text::Diagnostic;
+
+use super::Assumptions;
+use super::prefix::{PREFIX_BUDGET, completions};
 use super::queue;
-use super::{Assumptions, PREFIX_BUDGET, completions};
-use crate::history::{Complaint, EventNumber, History};
+use crate::history::{EventNumber, History};
 use crate::linearizability::{self, KeepGoing};
 use crate::model::TimedOp;
 use crate::queue_intervals::{QueueItem, QueueOp, UniqueQueueHistory};
@@ -13,7 +16,7 @@ pub(super) fn check(
     history: &History,
     assumptions: &Assumptions,
     keep_going: KeepGoing,
-) -> Result<CheckReport, Complaint> {
+) -> Result<CheckReport, Diagnostic> {
     let (outcome, explored) = find_order(history, assumptions, None, keep_going)?;
     let mut report = CheckReport { verdict: Verdict::Holds, explored, orders: Vec::new(), violation: None };
     match outcome {
@@ -33,7 +36,7 @@ fn find_order(
     assumptions: &Assumptions,
     excluded: Option<u32>,
     keep_going: KeepGoing,
-) -> Result<(QueueOutcome, u64), Complaint> {
+) -> Result<(QueueOutcome, u64), Diagnostic> {
     let (initial, mut actions) = queue::actions(history, assumptions)?;
     actions.retain(|action| Some(action.operation) != excluded);
     Ok(match match_values(&initial, &actions) {
@@ -97,7 +100,7 @@ fn first_violation(
     history: &History,
     assumptions: &Assumptions,
     keep_going: KeepGoing,
-) -> Result<HistoryViolation, Complaint> {
+) -> Result<HistoryViolation, Diagnostic> {
     let mut budget = 2 * PREFIX_BUDGET;
     let mut check_prefix = |events: EventNumber, excluded: Option<u32>| {
         let mut within_budget = |explored| explored < budget / 2 && keep_going(explored);
@@ -155,7 +158,8 @@ mod tests {
             entry(1, Phase::Ok, "dequeue", one()),
         ]);
         let report = check(&history.expect("well formed"), &Assumptions::default(), &mut |_| true);
-        let violation = report.expect("understood").violation.expect("taken twice");
+        let violation =
+            report.expect("the model supports all operations").violation.expect("the value is dequeued twice");
         assert_eq!((violation.operation, violation.prefix, violation.is_shortest), (1, 6, true));
     }
 }

@@ -2,13 +2,14 @@
 //! register; a read that learned nothing may then return a plain nil.
 
 use machines::cas_register::CasRegister;
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, History, Operation, Outcome};
-use super::super::model::{CheckCase, Model};
-use super::super::value::Value;
+use super::Assumptions;
 use super::conflict::Cells;
-use super::{Assumptions, RecordedOp, partition, split_key};
+use super::recorded::{RecordedOp, partition, split_key};
+use crate::history::{History, Operation, Outcome};
+use crate::model::{CheckCase, Model};
+use crate::value::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Op {
@@ -118,12 +119,11 @@ pub(super) fn build_case(
     assumptions: &Assumptions,
     has_cas: bool,
     can_partition: bool,
-) -> Result<CheckCase<RegisterModel>, Complaint> {
+) -> Result<CheckCase<RegisterModel>, Diagnostic> {
     let keyed = is_keyed(history);
     if keyed && !can_partition {
         let position = history.operations[0].position;
-        return Err(Complaint::new(
-            position,
+        return Err(position.error(
             "independent per-key registers cannot be checked as a whole",
             "write each operation as a txn and use --model multi-register",
         ));
@@ -178,7 +178,7 @@ fn with_placeholder(op: Op, initial_value: &Value) -> Op {
     }
 }
 
-fn parse_op(recorded: &RecordedOp, value: &Value, has_cas: bool) -> Result<Option<Op>, Complaint> {
+fn parse_op(recorded: &RecordedOp, value: &Value, has_cas: bool) -> Result<Option<Op>, Diagnostic> {
     Ok(match &*recorded.operation.function {
         function if is_read(function) => recorded.output.map(|_| Op::Read(value.clone())),
         "write" | "w" | "put" | "set" => Some(Op::Write(value.clone())),
@@ -206,7 +206,7 @@ fn payload<'h>(operation: &'h Operation, output: Option<&'h Value>) -> &'h Value
 }
 
 /// Returns an operation's key, if the history has keys, and its value. A read of nil takes the key from its input.
-fn split<'h>(keyed: bool, recorded: &RecordedOp<'h>) -> Result<(Option<&'h Value>, &'h Value), Complaint> {
+fn split<'h>(keyed: bool, recorded: &RecordedOp<'h>) -> Result<(Option<&'h Value>, &'h Value), Diagnostic> {
     let (input, payload) = (&recorded.operation.input, payload(recorded.operation, recorded.output));
     if !keyed {
         return Ok((None, payload));
@@ -267,11 +267,11 @@ fn is_keyed(history: &History) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Assumptions, ConsistencyModel, ModelKind, check};
     use super::*;
+    use crate::models::{Assumptions, ConsistencyModel, ModelKind, check};
     use crate::report::Verdict;
 
-    fn verdict(operations: &[(&str, Value, Option<Value>)], ignores_nil_reads: bool) -> Result<Verdict, Complaint> {
+    fn verdict(operations: &[(&str, Value, Option<Value>)], ignores_nil_reads: bool) -> Result<Verdict, Diagnostic> {
         let mut history = History::default();
         for (function, input, output) in operations {
             let called_at = history.events;
@@ -307,8 +307,8 @@ mod tests {
             "nil is a value here"
         );
         assert_eq!(verdict(&with(read(Value::Nil, Value::Nil)), true), Ok(Verdict::Holds));
-        assert!(verdict(&with(read(Value::Nil, Value::Nil)), false).is_err(), "of which key");
-        assert_eq!(verdict(&with(("read", Value::Nil, None)), true), Ok(Verdict::Holds), "it did not happen");
+        assert!(verdict(&with(read(Value::Nil, Value::Nil)), false).is_err(), "the read has no key");
+        assert_eq!(verdict(&with(("read", Value::Nil, None)), true), Ok(Verdict::Holds), "the read failed");
         assert_eq!(verdict(&with(read(Value::Nil, keyed(2, Value::Int(5)))), true), Ok(Verdict::Violated));
     }
 }

@@ -3,13 +3,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, EventNumber, History, Outcome};
-use super::super::linearizability::KeepGoing;
-use super::super::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
-use super::super::value::Value;
-use super::{Assumptions, RecordedOp, split_key};
+use super::Assumptions;
+use super::recorded::{RecordedOp, split_key};
+use crate::history::{EventNumber, History, Outcome};
+use crate::linearizability::KeepGoing;
+use crate::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
+use crate::value::Value;
 
 const USAGE_HINT: &str = "the set model supports add (one element) and read (all elements)";
 
@@ -40,7 +41,7 @@ pub(super) fn check(
     history: &History,
     assumptions: &Assumptions,
     keep_going: KeepGoing,
-) -> Result<CheckReport, Complaint> {
+) -> Result<CheckReport, Diagnostic> {
     let initial: BTreeSet<&Value> = assumptions.initial.iter().filter_map(Value::as_list).flatten().collect();
     let mut report = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
     for set in sets_by_key(history)?.into_values() {
@@ -77,7 +78,7 @@ pub(super) fn check(
     Ok(report)
 }
 
-fn sets_by_key(history: &History) -> Result<BTreeMap<Option<&Value>, SetHistory<'_>>, Complaint> {
+fn sets_by_key(history: &History) -> Result<BTreeMap<Option<&Value>, SetHistory<'_>>, Diagnostic> {
     let is_read = |function: &str| matches!(function, "read" | "get");
     let is_keyed = history.operations.iter().all(|operation| {
         operation.input.as_pair().is_some_and(|(_, value)| !is_read(&operation.function) || value.is_nil())

@@ -1,13 +1,13 @@
 //! A register with a version counter, as in Jepsen's etcd test. The input is `[nil value]` and the output `[version value]`.
 //! Version 0 is the empty register.
 
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, History, Operation, Outcome};
-use super::super::model::CheckCase;
-use super::super::value::Value;
+use super::recorded::{RecordedOp, partition, split_key};
 use super::register::{Op, RegisterModel, is_cas, is_read};
-use super::{RecordedOp, partition, split_key};
+use crate::history::{History, Operation, Outcome};
+use crate::model::CheckCase;
+use crate::value::Value;
 
 fn initial_state() -> Value {
     Value::list([Value::Int(0), Value::Nil])
@@ -33,7 +33,7 @@ pub(super) fn detect(history: &History) -> Option<bool> {
     [false, true].into_iter().find(|is_keyed| is_versioned(*is_keyed))
 }
 
-pub(super) fn build_case(history: &History, is_keyed: bool) -> Result<CheckCase<RegisterModel>, Complaint> {
+pub(super) fn build_case(history: &History, is_keyed: bool) -> Result<CheckCase<RegisterModel>, Diagnostic> {
     let partitions = partition(history, |recorded| {
         let Some((key, input)) = split_key(is_keyed, &recorded.operation.input) else { return Ok(None) };
         let output = recorded.output.and_then(|output| split_key(is_keyed, output)?.1.as_pair());
@@ -45,7 +45,7 @@ pub(super) fn build_case(history: &History, is_keyed: bool) -> Result<CheckCase<
     Ok(CheckCase { model: RegisterModel::new(initial_state()), partitions })
 }
 
-fn parse_op(recorded: &RecordedOp, input: &Value, output: Option<&Value>) -> Result<Option<Op>, Complaint> {
+fn parse_op(recorded: &RecordedOp, input: &Value, output: Option<&Value>) -> Result<Option<Op>, Diagnostic> {
     Ok(match &*recorded.operation.function {
         function if is_read(function) => output.cloned().map(Op::Read),
         "write" | "w" | "put" | "set" => Some(Op::Write(input.clone())),

@@ -11,15 +11,15 @@
 //! An operation is linearized only when a return requires it. The first return that no configuration passes ends the shortest
 //! invalid prefix.
 
-mod index;
 mod frontier;
+mod index;
 mod orders;
 #[cfg(test)]
 mod tests;
 
-use super::linearizability::{KeepGoing, POLL_INTERVAL};
-use super::model::{InternedCase, OpId, StateId, TimedOp, TransitionTable};
-use super::report::HistoryViolation;
+use crate::linearizability::{KeepGoing, POLL_INTERVAL};
+use crate::model::{InternedCase, OpId, StateId, TimedOp, TransitionTable};
+use crate::report::HistoryViolation;
 use frontier::{Configuration, Frontier, SlotMasks, Slots, StepId, iter_slots, retire_covered};
 use index::{Effect, Event, HistoryIndex};
 
@@ -171,7 +171,7 @@ impl Sweep {
                 }
                 continue;
             }
-            let slot = self.slots.iter().position(|open| *open == Some(timed_op)).expect("it was called");
+            let slot = self.slots.iter().position(|open| *open == Some(timed_op)).expect("a return follows its call");
             self.masks.last_readers = self.last_readers();
             self.max_uncounted_uses =
                 frontier.all().map(|from| from.uncounted_uses).min().unwrap_or_default() + UNCOUNTED_USE_SLACK;
@@ -200,7 +200,7 @@ impl Sweep {
         let least = frontier
             .all()
             .min_by_key(|config| config.used_pools.len() + config.uncounted_uses as usize)
-            .expect("something passed");
+            .expect("the frontier is not empty");
         self.found = least.last_step;
         SweepOutcome::Order(self.order(least.last_step, self.index.events.len()))
     }
@@ -355,7 +355,7 @@ impl Sweep {
                         config.pending &= !(1 << slot);
                         config.uncovered &= !(1 << slot);
                         config.applied += 1;
-                        self.slots[slot].expect("open")
+                        self.slots[slot].expect("the slot is occupied")
                     }
                     MoveSource::Pool(pool) => {
                         if self.counted[op as usize] {

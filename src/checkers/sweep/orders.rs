@@ -71,7 +71,7 @@ impl Sweep {
             }
         }
         let timed_op = &self.index.timed_ops[self.index.events[self.position].timed_op as usize];
-        let prefix = timed_op.ret.expect("it returned") + 1;
+        let prefix = timed_op.ret.expect("the event is a return") + 1;
         HistoryViolation { operation: timed_op.operation, prefix, is_shortest: false, partial_orders, anomaly: None }
     }
 
@@ -103,7 +103,7 @@ impl Sweep {
                 let covered = open.extract_if(.., |(other, _)| *other == timed_op);
                 self.place_covered_writes(covered.collect(), &mut segments);
             } else if self.index.effect(timed_op) == Effect::Read(state) {
-                segments.last_mut().expect("there is a first").order.push(timed_op);
+                segments.last_mut().expect("the list starts with one element").order.push(timed_op);
             } else if self.index.timed_ops[timed_op as usize].ret.is_some() {
                 open.push((timed_op, segments.len()));
             }

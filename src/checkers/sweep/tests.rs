@@ -149,7 +149,7 @@ fn agrees_with_the_depth_first_search() {
                 }
                 illegal += 1;
             }
-            SweepOutcome::Stopped | SweepOutcome::Declined => panic!("seed {seed}: it is small"),
+            SweepOutcome::Stopped | SweepOutcome::Declined => panic!("seed {seed}: undecided"),
         }
     }
     assert!(legal > 500 && illegal > 500, "{legal} legal, {illegal} illegal: too one-sided");

@@ -129,7 +129,7 @@ fn drop_an_element(mut entries: Vec<HistoryEntry>) -> Vec<HistoryEntry> {
             return entries;
         }
     }
-    panic!("nothing to spoil")
+    panic!("the history has no read to corrupt")
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn long_histories_need_no_search() {
                     ConsistencyModel::Linearizable,
                     &mut |explored| explored < 100_000,
                 )
-                .expect("understood")
+                .expect("the model supports all operations")
                 .verdict
             };
             assert_eq!(verdict(entries.clone()), Verdict::Holds, "{kind:?} {seed}");

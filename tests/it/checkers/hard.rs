@@ -18,7 +18,7 @@ fn check(generator: &HistoryGenerator, entries: Vec<HistoryEntry>) -> CheckRepor
     models::check(&history, generator.kind, &assumptions, ConsistencyModel::Linearizable, &mut |explored| {
         explored < limit
     })
-    .expect("understood")
+    .expect("the model supports all operations")
 }
 
 #[track_caller]
@@ -226,7 +226,7 @@ fn contended_registers() {
             assert!(good.verdict == Verdict::Holds && good.explored < budget, "{:?}, {summary}", good.verdict);
             let bad = check(&generator, corrupt(generator.kind, entries));
             let summary =
-                format!("spoiled, {clients} clients, {unknown} % unknown, seed {seed}: {} tried", bad.explored);
+                format!("corrupted, {clients} clients, {unknown} % unknown, seed {seed}: {} tried", bad.explored);
             println!("{summary}");
             assert!(bad.verdict == Verdict::Violated && bad.explored < budget, "{:?}, {summary}", bad.verdict);
         }
@@ -260,7 +260,7 @@ fn a_cancelled_check_is_unknown() {
     let history = History::from_entries(generator.generate(5)).expect("well formed");
     let assumptions = Assumptions { initial: Some(Value::Int(0)), ..Assumptions::default() };
     let report = models::check(&history, generator.kind, &assumptions, ConsistencyModel::Linearizable, &mut |_| false);
-    assert_eq!(report.expect("understood").verdict, Verdict::Unknown);
+    assert_eq!(report.expect("the model supports all operations").verdict, Verdict::Unknown);
 }
 
 /// A manual benchmark: `FAR="register 20 2000 3 10" cargo test --release --test it checkers::hard::far -- --nocapture`. The

@@ -26,9 +26,12 @@ fn replay(
     verifies_each_step: bool,
     counts: &mut Counts,
 ) {
-    let check =
-        |history: &History| models::check(history, kind, assumptions, consistency, &mut |_| true).expect("understood");
-    let mut checker = incremental_checker(kind, assumptions, consistency).expect("can be followed");
+    let check = |history: &History| {
+        models::check(history, kind, assumptions, consistency, &mut |_| true)
+            .expect("the model supports all operations")
+    };
+    let mut checker =
+        incremental_checker(kind, assumptions, consistency).expect("the model has an incremental checker");
     let mut prefix = History::default();
     for event in 0..whole.events {
         let (operation, index) = (whole.operations.iter().zip(0..))

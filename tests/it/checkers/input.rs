@@ -4,13 +4,13 @@ use checkers::generator::XorShift;
 use checkers::models::{self, ConsistencyModel, ModelKind};
 use checkers::report::Verdict;
 use recordings::{Format, ParsedHistory};
-use worker_api::Diagnostic;
+use text::Diagnostic;
 
 fn check(text: &str, kind: ModelKind) -> Result<(Verdict, Format), Diagnostic> {
     let ParsedHistory { history, format, .. } = recordings::parse(text, None)?;
     let assumptions = recordings::infer_assumptions(format, kind, None, &history);
     let report = models::check(&history, kind, &assumptions, ConsistencyModel::Linearizable, &mut |_| true);
-    Ok((report.map_err(recordings::problem)?.verdict, format))
+    Ok((report?.verdict, format))
 }
 
 #[test]
@@ -28,10 +28,10 @@ fn a_completion_inherits_the_key() {
 #[test]
 fn numbers_that_would_be_rounded_are_rejected() {
     let line = r#"{"process":0,"type":"invoke","f":"write","value":99999999999999999999}"#;
-    let diagnostic = check(line, ModelKind::Register).expect_err("it is no 64-bit number");
+    let diagnostic = check(line, ModelKind::Register).expect_err("the number exceeds 64 bits");
     assert!((diagnostic.line, diagnostic.hint.contains("quote numbers")) == (1, true), "{diagnostic:?}");
     let list = format!("[{}]", line.replace("99999999999999999999", "1"));
-    assert_eq!(check(&list, ModelKind::Register), Ok((Verdict::Holds, Format::JsonLines)), "a list will do as well");
+    assert_eq!(check(&list, ModelKind::Register), Ok((Verdict::Holds, Format::JsonLines)), "an array is accepted too");
 }
 
 #[test]

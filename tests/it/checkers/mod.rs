@@ -2,8 +2,8 @@
 
 mod anomalies;
 mod arbitrary;
-mod incremental;
 mod hard;
+mod incremental;
 mod input;
 mod input_files;
 mod oracle;

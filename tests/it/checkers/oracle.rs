@@ -60,7 +60,7 @@ fn step(
             let value = output.unwrap_or(input);
             let micro_ops: Vec<(&str, &Value, &Value)> = match (value.as_map(), value.as_list().unwrap_or_default()) {
                 (Some(pairs), _) => pairs.iter().map(|(key, value)| (&operation.function[..1], key, value)).collect(),
-                (_, micro_ops) => micro_ops.iter().map(as_part).collect(),
+                (_, micro_ops) => micro_ops.iter().map(as_micro_op).collect(),
             };
             let mut next = state.clone();
             for (function, key, value) in micro_ops {
@@ -134,7 +134,7 @@ fn step(
         }
         (ModelKind::ListAppend, _) => {
             let mut next = state.clone();
-            for (function, key, value) in output.unwrap_or(input).as_list()?.iter().map(as_part) {
+            for (function, key, value) in output.unwrap_or(input).as_list()?.iter().map(as_micro_op) {
                 let mut list = get(&next, key).as_list().unwrap_or_default().to_vec();
                 if function == "append" {
                     list.push(value.clone());
@@ -159,8 +159,8 @@ fn step(
     }
 }
 
-fn as_part(micro_op: &Value) -> (&str, &Value, &Value) {
-    let Some([function, key, value]) = micro_op.as_list() else { panic!("{micro_op} is no read or write") };
+fn as_micro_op(micro_op: &Value) -> (&str, &Value, &Value) {
+    let Some([function, key, value]) = micro_op.as_list() else { panic!("{micro_op} is not a read or write") };
     (function.as_name().expect("a name"), key, value)
 }
 
@@ -205,11 +205,11 @@ impl<'h> Oracle<'h> {
     }
 
     fn must_precede(&self, later: usize, earlier: usize) -> bool {
-        let ((one, _, until), (other, _, _)) = (self.operations[earlier], self.operations[later]);
+        let ((one, _, ret), (other, _, _)) = (self.operations[earlier], self.operations[later]);
         match self.consistency {
-            ConsistencyModel::Linearizable => until.is_some_and(|until| until < other.called_at),
+            ConsistencyModel::Linearizable => ret.is_some_and(|ret| ret < other.called_at),
             ConsistencyModel::SequentiallyConsistent => {
-                until.is_some() && one.process == other.process && one.called_at < other.called_at
+                ret.is_some() && one.process == other.process && one.called_at < other.called_at
             }
         }
     }
@@ -280,7 +280,7 @@ fn initial_states(rng: &mut XorShift, kind: ModelKind, history: &History) -> (Op
         }
         ModelKind::Mutex if has_initial => (Value::Int(0), State::new()),
         ModelKind::Bank if has_initial => {
-            let state = State::from([numbers([0, 2]), numbers([1, 1])].map(|[parsed, balance]| (parsed, balance)));
+            let state = State::from([numbers([0, 2]), numbers([1, 1])].map(|[account, balance]| (account, balance)));
             (Value::map(state.clone()), state)
         }
         ModelKind::Bank => return (None, balances(history)),
@@ -301,7 +301,8 @@ fn compare(kind: ModelKind, seeds: u64) {
         let has_sessions = !matches!(kind, ModelKind::Set | ModelKind::ListAppend);
         let consistency_models = [ConsistencyModel::Linearizable, ConsistencyModel::SequentiallyConsistent];
         for consistency in consistency_models.into_iter().take(if has_sessions { 2 } else { 1 }) {
-            let report = models::check(&history, kind, &assumptions, consistency, &mut |_| true).expect("understood");
+            let report = models::check(&history, kind, &assumptions, consistency, &mut |_| true)
+                .expect("the model supports all operations");
             let oracle = |end| Oracle::new(&history, kind, &assumptions, consistency, end);
             let holds = oracle(history.events).has_order(0, &states);
             let expected = if holds { Verdict::Holds } else { Verdict::Violated };

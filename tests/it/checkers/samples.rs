@@ -62,8 +62,8 @@ fn registers_of_knossos() {
     }
     let (report, _) =
         check_sample("knossos/cas-register-bad-rethink-fail-minimal.edn", ModelKind::CasRegister, Some(Value::Nil));
-    let violation = report.violation.expect("it is bad from nil, too");
-    assert_eq!((violation.operation, violation.prefix), (1, 5), "the read of 3 beside a write of 4");
+    let violation = report.violation.expect("it is violated with the initial value nil too");
+    assert_eq!((violation.operation, violation.prefix), (1, 5), "the read of 3 during a write of 4");
 }
 
 #[test]

@@ -9,7 +9,8 @@ fn assert_verdict(kind: ModelKind, consistency: ConsistencyModel, verdict: Verdi
     let ParsedHistory { history, format, .. } =
         recordings::parse(&lines.join("\n"), Some(Format::JepsenLog)).expect("a history");
     let assumptions = recordings::infer_assumptions(format, kind, None, &history);
-    let report = models::check(&history, kind, &assumptions, consistency, &mut |_| true).expect("understood");
+    let report = models::check(&history, kind, &assumptions, consistency, &mut |_| true)
+        .expect("the model supports all operations");
     assert_eq!(report.verdict, verdict, "{lines:#?}");
 }
 

@@ -3,7 +3,7 @@
 use checkers::generator::XorShift;
 use checkers::report::Verdict;
 use recordings::file::{FileReport, check_file};
-use worker_api::Diagnostic;
+use text::Diagnostic;
 use worker_api::history::CheckOptions;
 
 fn check(text: &str, model: &str) -> Result<FileReport, Diagnostic> {
@@ -150,7 +150,7 @@ fn indexes_take_precedence_over_times() {
         lines.join("\n")
     };
     assert_verdict(&run(true), "mutex", Verdict::Holds, 2);
-    let diagnostic = check(&run(false), "mutex").err().expect("whose clock is right?");
+    let diagnostic = check(&run(false), "mutex").err().expect("the times go backwards");
     assert!(diagnostic.message.contains("time goes backwards") && diagnostic.hint.contains("index"), "{diagnostic:?}");
     // Lines that are not in index order.
     let mut lines: Vec<String> = run(true).lines().map(str::to_owned).collect();
@@ -200,7 +200,7 @@ fn a_completion_need_not_repeat_fields() {
     let edn = "{:process 0 :type :invoke :f :txn :value [[:w 1 5] [:r 2 nil]]} {:process 0 :type :ok}
 {:process 0 :type :invoke :f :txn :value [[:r 1 nil]]} {:process 0 :type :ok :value [[:r 1 5]]}";
     assert_verdict(edn, "multi-register", Verdict::Holds, 2);
-    let alone = check(r#"{"process":1,"type":"ok"}"#, "register").err().expect("of what?");
+    let alone = check(r#"{"process":1,"type":"ok"}"#, "register").err().expect("the entry has no function");
     assert!(alone.message.contains("missing function"), "{alone:?}");
 }
 
@@ -211,9 +211,10 @@ fn initial_values_can_be_given_per_key() {
 {:process 0 :type :invoke :f :write :value [:a 1]} {:process 0 :type :ok :f :write :value [:a 1]}";
     let cold = assert_verdict(run, "cas-register", Verdict::Violated, 3);
     let hint = cold.notes.iter().find_map(|note| note.split_once("--initial '")).expect("a hint").1;
-    let warm = check_with_initial(run, "cas-register", Some(hint.trim_end_matches('\''))).expect("as it was said");
+    let warm = check_with_initial(run, "cas-register", Some(hint.trim_end_matches('\'')))
+        .expect("the suggested value is valid");
     assert_eq!(warm.report.verdict, Verdict::Holds, "{hint}");
-    let warm = check_with_initial(run, "cas-register", Some("{a \"old\"}")).expect("in other words");
+    let warm = check_with_initial(run, "cas-register", Some("{a \"old\"}")).expect("a key may omit its colon");
     assert_eq!(warm.report.verdict, Verdict::Holds);
     let other = check_with_initial(run, "cas-register", Some("{:a \"older\"}")).expect("a value");
     assert_eq!(other.report.verdict, Verdict::Violated);
@@ -232,8 +233,8 @@ fn a_vacuous_verdict_has_a_warning() {
 fn on_one_line_entries_are_numbered() {
     let line = r#"[{"process":0,"type":"invoke","f":"read"}, {"process":0,"type":"ok","f":"read","value":6}, {"process":5,"type":"okay"}]"#;
     let position = check(line, "register").err().map(|diagnostic| (diagnostic.line, diagnostic.column));
-    let column = 1 + line.find("{\"process\":5").expect("it is there") as u32;
-    assert_eq!(position, Some((1, column)), "the column of what is wrong");
+    let column = 1 + line.find("{\"process\":5").expect("the entry is in the line") as u32;
+    assert_eq!(position, Some((1, column)), "the column of the invalid entry");
     let file = assert_verdict(&line.replace(r#", {"process":5,"type":"okay"}"#, ""), "register", Verdict::Violated, 1);
     assert_eq!(file.parsed.history.operations[0].position.to_string(), "entry 1");
 }

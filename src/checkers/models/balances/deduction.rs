@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use super::super::bits::set_bits;
 use super::overdrafts::avoid_overdrafts;
 use super::subset_sum::{Candidate, SubsetSum};
 use crate::history::EventNumber;
+use crate::models::bits::set_bits;
 use itertools::Itertools;
 
 /// A transfer between accounts, which are indexes into a read's balances.

@@ -1,14 +1,14 @@
 //! Decides bank histories from their balances, usually without a search over orders.
 
-mod subset_sum;
+mod backtracking;
 mod deduction;
 mod overdrafts;
-mod backtracking;
+mod subset_sum;
 
-use super::super::model::{Deduction, Model, TimedOp};
-use super::super::value::Value;
 use super::bank::{BankModel, Op};
 use super::multi_register::MicroOp;
+use crate::model::{Deduction, Model, TimedOp};
+use crate::value::Value;
 use deduction::{BankHistory, BankOp, BankOutcome, Interval, Transfer, solve};
 use itertools::Itertools;
 
@@ -30,7 +30,7 @@ pub(super) fn deduce(
     }
     accounts.sort();
     accounts.dedup();
-    let position = |account: &Value| accounts.binary_search(&account).expect("it is one of them");
+    let position = |account: &Value| accounts.binary_search(&account).expect("all accounts were collected");
     let timed_ops = timed_ops.iter().sorted_by_key(|timed_op| timed_op.call).collect_vec();
     let (mut transfers, mut reads) = (Vec::new(), Vec::new());
     // The original operations of the transfers and reads.

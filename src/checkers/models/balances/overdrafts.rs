@@ -68,7 +68,7 @@ fn order_transfers(bank: &BankHistory, mut remaining: VecDeque<BankOp>, balances
         let mut candidates =
             (from..remaining.len()).take_while(|&position| bank.interval(remaining[position]).call <= end);
         if let Some(position) = candidates.find(|&position| bank.can_apply(remaining[position], balances)) {
-            let operation = remaining.remove(position).expect("it is there");
+            let operation = remaining.remove(position).expect("the index is in range");
             bank.apply(operation, balances);
             done.push((position, operation));
             from = 0;

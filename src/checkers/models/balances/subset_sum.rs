@@ -136,7 +136,7 @@ fn in_search_order(mut open: Vec<Candidate>, accounts: usize) -> Vec<Candidate> 
         let mut counts = vec![0; accounts];
         open.iter().flat_map(|open| [open.flow.from, open.flow.to]).for_each(|account| counts[account] += 1);
         let touched = (0..accounts).filter(|&account| counts[account] > 0);
-        let fewest = touched.min_by_key(|&account| counts[account]).expect("each has two");
+        let fewest = touched.min_by_key(|&account| counts[account]).expect("a candidate touches two accounts");
         let (here, rest): (Vec<Candidate>, Vec<Candidate>) =
             open.into_iter().partition(|open| open.flow.from == fewest || open.flow.to == fewest);
         open = rest;

@@ -2,10 +2,10 @@
 
 use text::{Text, text};
 
-use super::super::super::history::History;
-use super::super::super::report::Conflict;
-use super::super::super::value::Value;
 use super::cells::{Evidence, PossibleValue, Writer};
+use crate::history::History;
+use crate::report::Conflict;
+use crate::value::Value;
 
 /// The middle of a longer value is elided.
 const MAX_VALUE_CHARS: usize = 60;
@@ -64,9 +64,9 @@ impl<'h> ConflictBuilder<'h> {
     }
 
     /// Describes an operation's role in an anomaly.
-    pub fn anomaly_step(&mut self, operation: u32, says: &Text) {
+    pub fn anomaly_step(&mut self, operation: u32, message: &Text) {
         let (process, place) = self.cite(operation);
-        self.messages.push(text!("process {process} ({place}): {says}", says = elide_message(says)));
+        self.messages.push(text!("process {process} ({place}): {says}", says = elide_message(message)));
     }
 
     pub fn stored_values(
@@ -100,7 +100,7 @@ impl<'h> ConflictBuilder<'h> {
         for (number, PossibleValue { value, writer }) in evidence.possible_values.iter().enumerate() {
             let value = text(value);
             let held = if number == 0 { text!("at that point {cell} was {value}") } else { text!("or {value}") };
-            let says = match writer {
+            let message = match writer {
                 Writer::Operation(operation) => {
                     let (process, place) = self.cite(*operation);
                     text!("{held}, written by process {process} ({place})")
@@ -108,7 +108,7 @@ impl<'h> ConflictBuilder<'h> {
                 Writer::Initial => text!("{held}, its initial value"),
                 Writer::Unknown => held,
             };
-            self.messages.push(says);
+            self.messages.push(message);
         }
     }
 
@@ -129,21 +129,21 @@ impl<'h> ConflictBuilder<'h> {
 
     /// Reports a read whose total differs from `sum`, which the operation `by` read or the initial balances imply.
     pub fn wrong_total(&mut self, sum: i64, by: Option<u32>, read: i64) {
-        let says = match by {
+        let message = match by {
             Some(operation) => {
                 let (process, place) = self.cite(operation);
                 text!("it read a total of {read}, but process {process} had read a total of {sum} ({place})")
             }
             None => text!("it read a total of {read}, but the total is {sum}"),
         };
-        self.messages.push(says);
+        self.messages.push(message);
     }
 
     /// Names the holder of a lock, and the operation that acquired or released it.
     pub fn lock_holders(&mut self, evidence: &Evidence) {
         let lock = if evidence.cell.is_nil() { text!("the lock") } else { Text::data(&evidence.cell) };
         for (number, PossibleValue { value, writer }) in evidence.possible_values.iter().enumerate() {
-            let says = match (writer, value) {
+            let message = match (writer, value) {
                 (Writer::Operation(operation), Value::Nil) => {
                     let (process, place) = self.cite(*operation);
                     text!("{lock} was free: process {process} had released it ({place})")
@@ -155,7 +155,7 @@ impl<'h> ConflictBuilder<'h> {
                 }
                 (_, process) => text!("process {process} held {lock}"),
             };
-            self.messages.push(if number == 0 { says } else { text!("or {says}") });
+            self.messages.push(if number == 0 { message } else { text!("or {says}", says = message) });
         }
         if let Some(operation) = evidence.overwritten_by.filter(|_| evidence.needed == Some(Value::Nil)) {
             let (process, place) = self.cite(operation);

@@ -1,14 +1,14 @@
 //! Conflicts in models whose state is a set of cells: registers, keys, accounts or locks. The evidence against an operation
 //! is a cell that cannot have held the value that the operation required.
 
-use super::super::super::history::EventNumber;
-use super::super::super::linearizability::KeepGoing;
-use super::super::super::model::{Model, TimedOp};
-use super::super::super::value::Value;
 use super::probe::possible_values;
+use crate::history::EventNumber;
+use crate::linearizability::KeepGoing;
+use crate::model::{Model, TimedOp};
+use crate::value::Value;
 
 /// A model whose state can be inspected cell by cell.
-pub(in super::super) trait Cells: Model {
+pub(in crate::models) trait Cells: Model {
     /// Returns the cells that decide whether `op` is valid, each with its required value if there is exactly one.
     fn requirements(&self, op: &Self::Op) -> Vec<(Value, Option<Value>)>;
 
@@ -147,8 +147,8 @@ impl<M: Cells> CellAnalysis<'_, M> {
 mod tests {
     use std::collections::BTreeSet;
 
-    use super::super::super::register::{Op, RegisterModel};
     use super::*;
+    use crate::models::register::{Op, RegisterModel};
 
     /// Generates reads, writes and cas operations on a register with three values. Some are indeterminate.
     fn random_history(seed: u64) -> Vec<TimedOp<Op>> {
@@ -213,7 +213,7 @@ mod tests {
             let others: Vec<_> = timed_ops.iter().filter(|timed_op| timed_op.ret != Some(at)).cloned().collect();
             let possible = brute_force(&others, at);
             let evidence =
-                gather_evidence(&model, &timed_ops, culprit as u32, &mut |_| true).expect("nobody wrote seven");
+                gather_evidence(&model, &timed_ops, culprit as u32, &mut |_| true).expect("7 was never written");
             let values: BTreeSet<&Value> = possible.iter().map(|(value, _)| value).collect();
             assert!(evidence.is_never_written);
             assert_eq!(

@@ -1,21 +1,21 @@
 //! Explains a violation: the value that was current instead, the operation that wrote it, and its position in the file.
 //! An explanation states only facts that hold in every linearization of the preceding operations.
 
+mod builder;
 mod cells;
 mod probe;
 mod queue;
-mod builder;
 
 pub(super) use cells::Cells;
 
 use text::{Text, text};
 
-use super::super::history::{History, Operation, Outcome};
-use super::super::linearizability::KeepGoing;
-use super::super::model::{CheckCase, TimedOp};
-use super::super::report::{Anomaly, Conflict, HistoryViolation};
-use super::super::value::Value;
 use super::{Assumptions, ModelKind, bank, fenced_lock, key_value, multi_register, mutex, register, versioned};
+use crate::history::{History, Operation, Outcome};
+use crate::linearizability::KeepGoing;
+use crate::model::{CheckCase, TimedOp};
+use crate::report::{Anomaly, Conflict, HistoryViolation};
+use crate::value::Value;
 use builder::{ConflictBuilder, key_name};
 use cells::{Evidence, gather_evidence};
 
@@ -30,7 +30,7 @@ pub fn find_conflict(
     let prefix = history.prefix(violation.prefix);
     let mut context = ConflictContext { history: &prefix, culprit: violation.operation, keep_going };
     if let Some(anomaly) = &violation.anomaly {
-        return context.from_anomaly(anomaly);
+        return context.anomaly(anomaly);
     }
     match kind {
         ModelKind::Register | ModelKind::CasRegister => context.register(assumptions, kind == ModelKind::CasRegister),
@@ -150,7 +150,7 @@ impl<'h> ConflictContext<'h, '_> {
     }
 
     /// Lists the steps of an anomaly, starting with the failing operation.
-    fn from_anomaly(&self, anomaly: &Anomaly) -> Option<Conflict> {
+    fn anomaly(&self, anomaly: &Anomaly) -> Option<Conflict> {
         let own = anomaly.steps.iter().position(|step| step.operation == self.culprit)?;
         let mut builder = self.builder();
         builder.push(&anomaly.steps[own].description);

@@ -1,11 +1,11 @@
 //! Enumerates the values that a cell can have held when an operation returned. The operation is replaced by a *probe* that is
 //! valid only if the cell holds a value that has not been found yet. When no order admits the probe, the list is complete.
 
-use super::super::super::linearizability::{self, KeepGoing};
-use super::super::super::model::{CheckCase, Model, TimedOp};
-use super::super::super::report::Verdict;
-use super::super::super::value::Value;
 use super::Cells;
+use crate::linearizability::{self, KeepGoing};
+use crate::model::{CheckCase, Model, TimedOp};
+use crate::report::Verdict;
+use crate::value::Value;
 
 /// A longer list of values would explain little.
 const MAX_VALUES: usize = 3;

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use super::super::super::history::EventNumber;
-use super::super::super::model::TimedOp;
-use super::super::super::queue_pairing::{QueueAction, ValueId};
-use super::super::super::report::Conflict;
-use super::super::super::value::Value;
-use super::super::{Assumptions, queue};
 use super::ConflictContext;
+use crate::history::EventNumber;
+use crate::model::TimedOp;
+use crate::models::{Assumptions, queue};
+use crate::queue_pairing::{QueueAction, ValueId};
+use crate::report::Conflict;
+use crate::value::Value;
 
 /// The operations on one value.
 #[derive(Default)]

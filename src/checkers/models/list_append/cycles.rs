@@ -5,8 +5,8 @@ use std::collections::{BinaryHeap, VecDeque};
 
 use text::{Text, text};
 
-use super::super::super::report::{Anomaly, AnomalyStep};
 use super::dependencies::{Edge, EdgeKind, Graph};
+use crate::report::{Anomaly, AnomalyStep};
 
 /// The number of transactions from which a short cycle is sought.
 const MAX_CYCLE_STARTS: usize = 200;

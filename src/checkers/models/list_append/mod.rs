@@ -8,13 +8,15 @@ mod reads;
 
 use std::collections::BTreeMap;
 
-use text::text;
+use text::{Diagnostic, text};
 
-use super::super::history::{Complaint, EventNumber, History, Operation, Outcome};
-use super::super::linearizability::KeepGoing;
-use super::super::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
-use super::super::value::Value;
-use super::{Assumptions, RecordedOp, completions};
+use super::Assumptions;
+use super::prefix::completions;
+use super::recorded::RecordedOp;
+use crate::history::{EventNumber, History, Operation, Outcome};
+use crate::linearizability::KeepGoing;
+use crate::report::{Anomaly, CheckReport, HistoryViolation, Verdict};
+use crate::value::Value;
 use dependencies::Graph;
 
 const USAGE_HINT: &str =
@@ -51,7 +53,7 @@ pub(super) fn check(
     history: &History,
     assumptions: &Assumptions,
     keep_going: KeepGoing,
-) -> Result<CheckReport, Complaint> {
+) -> Result<CheckReport, Diagnostic> {
     let pairs = assumptions.initial.as_ref().and_then(Value::as_map).unwrap_or_default();
     let initial: InitialLists = pairs.iter().filter_map(|(key, list)| Some((key, list.as_list()?))).collect();
     let mut explored = 0;
@@ -81,7 +83,7 @@ fn shortest_violation(
     initial: &InitialLists,
     anomaly: Option<Anomaly>,
     keep_going: &mut dyn FnMut() -> bool,
-) -> Result<HistoryViolation, Complaint> {
+) -> Result<HistoryViolation, Diagnostic> {
     let returns = completions(history);
     let (mut legal, mut illegal) = (0, returns.len());
     let mut longest_order = Vec::new();
@@ -109,7 +111,7 @@ fn analyze<'h>(
     history: &'h History,
     initial: &InitialLists<'h>,
     keep_going: &mut dyn FnMut() -> bool,
-) -> Result<Analysis<'h>, Complaint> {
+) -> Result<Analysis<'h>, Diagnostic> {
     let transactions = parse_transactions(history)?;
     let lists = match reads::infer_versions(&transactions, history, initial)? {
         Ok(lists) => lists,
@@ -122,11 +124,11 @@ fn analyze<'h>(
     })
 }
 
-fn parse_transactions(history: &History) -> Result<Vec<Transaction<'_>>, Complaint> {
+fn parse_transactions(history: &History) -> Result<Vec<Transaction<'_>>, Diagnostic> {
     history.operations.iter().zip(0..).map(|(operation, index)| parse_transaction(operation, index)).collect()
 }
 
-fn parse_transaction(operation: &Operation, index: u32) -> Result<Transaction<'_>, Complaint> {
+fn parse_transaction(operation: &Operation, index: u32) -> Result<Transaction<'_>, Diagnostic> {
     let (ret, output) = match &operation.outcome {
         Outcome::Ok { at, value } => (Some(*at), Some(value)),
         _ => (None, None),

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use text::{Text, text};
+use text::{Diagnostic, Text, text};
 
-use super::super::super::history::{Complaint, History};
-use super::super::super::report::Anomaly;
-use super::super::super::value::Value;
 use super::{InitialLists, MicroOp, Transaction};
+use crate::history::History;
+use crate::report::Anomaly;
+use crate::value::Value;
 
 /// The reads and appends of one key.
 #[derive(Default)]
@@ -29,7 +29,7 @@ pub(super) fn infer_versions<'h>(
     transactions: &[Transaction<'h>],
     history: &History,
     initial: &InitialLists<'h>,
-) -> Result<Result<Lists<'h>, Anomaly>, Complaint> {
+) -> Result<Result<Lists<'h>, Anomaly>, Diagnostic> {
     let mut lists = Lists::new();
     for (key, elements) in initial {
         lists.insert(
@@ -50,7 +50,7 @@ pub(super) fn infer_versions<'h>(
                     place = history.operations[first].position.text()
                 );
                 let hint = text!("the list-append checker needs the elements of each key to be unique");
-                return Err(Complaint::new(history.operations[again].position, message, hint));
+                return Err(history.operations[again].position.error(message, hint));
             }
         }
     }

@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use itertools::Itertools;
 use machines::multi_register::MultiRegister;
 
-use super::super::history::EventNumber;
-use super::super::model::{Deduction, TimedOp};
-use super::super::value::Value;
 use super::multi_register::MicroOp;
+use crate::history::EventNumber;
+use crate::model::{Deduction, TimedOp};
+use crate::value::Value;
 use polygraph::{Content, PolygraphOutcome, Transaction};
 
 /// Returns a linearization or the first return that none passes, or `None` if the polygraph search gives up.

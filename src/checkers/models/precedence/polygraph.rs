@@ -6,8 +6,8 @@
 
 use std::ops::Range;
 
-use super::super::bits::set_bits;
 use crate::history::EventNumber;
+use crate::models::bits::set_bits;
 
 /// A transaction's external reads and final writes.
 #[derive(Clone, Debug)]
@@ -470,7 +470,7 @@ mod tests {
             let start = [0; CELLS as usize];
             let expected = brute_force(&all, 0, &start);
             legal += u32::from(expected);
-            match find_order(&all, &start, &mut || true).expect("it is small") {
+            match find_order(&all, &start, &mut || true).expect("the history is small") {
                 PolygraphOutcome::Order(order) => {
                     let mut cells = start;
                     for (position, at) in order.iter().enumerate() {

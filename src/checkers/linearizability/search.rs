@@ -1,8 +1,5 @@
-//! Linearizability: is there an order of all operations that is valid for the model, and in which an operation that
-//! returned before another was called comes first?
-//!
-//! The algorithm is Wing and Gong's depth-first search ("Testing and Verifying Concurrent Objects", 1993) with Lowe's cache
-//! of visited configurations ("Testing for Linearizability", 2017). Independent partitions are checked separately. Five
+//! Wing and Gong's depth-first search ("Testing and Verifying Concurrent Objects", 1993) with Lowe's cache
+//! of visited configurations ("Testing for Linearizability", 2017). Five
 //! reductions prune the search; each skips only orders that have an equivalent one:
 //! - a read-only operation is linearized as soon as it is valid;
 //! - among equal operations, the one that returns first is linearized first;
@@ -15,122 +12,40 @@
 //! With indeterminate operations, the exact search alternates with a *relaxed* one in which each may be repeated without
 //! limit. That has far fewer configurations, and if it finds no order there is none. An order that it finds is either valid,
 //! or overuses some operations, which are counted from then on.
-//!
-//! A partition that the first pass does not decide goes to the model's own deduction, then to the breadth-first `sweep` if
-//! that supports its operations, and then to `beam`. If none of them decides it, the search runs without a budget.
 
-use super::beam;
-use super::model::{Deduction, InternedCase, OpId, OpTraits, StateId, TimedOp, TransitionTable};
-use super::pending_list::PendingList;
-use super::report::{CheckReport, HistoryViolation, Verdict};
-use super::sweep::{SweepOutcome as Swept, sweep};
-use super::visited::{MAX_MEMORY_WORDS, VisitedSet};
+use super::{KeepGoing, MAX_PARTIAL_ORDERS, POLL_INTERVAL};
+use crate::model::{InternedCase, OpId, OpTraits, StateId, TimedOp, TransitionTable};
+use crate::pending_list::PendingList;
+use crate::report::HistoryViolation;
+use crate::visited::{MAX_MEMORY_WORDS, VisitedSet};
 
-/// Called periodically with the number of configurations explored so far. Returning false cancels the check.
-pub type KeepGoing<'a> = &'a mut dyn FnMut(u64) -> bool;
-
-/// The number of configurations between two calls of [`KeepGoing`].
-pub(super) const POLL_INTERVAL: u64 = 1024;
-/// The configurations explored per partition before the fallbacks and the other partitions get their turn.
-const FIRST_PASS_BUDGET: u64 = 1 << 16;
 /// The configurations spent on finding a shorter prefix or longer partial orders.
 const REFINEMENT_BUDGET: u64 = 200_000;
 /// The first budget of the exact and the relaxed search when they alternate. It quadruples in each round.
 const INITIAL_SLICE: u64 = 16;
-pub(super) const MAX_PARTIAL_ORDERS: usize = 4;
+/// The number of operations in flight at a violation for which a partial order is recorded.
 const MAX_PENDING_ORDERS: usize = 64;
-/// The widths of successive beam searches.
-const BEAM_WIDTHS: [usize; 4] = [8, 64, 512, 2048];
 
-/// Checks every partition. The history is linearizable exactly if each partition is.
-pub fn check(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
-    check_with(case, run_fallbacks, keep_going)
-}
-
-/// Like [`check`], without the fallbacks: the same verdicts from less code, but slower on hard histories.
-pub fn check_by_search(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
-    check_with(case, |_, _, _, _| Swept::Declined, keep_going)
-}
-
-/// An algorithm for a partition that the first pass did not decide.
-type Fallback = fn(&dyn InternedCase, usize, &mut u64, KeepGoing) -> Swept;
-
-fn run_fallbacks(case: &dyn InternedCase, partition: usize, explored: &mut u64, keep_going: KeepGoing) -> Swept {
-    match deduce(case, partition, &mut || keep_going(*explored))
-        .unwrap_or_else(|| sweep(case, partition, explored, keep_going))
-    {
-        Swept::Declined => beam_search(case, partition, explored, keep_going).map_or(Swept::Declined, Swept::Order),
-        outcome => outcome,
-    }
-}
-
-fn check_with(case: &dyn InternedCase, fallback: Fallback, keep_going: KeepGoing) -> CheckReport {
-    let mut report = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
-    let mut earliest: Option<(usize, u32)> = None;
-    let mut remaining: Vec<usize> = (0..case.partition_count()).collect();
-    report.orders.resize(case.partition_count(), Vec::new());
-    let mut violation: Option<HistoryViolation> = None;
-    let mut is_shortest = true;
-    for limit in [FIRST_PASS_BUDGET, u64::MAX] {
-        let mut unfinished = Vec::new();
-        for partition in remaining {
-            let mut search = Search::new(case, partition, None);
-            let outcome = search.run(limit, report.explored, keep_going);
-            report.explored += search.explored;
-            match outcome {
-                SearchOutcome::Order(order) => report.orders[partition] = order,
-                SearchOutcome::NoOrder { prefix, is_shortest: is_shortest_here } => {
-                    earliest = earliest.filter(|&(_, least)| least <= prefix).or(Some((partition, prefix)));
-                    is_shortest &= is_shortest_here;
-                }
-                SearchOutcome::Stopped => report.verdict = Verdict::Unknown,
-                SearchOutcome::BudgetExhausted => match fallback(case, partition, &mut report.explored, keep_going) {
-                    Swept::Order(order) => report.orders[partition] = order,
-                    Swept::Violation(other) => {
-                        is_shortest &= other.is_shortest;
-                        violation = violation.filter(|least| least.prefix <= other.prefix).or(Some(other));
-                    }
-                    Swept::Stopped => report.verdict = Verdict::Unknown,
-                    Swept::Declined => unfinished.push(partition),
-                },
-            }
-        }
-        remaining = unfinished;
-        // The history is refuted; the remaining partitions could only shorten the prefix.
-        if earliest.is_some() || violation.is_some() {
-            is_shortest &= remaining.is_empty();
-            break;
-        }
-    }
-    if let Some((partition, prefix)) =
-        earliest.filter(|(_, prefix)| violation.as_ref().is_none_or(|other| *prefix < other.prefix))
-    {
-        let mut search = Search::new(case, partition, Some(prefix));
-        let limit = if search.pools.is_empty() { u64::MAX } else { REFINEMENT_BUDGET };
-        search.search_exact(limit, report.explored, keep_going);
-        let culprit =
-            search.completed.iter().find(|completed| completed.ret == prefix).expect("the prefix ends with a return");
-        let operation = culprit.operation;
-        violation = Some(HistoryViolation {
-            operation,
-            prefix: prefix + 1,
-            is_shortest,
-            partial_orders: search.longest.orders(),
-            anomaly: None,
-        });
-    }
-    if let Some(violation) = violation {
-        // An undecided partition may have a shorter invalid prefix.
-        let is_shortest = is_shortest && report.verdict == Verdict::Holds;
-        report.verdict = Verdict::Violated;
-        report.orders.retain(|order| !order.is_empty());
-        report.violation = Some(HistoryViolation { is_shortest, ..violation });
-    }
-    report
+/// Searches a refuted partition again, to record the longest orders that reach the failing return `last`.
+pub(super) fn describe_violation(
+    case: &dyn InternedCase,
+    partition: usize,
+    last: u32,
+    explored_before: u64,
+    keep_going: KeepGoing,
+) -> HistoryViolation {
+    let mut search = Search::new(case, partition, Some(last));
+    let limit = if search.pools.is_empty() { u64::MAX } else { REFINEMENT_BUDGET };
+    search.search_exact(limit, explored_before, keep_going);
+    let culprit =
+        search.completed.iter().find(|completed| completed.ret == last).expect("the prefix ends with a return");
+    let operation = culprit.operation;
+    let partial_orders = search.longest.orders();
+    HistoryViolation { operation, prefix: last + 1, is_shortest: false, partial_orders, anomaly: None }
 }
 
 /// Returns the longest partial orders that reach the failing return `last`, as found within a small budget.
-pub(super) fn longest_orders(
+pub(crate) fn longest_orders(
     case: &dyn InternedCase,
     partition: usize,
     last: u32,
@@ -141,31 +56,7 @@ pub(super) fn longest_orders(
     search.longest.orders()
 }
 
-/// Runs beam searches of growing width until one finds an order.
-fn beam_search(
-    case: &dyn InternedCase,
-    partition: usize,
-    explored: &mut u64,
-    keep_going: KeepGoing,
-) -> Option<Vec<u32>> {
-    BEAM_WIDTHS.iter().find_map(|width| beam::find_order(case, partition, *width, explored, keep_going))
-}
-
-/// Asks the model to decide a partition without a search.
-fn deduce(case: &dyn InternedCase, partition: usize, keep_going: &mut dyn FnMut() -> bool) -> Option<Swept> {
-    Some(match case.deduce(partition, keep_going)? {
-        Deduction::Order(order) => Swept::Order(order),
-        Deduction::Violation(operation, last, earlier_order) => Swept::Violation(HistoryViolation {
-            operation,
-            prefix: last + 1,
-            is_shortest: earlier_order.is_some(),
-            partial_orders: earlier_order.into_iter().collect(),
-            anomaly: None,
-        }),
-    })
-}
-
-enum SearchOutcome {
+pub(super) enum SearchOutcome {
     Order(Vec<u32>),
     /// No order gets past the return at event `prefix`.
     NoOrder {
@@ -226,7 +117,8 @@ struct Frame {
     is_forced: bool,
 }
 
-struct Search<'m> {
+/// The search of one partition.
+pub(super) struct Search<'m> {
     table: TransitionTable<'m>,
     completed: Vec<Completed>,
     pending: PendingList,
@@ -241,7 +133,7 @@ struct Search<'m> {
     moves: Vec<(Move, StateId)>,
     window: Vec<u32>,
     key: Vec<u64>,
-    explored: u64,
+    pub explored: u64,
     furthest: u32,
     /// If set, records the longest orders that reach this event.
     record_at: Option<u32>,
@@ -251,7 +143,7 @@ struct Search<'m> {
 }
 
 impl<'m> Search<'m> {
-    fn new(case: &'m dyn InternedCase, partition: usize, record_at: Option<u32>) -> Search<'m> {
+    pub fn new(case: &'m dyn InternedCase, partition: usize, record_at: Option<u32>) -> Search<'m> {
         let (timed_ops, table) = case.intern(Some(partition));
         let mut completed = Vec::new();
         let mut intervals = Vec::new();
@@ -296,7 +188,8 @@ impl<'m> Search<'m> {
         }
     }
 
-    fn run(&mut self, limit: u64, explored_before: u64, keep_going: KeepGoing) -> SearchOutcome {
+    /// Searches until `limit` configurations are explored. `explored_before` is added to the counts given to `keep_going`.
+    pub fn run(&mut self, limit: u64, explored_before: u64, keep_going: KeepGoing) -> SearchOutcome {
         if self.pools.is_empty() {
             return self.search_round(limit, explored_before, keep_going);
         }
@@ -476,7 +369,7 @@ impl<'m> Search<'m> {
     }
 
     fn leave(&mut self) {
-        let frame = self.path.pop().expect("left only where it was entered");
+        let frame = self.path.pop().expect("the path is not empty");
         self.moves.truncate(frame.first_move);
         if let Some(chosen) = frame.last_move {
             self.undo(chosen);
@@ -497,7 +390,7 @@ impl<'m> Search<'m> {
     /// Lists the moves of completed operations, by priority and then by earliest return.
     fn list_completed(&mut self) {
         let was_forced = self.path.len() > 1 && self.path[self.path.len() - 2].is_forced;
-        let frame = self.path.last_mut().expect("just entered");
+        let frame = self.path.last_mut().expect("the path is not empty");
         let state = frame.state;
         for &index in &self.window {
             let candidate = &self.completed[index as usize];
@@ -540,7 +433,7 @@ impl<'m> Search<'m> {
             return;
         }
         self.pending.window(&mut self.window);
-        let frame = self.path.last().expect("something is open");
+        let frame = self.path.last().expect("the path is not empty");
         for (index, pool) in self.pools.iter().enumerate() {
             let next = if pool.is_counted { pool.used as usize } else { 0 };
             let Some(&(call, _)) = pool.members.get(next) else { continue };
