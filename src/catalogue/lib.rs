@@ -3,7 +3,7 @@
 //! This is the only crate that depends on every protocol. The command line, the menu, links, search and the integration tests
 //! all derive from [`SYSTEMS`], so a system is registered by one line here.
 
-use describe::Describe;
+use describe::Translation;
 use engine::play::{self, Playback};
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Settings, System, SystemAdapter, Systems};
@@ -19,7 +19,7 @@ macro_rules! systems {
         #[cfg(not(target_family = "wasm"))]
         static SEARCHES: &[&dyn system::ModelCheck] = &[$(&SystemAdapter::<$system>::new()),*];
         static CHINESE: &[(&str, &[&str])] =
-            &[$((<$system as Protocol>::NAME, <$system as Describe>::CHINESE)),*];
+            &[$((<$system as Protocol>::NAME, <$system as Translation>::CHINESE)),*];
     };
 }
 
@@ -28,6 +28,7 @@ systems! {
     mutex::Mutex,
     lock_queue::LockQueue,
     two_phase_commit::TwoPhaseCommit,
+    bully::Bully,
     zab::Zab,
     raft::Raft,
     swim::Swim,

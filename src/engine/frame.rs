@@ -14,7 +14,7 @@ use crate::command::NodeSelector;
 use crate::outage::outages;
 use crate::recorder::OutcomeCounts;
 use crate::run::{Run, is_server};
-use crate::{Engine as _, PropertyReport};
+use crate::{PropertyChecking as _, PropertyReport};
 
 pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
     let world = &run.world;
@@ -330,8 +330,8 @@ fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> RunStats {
     let acked_writes = P::acked_writes(world);
     let operations = &run.recorder.operations;
     RunStats {
-        leaderless: P::HAS_LEADER.then(|| run.recorder.total_leaderless(world.now())),
-        last_leaderless: run.recorder.last_leaderless_span(world.now()),
+        leaderless: P::HAS_LEADER.then(|| run.recorder.timeline.leaders.total_leaderless(world.now())),
+        last_leaderless: run.recorder.timeline.leaders.last_leaderless_span(world.now()),
         leader: P::leader(world).map(|(id, _)| id),
         sides: sides(world, ids, &operations.counts),
         counted_since: operations.counted_since.clone(),
@@ -339,7 +339,11 @@ fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> RunStats {
         kept_writes: acked_writes.kept,
         lost_writes: acked_writes.lost,
         voters: acked_writes.voters,
-        metrics: run.recorder.metric_timers.frames(world.now(), P::metrics(world), &run.recorder.milestone_counts),
+        metrics: run.recorder.timeline.metric_timers.frames(
+            world.now(),
+            P::metrics(world),
+            &run.recorder.milestone_counts,
+        ),
     }
 }
 

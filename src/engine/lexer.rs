@@ -1,22 +1,10 @@
 //! Splits a script line into words with their columns. Scripts have no nesting, so they need no grammar.
+//!
+//! Errors have a column and line 0. The caller adds the line number.
 
 use sim::Span;
-use text::{Text, text};
-use worker_api::{Diagnostic, did_you_mean};
-
-/// An error within one line. The caller adds the line number.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Wrong {
-    pub column: u32,
-    pub message: Text,
-    pub hint: Text,
-}
-
-impl Wrong {
-    pub fn at_line(self, line: u32) -> Diagnostic {
-        Diagnostic { line, column: self.column, message: self.message, hint: self.hint }
-    }
-}
+use text::{Diagnostic, Text, text};
+use worker_api::did_you_mean;
 
 /// A hint that shows a valid line.
 pub fn example(line: &str) -> Text {
@@ -54,7 +42,7 @@ impl<'a> Lexer<'a> {
         self.offset += rest.len() - rest.trim_start().len();
     }
 
-    fn missing(&self, expected: &'static str) -> Wrong {
+    fn missing(&self, expected: &'static str) -> Diagnostic {
         self.error_at_end(text!("expected {expected}", expected = Text::from(expected)), Text::default())
     }
 
@@ -62,7 +50,7 @@ impl<'a> Lexer<'a> {
         self.clone().word("").ok()
     }
 
-    pub fn word(&mut self, expected: &'static str) -> Result<Word<'a>, Wrong> {
+    pub fn word(&mut self, expected: &'static str) -> Result<Word<'a>, Diagnostic> {
         self.skip_spaces();
         let rest = &self.line[self.offset..];
         if rest.is_empty() {
@@ -88,7 +76,7 @@ impl<'a> Lexer<'a> {
         self.line[self.offset..].trim().is_empty()
     }
 
-    pub fn expect_end(&self) -> Result<(), Wrong> {
+    pub fn expect_end(&self) -> Result<(), Diagnostic> {
         match self.peek() {
             None => Ok(()),
             Some(word) => Err(self.error_at(
@@ -100,7 +88,7 @@ impl<'a> Lexer<'a> {
     }
 
     /// Consumes the rest of the line, trimmed. It must not be empty.
-    pub fn rest(&mut self, expected: &'static str) -> Result<&'a str, Wrong> {
+    pub fn rest(&mut self, expected: &'static str) -> Result<&'a str, Diagnostic> {
         self.skip_spaces();
         let rest = self.line[self.offset..].trim_end();
         if rest.is_empty() {
@@ -111,13 +99,14 @@ impl<'a> Lexer<'a> {
     }
 
     /// Consumes the rest of the line as text in double quotes, which must contain none itself.
-    pub fn quoted(&mut self) -> Result<String, Wrong> {
+    pub fn quoted(&mut self) -> Result<String, Diagnostic> {
         self.skip_spaces();
         let column = self.column_of(self.offset);
         let rest = self.rest("text in double quotes")?;
         match rest.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
             Some(inner) if !inner.contains('"') => Ok(inner.to_owned()),
-            _ => Err(Wrong {
+            _ => Err(Diagnostic {
+                line: 0,
                 column,
                 message: text!("the text must be in double quotes, and contain none"),
                 hint: example("say \"the primary is isolated\""),
@@ -125,13 +114,13 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    pub fn span(&mut self, expected: &'static str) -> Result<Span, Wrong> {
+    pub fn span(&mut self, expected: &'static str) -> Result<Span, Diagnostic> {
         let word = self.word(expected)?;
         self.span_in(word, word.text, "use a number and a unit (us, ms, s, min or h), such as 200ms or 1.5s")
     }
 
     /// Parses `text`, a part of `word`, as a duration. `hint` is for the error if it is malformed.
-    pub fn span_in(&self, word: Word<'_>, text: &str, hint: &'static str) -> Result<Span, Wrong> {
+    pub fn span_in(&self, word: Word<'_>, text: &str, hint: &'static str) -> Result<Span, Diagnostic> {
         match Span::parse(text) {
             Some(span) if span > MAX_DURATION => {
                 Err(self.error_at(word, text!("duration `{text}` is too long"), "the maximum is 24000h (1000 days)"))
@@ -141,7 +130,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    pub fn number(&mut self, expected: &'static str, from: u64, to: u64) -> Result<u64, Wrong> {
+    pub fn number(&mut self, expected: &'static str, from: u64, to: u64) -> Result<u64, Diagnostic> {
         let word = self.word(expected)?;
         match word.text.parse::<u64>() {
             Ok(n) if (from..=to).contains(&n) => Ok(n),
@@ -153,24 +142,34 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    pub fn error_at(&self, word: Word<'_>, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
-        Wrong { column: word.column, message: message.into(), hint: hint.into() }
+    pub fn error_at(&self, word: Word<'_>, message: impl Into<Text>, hint: impl Into<Text>) -> Diagnostic {
+        Diagnostic::new(message, hint).at(0, word.column)
     }
 
-    pub fn error_at_or_end(&self, word: Option<Word<'_>>, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
+    pub fn error_at_or_end(
+        &self,
+        word: Option<Word<'_>>,
+        message: impl Into<Text>,
+        hint: impl Into<Text>,
+    ) -> Diagnostic {
         match word {
             Some(word) => self.error_at(word, message, hint),
             None => self.error_at_end(message, hint),
         }
     }
 
-    pub fn error_at_end(&self, message: impl Into<Text>, hint: impl Into<Text>) -> Wrong {
+    pub fn error_at_end(&self, message: impl Into<Text>, hint: impl Into<Text>) -> Diagnostic {
         let column = self.column_of(self.line.trim_end().len());
-        Wrong { column, message: message.into(), hint: hint.into() }
+        Diagnostic::new(message, hint).at(0, column)
     }
 
     /// The error for an unknown word, with the closest known one as the hint.
-    pub fn unknown_word<'b>(&self, word: Word<'_>, kind: &'static str, known: impl Iterator<Item = &'b str>) -> Wrong {
+    pub fn unknown_word<'b>(
+        &self,
+        word: Word<'_>,
+        kind: &'static str,
+        known: impl Iterator<Item = &'b str>,
+    ) -> Diagnostic {
         self.error_at(word, unknown_name(kind, word.text), did_you_mean(word.text, known))
     }
 }

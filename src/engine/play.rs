@@ -7,10 +7,9 @@ use text::{Text, text};
 use worker_api::Diagnostic;
 use worker_api::frame::{Position, Violation};
 
-use crate::lexer::Wrong;
 use crate::schedule::{Schedule, ScheduleEntry};
 use crate::script::{Condition, ExpectedOutcome, Script, Statement, hint_one_command_per_line};
-use crate::system::{self, RecordOptions, System, Systems};
+use crate::system::{self, RecordOptions, System};
 use crate::{Engine, MilestoneCounts, PropertyReport, PropertyStatus};
 
 /// The result of playing a script.
@@ -48,7 +47,7 @@ impl Playback {
 ///
 /// # Errors
 /// The first invalid line of the script.
-pub fn play(systems: Systems, script: &Script, options: RecordOptions) -> Result<Playback, Diagnostic> {
+pub fn play(systems: &[&'static dyn System], script: &Script, options: RecordOptions) -> Result<Playback, Diagnostic> {
     let (system, settings) = system::settings(systems, script)?;
     play_with(script, system, settings, options)
 }
@@ -93,9 +92,9 @@ pub fn play_with_limit(
     };
     player.validate_script(script)?;
     player.engine.enable_transcript(false, false);
-    for (line, item) in &script.statements {
-        player.check_reachable(script, *line, item)?;
-        player.execute_item(*line, item);
+    for (line, statement) in &script.statements {
+        player.check_reachable(script, *line, statement)?;
+        player.execute_statement(*line, statement);
         if player.is_exhausted() {
             player.fail(*line, text!("stopped at the limit of {max_events} events"));
             break;
@@ -138,28 +137,27 @@ struct Player {
 
 impl Player {
     fn validate_script(&self, script: &Script) -> Result<(), Diagnostic> {
-        for (line, item) in &script.statements {
-            let checked = match item {
+        for (line, statement) in &script.statements {
+            let checked = match statement {
                 Statement::Command(command) => self.engine.validate_command(command),
                 Statement::Until { condition, .. } | Statement::Expect(condition) => {
                     self.engine.validate_condition(condition)
                 }
                 Statement::Run(_) | Statement::At(_) | Statement::Settle { .. } | Statement::Show { .. } => Ok(()),
             };
-            checked.map_err(|(message, hint)| {
+            checked.map_err(|error| {
                 let raw = source_line(script, *line);
-                let column = quoted_column(raw, &message).unwrap_or_else(|| column(script, *line));
-                let wrong = hint_one_command_per_line(raw, Wrong { column, message, hint });
-                wrong.at_line(*line)
+                let column = quoted_column(raw, &error.message).unwrap_or_else(|| column(script, *line));
+                hint_one_command_per_line(raw, error).at(*line, column)
             })?;
         }
         Ok(())
     }
 
     /// Rejects waiting for a time in the past, or for a condition that can never hold.
-    fn check_reachable(&self, script: &Script, line: u32, item: &Statement) -> Result<(), Diagnostic> {
+    fn check_reachable(&self, script: &Script, line: u32, statement: &Statement) -> Result<(), Diagnostic> {
         let now = self.engine.position().time;
-        let (message, hint) = match item {
+        let (message, hint) = match statement {
             Statement::At(position) if position.time < now => (
                 text!("{time} is in the past: the run is already at {now} s", time = position.to_script()),
                 "move this line up, or use a later time",
@@ -173,8 +171,8 @@ impl Player {
         Err(Diagnostic { line, column: column(script, line), message, hint: hint.into() })
     }
 
-    fn execute_item(&mut self, line: u32, item: &Statement) {
-        match item {
+    fn execute_statement(&mut self, line: u32, statement: &Statement) {
+        match statement {
             Statement::Command(command) => {
                 let at = self.engine.position();
                 self.schedule.insert(ScheduleEntry { at, command: command.clone() });

@@ -27,7 +27,7 @@ const _: () = assert!(size_of::<CompactEntry>() == 24);
 pub type TraceSegment = ChunkedLog<CompactEntry>;
 
 impl CompactEntry {
-    pub fn of(entry: &ErasedEntry) -> CompactEntry {
+    pub(crate) fn of(entry: &ErasedEntry) -> CompactEntry {
         let (detail, subtype) = match &entry.event {
             ErasedEvent::Sent { packet_id, body, .. }
             | ErasedEvent::Delivered { packet_id, body, .. }
@@ -59,7 +59,7 @@ impl CompactEntry {
     }
 }
 
-pub fn kind_of(event: &ErasedEvent) -> TraceKind {
+fn kind_of(event: &ErasedEvent) -> TraceKind {
     match event {
         ErasedEvent::Booted => TraceKind::Boot,
         ErasedEvent::Sent { .. } => TraceKind::Send,

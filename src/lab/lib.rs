@@ -8,18 +8,21 @@
 //! - [`fuzz`] samples runs with faults, and [`shrink`] minimizes a failing one.
 //! - [`why`] finds causes by re-running without them, and [`comparison`] compares runs.
 //! - [`worker`] dispatches the page's requests to all of these.
+//! - [`testing`] plays and fuzzes one system from its own tests.
 
 mod branch;
-mod compare;
 pub mod comparison;
 pub mod fuzz;
 mod fuzz_requests;
+mod inputs;
 pub mod pace;
-mod what_if;
-mod trace_reader;
 mod sample;
 pub mod session;
 pub mod shrink;
+#[cfg(not(target_family = "wasm"))]
+pub mod testing;
 pub mod timeline;
+mod trace_reader;
+mod what_if;
 pub mod why;
 pub mod worker;

@@ -2,21 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use engine::schedule::Schedule;
-use engine::system::{self, RecordOptions, System};
-use sim::{Settings, Span, Time};
+use engine::system;
+use sim::{Span, Time};
 use worker_api::{SampledOutcome, SeedOutcomes};
 
-use crate::timeline::{Replay, Timeline};
+use crate::inputs::RunInputs;
+use crate::timeline::Replay;
 
 /// The work limit of one slice.
 const MAX_STEPS: u32 = 4_000;
 
 /// Runs the seeds from 1 upwards, a slice at a time.
 pub struct SeedSampler {
-    system: &'static dyn System,
-    settings: Settings,
-    schedule: Schedule,
+    inputs: RunInputs,
     until: Time,
     seeds: u32,
     completed: u32,
@@ -35,17 +33,11 @@ struct OutcomeKey {
 }
 
 impl SeedSampler {
-    pub fn new(
-        system: &'static dyn System,
-        mut settings: Settings,
-        schedule: Schedule,
-        until: Time,
-        seeds: u32,
-    ) -> SeedSampler {
+    pub fn new(mut inputs: RunInputs, until: Time, seeds: u32) -> SeedSampler {
         // Without jitter, the seed has almost no effect.
-        let _known = system::set_option(system, &mut settings, "jitter", "on");
+        let _known = system::set_option(inputs.system, &mut inputs.settings, "jitter", "on");
         let (outcomes, leaderless) = (BTreeMap::new(), Vec::new());
-        SeedSampler { system, settings, schedule, until, seeds, completed: 0, current: None, outcomes, leaderless }
+        SeedSampler { inputs, until, seeds, completed: 0, current: None, outcomes, leaderless }
     }
 
     /// Does one slice of work, and returns the outcomes so far.
@@ -57,9 +49,8 @@ impl SeedSampler {
             let run = match &mut self.current {
                 Some(run) => run,
                 None => {
-                    self.settings.seed = u64::from(self.completed) + 1;
-                    let start = self.system.start(&self.settings, RecordOptions::default());
-                    self.current.insert(Timeline::new(start, self.schedule.clone()).replay_from_cursor())
+                    self.inputs.settings.seed = u64::from(self.completed) + 1;
+                    self.current.insert(self.inputs.replay())
                 }
             };
             if run.step(self.until).is_none() {
@@ -84,7 +75,7 @@ impl SeedSampler {
             has_waiter: !frame.waits.is_empty(),
             leader: frame.stats.leader.map(|id| run.engine().node_name(id)),
         };
-        self.outcomes.entry(outcome).or_insert((0, self.settings.seed)).0 += 1;
+        self.outcomes.entry(outcome).or_insert((0, self.inputs.settings.seed)).0 += 1;
         if let Some(leaderless) = frame.stats.leaderless {
             let index = self.leaderless.partition_point(|other| *other < leaderless);
             self.leaderless.insert(index, leaderless);

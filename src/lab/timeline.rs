@@ -298,6 +298,19 @@ impl Replay {
         self.snapshot.engine.as_mut()
     }
 
+    /// Executes all steps up to `until`, and returns the run as of that time.
+    pub fn run_to(&mut self, until: Time) -> Box<dyn Engine> {
+        while self.step(until).is_some() {}
+        self.fork_at(until)
+    }
+
+    /// Returns a copy of the run with its clock advanced to `time`.
+    pub fn fork_at(&self, time: Time) -> Box<dyn Engine> {
+        let mut engine = self.engine().fork();
+        engine.advance(time);
+        engine
+    }
+
     /// The time of the next step, if there is one.
     pub fn next_time(&self) -> Option<Time> {
         match self.snapshot.next(&self.schedule) {

@@ -4,12 +4,11 @@
 //! (`published/`) for the requests of a first visit.
 
 pub mod files;
-pub mod models;
 mod scope;
 
 use catalogue::SYSTEMS;
-use describe::Describe;
-use engine::system::{SystemAdapter, Systems};
+use describe::{Describe, ModelKind};
+use engine::system::{Checker, SystemAdapter, Systems};
 use lab::session::Session;
 use lab::worker::Worker;
 use recordings::file::handle_request;
@@ -36,7 +35,7 @@ pub fn serve_all() {
 
 /// Answers the requests of an interactive session with one system.
 pub fn serve_system<P: Describe>() {
-    let systems: Systems = const { &[&SystemAdapter::<P>::with_checkers(models::own_checker::<P>)] };
+    let systems: Systems = const { &[&SystemAdapter::<P>::with_checkers(own_checker::<P>)] };
     let mut session = Session::new(systems);
     listen(move |request, _| session.handle(request));
 }
@@ -50,6 +49,18 @@ pub fn serve_recordings() {
         }
         _ => Reply::Error(unsupported()),
     });
+}
+
+/// Returns the checker of `P`'s own model only. All checkers together are a third of a worker's code, so the choice is made
+/// at compile time and the linker drops the others.
+fn own_checker<P: Describe>(kind: ModelKind) -> Option<Checker> {
+    let own = const {
+        match P::CHECKER_MODEL {
+            Some(model) => Some(Checker::of(model)),
+            None => None,
+        }
+    };
+    own.filter(|checker| checker.kind() == kind)
 }
 
 fn compare_runs(request: &[u8]) -> ComparisonReply {

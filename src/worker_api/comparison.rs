@@ -1,12 +1,12 @@
-//! Comparisons of runs: the diff of two scripts, and the behaviour of every store under the same partition.
+//! Comparisons of runs: of two branches, of two scripts, and of every store under the same partition.
 
 use checker_types::Verdict;
 use describe::{Span, Time};
 use serde::{Deserialize, Serialize};
 use text::Text;
 
-use crate::Diagnostic;
-use crate::frame::{Outcome, Position};
+use crate::frame::{MetricFrame, Outcome, Position};
+use crate::{Diagnostic, TraceLine, normalize_line_ends};
 
 /// The line that separates the two scripts of a side-by-side file.
 const SCRIPT_SEPARATOR: &str = "beside";
@@ -17,11 +17,12 @@ pub fn join_scripts([left, right]: [&str; 2]) -> String {
 }
 
 /// Splits a side-by-side file into its two scripts. Returns `None` for a single script.
-pub fn split_scripts(text: &str) -> Option<[&str; 2]> {
+pub fn split_scripts(text: &str) -> Option<[String; 2]> {
+    let text = normalize_line_ends(text);
     let mut offset = 0;
     for line in text.split_inclusive('\n') {
         if line.trim().eq_ignore_ascii_case(SCRIPT_SEPARATOR) {
-            return Some([&text[..offset], &text[offset + line.len()..]]);
+            return Some([&text[..offset], &text[offset + line.len()..]].map(str::to_owned));
         }
         offset += line.len();
     }
@@ -44,7 +45,20 @@ pub enum ComparisonReply {
     Error(Diagnostic),
 }
 
-/// How two runs differ up to `until`.
+/// Two branches of one run, compared up to `until`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BranchComparison {
+    pub until: Time,
+    /// Whether both branches reached `until` within the work limit.
+    pub is_complete: bool,
+    /// The first trace entry that differs, if any. A side is `None` if its trace ends before that entry.
+    pub first_divergence: Option<[Option<TraceLine>; 2]>,
+    pub summaries: [RunSummary; 2],
+    /// The branches' scripts, for the side-by-side view.
+    pub scripts: [String; 2],
+}
+
+/// How the runs of two scripts differ up to `until`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunDiff {
     pub until: Time,
@@ -90,6 +104,8 @@ pub struct OperationResult {
 }
 
 /// The totals of a run up to some time.
+///
+/// `sides`, `reads` and `calls` are expensive, and only a [`RunDiff`] has them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunSummary {
     pub system: String,
@@ -107,6 +123,11 @@ pub struct RunSummary {
     pub calls: Vec<(Text, u32)>,
     /// The descriptions of the violated properties.
     pub violated: Vec<Text>,
+    /// The names of the same properties.
+    pub violated_names: Vec<String>,
+    pub leader: Option<String>,
+    /// The protocol's own metrics.
+    pub metrics: Vec<MetricFrame>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -184,14 +205,12 @@ mod tests {
 
     #[test]
     fn joined_scripts_split_again() {
-        for separator in ["\nbeside\n", "\r\n  Beside \r\n", "\n\nBESIDE\n\n"] {
+        for separator in ["\nbeside\n", "\r\n  Beside \r\n", "\rbeside\r", "\n\nBESIDE\n\n"] {
             let text = format!("system etcd{separator}system consul\n");
             let [left, right] = split_scripts(&text).expect("there are two");
             assert_eq!((left.trim(), right.trim()), ("system etcd", "system consul"));
-            assert_eq!(
-                split_scripts(&join_scripts([left, right])).map(|scripts| scripts.map(str::trim)),
-                Some(["system etcd", "system consul"])
-            );
+            let [left, right] = split_scripts(&join_scripts([&left, &right])).expect("there are two");
+            assert_eq!((left.trim(), right.trim()), ("system etcd", "system consul"));
         }
         assert_eq!(split_scripts("system etcd\n# beside\nsay \"beside\"\n"), None);
     }

@@ -2,11 +2,11 @@
 
 use text::text;
 
-use crate::{Diagnostic, did_you_mean};
+use crate::{Diagnostic, did_you_mean, normalize_line_ends};
 
 /// Returns the lower-case name in the last `system` line, and an empty diagnostic at the name's location.
 pub fn find_system_line(script: &str) -> Option<(String, Diagnostic)> {
-    let script = script.strip_prefix('\u{feff}').unwrap_or(script);
+    let script = normalize_line_ends(script);
     let lines = script.lines().take_while(|line| line.trim_end() != "---").zip(1..);
     lines
         .filter_map(|(line, number)| {

@@ -13,21 +13,23 @@ use super::worker::{ViolationSite, Worker};
 use crate::action_text::describe_fault;
 use crate::client_history::HistoryMonitor;
 use crate::erased::{NameTable, PendingOperations, RecordingObserver};
-use crate::recorder::{ASSERTIONS_PROPERTY, Recorder};
+use crate::recorder::Recorder;
+use crate::recorder::properties::ASSERTIONS_PROPERTY;
 use crate::run::properties::consistency_property;
+use crate::system::RecordOptions;
 
 impl<P: Describe> Worker<'_, P> {
     /// Returns the script and the violation's message. The path is retraced over interned states, and replayed in a separate
     /// world to name the delivered messages.
     pub fn counterexample_script(&mut self, property: usize, violation: ViolationSite) -> (String, String) {
-        let property = P::properties().get(property);
+        let property = P::PROPERTIES.get(property);
         let mut path = self.checker.visited.path_to(violation.state);
         path.extend(violation.failing_step.map(|(key, _)| key));
         let mut lines =
             header::<P>(self.checker.settings, property.map_or(ASSERTIONS_PROPERTY, |property| property.name));
         let mut node = self.initial_node();
         let mut world = self.start.clone();
-        let mut recorder = Recorder::new::<P>(world.roster());
+        let mut recorder = Recorder::new::<P>(world.roster(), RecordOptions::default());
         let mut pending = PendingOperations::<P>::new();
         let mut after = node.state.clone();
         let mut violated = Vec::new();
@@ -72,7 +74,7 @@ impl<P: Describe> Worker<'_, P> {
 
 /// Adds the invariants that `world` violates. The script must expect all that its path violates.
 fn collect_violations<P: Describe>(world: &World<P>, violated: &mut Vec<&'static str>) {
-    for property in P::properties().iter().filter(|property| property.expectation == Expectation::Always) {
+    for property in P::PROPERTIES.iter().filter(|property| property.expectation == Expectation::Always) {
         if !violated.contains(&property.name) && matches!((property.check)(world), PropertyResult::Violated { .. }) {
             violated.push(property.name);
         }
@@ -82,7 +84,7 @@ fn collect_violations<P: Describe>(world: &World<P>, violated: &mut Vec<&'static
 fn header<P: Describe>(settings: &Settings, property: &str) -> Vec<String> {
     let mut lines =
         vec![format!("# Shortest counterexample to {property}"), String::new(), format!("system {}", P::NAME)];
-    for spec in P::options().iter().chain(NETWORK_OPTIONS) {
+    for spec in P::OPTIONS.iter().chain(NETWORK_OPTIONS) {
         if settings.text(spec.name) != spec.default {
             lines.push(format!("option {} {}", spec.name, settings.text(spec.name)));
         }

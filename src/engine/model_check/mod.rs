@@ -26,7 +26,7 @@ use self::pieces::Interner;
 use self::steps::StepMemo;
 use self::tables::FastMap;
 use self::worker::{ViolationSite, WaveStats, Worker};
-use crate::recorder::ASSERTIONS_PROPERTY;
+use crate::recorder::properties::ASSERTIONS_PROPERTY;
 
 /// The bounds of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -174,7 +174,7 @@ impl<'a, P: Describe> ModelChecker<'a, P> {
             client_inputs,
             crashes,
             resets,
-            target_properties: P::seeded_bugs()
+            target_properties: P::SEEDED_BUGS
                 .iter()
                 .filter(|bug| settings.has_bug(bug.name))
                 .map(|bug| bug.violates)
@@ -282,8 +282,7 @@ fn report_violation<P: Describe>(
     property_index: usize,
     violation: ViolationSite,
 ) {
-    let property =
-        P::properties().get(property_index).map_or(ASSERTIONS_PROPERTY, |property_index| property_index.name);
+    let property = P::PROPERTIES.get(property_index).map_or(ASSERTIONS_PROPERTY, |property_index| property_index.name);
     if report.violations.iter().all(|found| found.property != property) {
         let (script, message) = worker.counterexample_script(property_index, violation);
         let depth = report.depth + u32::from(violation.failing_step.is_some());

@@ -127,7 +127,7 @@ impl<'a, P: Describe> Worker<'a, P> {
     /// Returns true if an invariant is violated.
     fn check_invariants(&mut self, node: &SearchNode) -> bool {
         let mut is_violated = false;
-        for (index, property) in P::properties().iter().enumerate() {
+        for (index, property) in P::PROPERTIES.iter().enumerate() {
             if property.expectation == Expectation::Always
                 && let PropertyResult::Violated { .. } = (property.check)(&self.scratch.world)
             {
@@ -151,7 +151,7 @@ impl<'a, P: Describe> Worker<'a, P> {
             let key = state_key(&after, &used);
             if let Some(reason) = assertion_failure {
                 self.stats.record_violation(
-                    P::properties().len(),
+                    P::PROPERTIES.len(),
                     ViolationSite { state: node.key, failing_step: Some((key, reason)) },
                 );
             }

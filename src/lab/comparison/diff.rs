@@ -2,19 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use checkers::history::Outcome as Ended;
+use checkers::history::Outcome as CheckerOutcome;
 use checkers::value::Value;
 use describe::TimeSeries;
 use engine::Engine;
-use engine::system::Systems;
+use engine::script::Script;
+use engine::system::{self, Systems};
 use sim::{Span, Time};
 use worker_api::comparison::{CallDivergence, FirstDivergence, MilestoneEvent, OperationResult, RunDiff};
 use worker_api::frame::{Frame, Outcome};
 use worker_api::history::OperationView;
 use worker_api::{Diagnostic, MarkKind};
 
-use crate::comparison::run::ScriptRun;
-use crate::comparison::summary::summarize;
+use crate::comparison::play_to_inputs;
+use crate::comparison::summary::summarize_in_detail;
 
 /// Latencies always differ a little between systems. A difference of this much counts as a divergence.
 const MIN_LATENCY_DIFFERENCE: Span = Span::seconds(1);
@@ -26,9 +27,15 @@ const MIN_SUCCESS_DIFFERENCE_PERCENT: u32 = 10;
 /// # Errors
 /// The first invalid line of either script.
 pub fn diff_runs(systems: Systems, scripts: &[String; 2], until: Time) -> Result<RunDiff, Diagnostic> {
-    let runs = [ScriptRun::parse(systems, &scripts[0])?, ScriptRun::parse(systems, &scripts[1])?];
-    let until = if until == Time::MAX { runs[0].end.max(runs[1].end) } else { until };
-    let engines = [runs[0].snapshot_at(until), runs[1].snapshot_at(until)];
+    let play = |text: &str| {
+        let script = Script::parse(text)?;
+        let (system, settings) = system::settings(systems, &script)?;
+        play_to_inputs(system, settings, &script)
+    };
+    let ((left, left_end), (right, right_end)) = (play(&scripts[0])?, play(&scripts[1])?);
+    let runs = [left, right];
+    let until = if until == Time::MAX { left_end.max(right_end) } else { until };
+    let engines = runs.each_ref().map(|run| run.replay().run_to(until));
     let is_same_system = runs[0].system.name() == runs[1].system.name();
     let frames = engines.each_ref().map(|engine| engine.frame());
     let operations = [0, 1].map(|side| client_operations(engines[side].as_ref(), &frames[side], until));
@@ -37,7 +44,7 @@ pub fn diff_runs(systems: Systems, scripts: &[String; 2], until: Time) -> Result
         first_divergence: first_divergence(&operations, is_same_system),
         call_divergence: call_divergence(&frames, until),
         milestone_divergence: if is_same_system { milestone_divergence(&engines) } else { None },
-        summaries: [0, 1].map(|side| summarize(&runs[side], engines[side].as_ref(), &frames[side])),
+        summaries: [0, 1].map(|side| summarize_in_detail(&runs[side], engines[side].as_ref(), &frames[side])),
     })
 }
 
@@ -82,7 +89,7 @@ fn client_operations(engine: &dyn Engine, frame: &Frame, until: Time) -> Operati
     let timed_history = client_history.timed_history();
     let mut values = vec![None; history_view.operations.len()];
     for (operation, call) in timed_history.history.operations.iter().zip(&timed_history.calls) {
-        if let Ended::Ok { value, .. } = &operation.outcome {
+        if let CheckerOutcome::Ok { value, .. } = &operation.outcome {
             values[*call as usize] = Some(normalize_value(value));
         }
     }

@@ -17,7 +17,7 @@ use worker_api::frame::Position;
 use crate::comparison::partition::{
     END_AT, HEAL_AT, LATENCY_PROBE_AT_MS, MEASURE_FROM_MS, PARTITION_AT, is_private_key, partition_experiment,
 };
-use crate::comparison::run::{ScriptRun, advance_and_fork};
+use crate::comparison::play_to_inputs;
 use crate::comparison::staleness::read_staleness;
 
 const CONVERGENCE_POLL_INTERVAL: Span = Span::millis(10);
@@ -32,18 +32,18 @@ const MAX_CONFIGURATIONS: u64 = 2_000_000;
 /// The store names an option or a command that its system does not have.
 pub fn measure_store(system: &'static dyn System, store: &StoreMode) -> Result<StoreReport, Diagnostic> {
     let partition = partition_experiment(system, store)?;
-    let run = ScriptRun::play(system, partition.settings, &Script::parse(&partition.script)?)?;
+    let (run, _) = play_to_inputs(system, partition.settings, &Script::parse(&partition.script)?)?;
     let mut replay = run.replay();
-    let mut engine = advance_and_fork(&mut replay, Time(HEAL_AT.0 - 1));
-    let distinct_replicas = distinct_replicas(engine.as_ref()) as u32;
+    let mut engine = replay.run_to(Time(HEAL_AT.0 - 1));
+    let replicas_before_healing = distinct_replicas(engine.as_ref()) as u32;
     let mut convergence_time = None;
     let mut now = HEAL_AT;
     while convergence_time.is_none() && now < END_AT {
-        engine = advance_and_fork(&mut replay, now);
-        convergence_time = (self::distinct_replicas(engine.as_ref()) == 1).then(|| now.since(HEAL_AT));
+        engine = replay.run_to(now);
+        convergence_time = (distinct_replicas(engine.as_ref()) == 1).then(|| now.since(HEAL_AT));
         now += CONVERGENCE_POLL_INTERVAL;
     }
-    let engine = advance_and_fork(&mut replay, END_AT);
+    let engine = replay.run_to(END_AT);
     let timed_history = engine.timeline_data().client_history.timed_history();
     let (linearizability, at) = check_linearizability(&timed_history, |client| engine.node_name(client));
     let (lost_writes, first_loss) = lost_writes(&timed_history);
@@ -57,7 +57,7 @@ pub fn measure_store(system: &'static dyn System, store: &StoreMode) -> Result<S
         linearizability,
         lost_writes,
         reads: read_staleness(&timed_history),
-        distinct_replicas,
+        distinct_replicas: replicas_before_healing,
         convergence_time,
         latency: ["put", "get"].map(|function| latency(&timed_history, function)),
         script: partition.script,

@@ -2,13 +2,42 @@
 
 use describe::TimeSeries;
 use engine::Engine;
+use engine::system::System;
 use sim::Time;
 use text::Text;
 use worker_api::comparison::{RunSummary, SideSummary};
 use worker_api::frame::Frame;
 
-use crate::comparison::run::{ScriptRun, advance_and_fork};
 use crate::comparison::staleness::read_staleness;
+use crate::inputs::RunInputs;
+
+/// The totals that are available without further work. `frame` is the current frame of `engine`.
+pub fn summarize(system: &dyn System, engine: &dyn Engine, frame: &Frame) -> RunSummary {
+    let (stats, counts) = (&frame.stats, engine.outcome_counts());
+    let violated = || frame.properties.iter().filter(|property| property.violation.is_some());
+    RunSummary {
+        system: system.name().to_owned(),
+        title: system.title().into(),
+        leader: stats.leader.map(|id| engine.node_name(id)),
+        leaderless: stats.leaderless,
+        operations: [counts.ok, counts.failed, counts.indeterminate],
+        lost_writes: (stats.voters > 0).then_some((stats.lost_writes, stats.kept_writes + stats.lost_writes)),
+        metrics: stats.metrics.clone(),
+        violated: violated().map(|property| property.description.clone()).collect(),
+        violated_names: violated().map(|property| property.name.clone()).collect(),
+        ..RunSummary::default()
+    }
+}
+
+/// Adds the partition sides, stale reads and service calls. This may replay the run.
+pub fn summarize_in_detail(run: &RunInputs, engine: &dyn Engine, frame: &Frame) -> RunSummary {
+    RunSummary {
+        sides: sides(engine, frame).or_else(|| healed_sides(run, engine)).unwrap_or_default(),
+        reads: read_staleness(&engine.timeline_data().client_history.timed_history()),
+        calls: frame.time_series.iter().flat_map(totals).collect(),
+        ..summarize(run.system, engine, frame)
+    }
+}
 
 /// The sum of each series over the whole run.
 fn totals(series: &TimeSeries) -> Vec<(Text, u32)> {
@@ -27,29 +56,12 @@ fn sides(engine: &dyn Engine, frame: &Frame) -> Option<Vec<SideSummary>> {
 }
 
 /// The sides of the last healed partition. Counts reset on a network change, so this replays to just before each fault's end.
-fn healed_sides(run: &ScriptRun, engine: &dyn Engine) -> Option<Vec<SideSummary>> {
+fn healed_sides(run: &RunInputs, engine: &dyn Engine) -> Option<Vec<SideSummary>> {
     let mut ends: Vec<Time> = engine.timeline_data().faults.iter().filter_map(|fault| fault.to).collect();
     ends.sort_unstable();
     let mut replay = run.replay();
     ends.into_iter().fold(None, |last, end| {
-        let before = advance_and_fork(&mut replay, Time(end.0.saturating_sub(1)));
+        let before = replay.run_to(Time(end.0.saturating_sub(1)));
         sides(before.as_ref(), &before.frame()).or(last)
     })
-}
-
-pub fn summarize(run: &ScriptRun, engine: &dyn Engine, frame: &Frame) -> RunSummary {
-    let (system, counts) = (run.system, engine.outcome_counts());
-    let stats = &frame.stats;
-    let violated = frame.properties.iter().filter(|property| property.violation.is_some());
-    RunSummary {
-        system: system.name().to_owned(),
-        title: system.title().into(),
-        leaderless: stats.leaderless,
-        operations: [counts.ok, counts.failed, counts.indeterminate],
-        sides: sides(engine, frame).or_else(|| healed_sides(run, engine)).unwrap_or_default(),
-        lost_writes: (stats.voters > 0).then_some((stats.lost_writes, stats.kept_writes + stats.lost_writes)),
-        reads: read_staleness(&engine.timeline_data().client_history.timed_history()),
-        calls: frame.time_series.iter().flat_map(totals).collect(),
-        violated: violated.map(|property| property.description.clone()).collect(),
-    }
 }

@@ -38,7 +38,8 @@ impl Cluster {
 
     /// An effect for a failpoint: a write, a sync, a response or a message.
     pub fn sample_effect(&self, rng: &mut Rng) -> String {
-        let choices = if rng.chance(50) { &["write", "sync", "answer"] } else { self.messages };
+        let choices =
+            if rng.chance(50) || self.messages.is_empty() { &["write", "sync", "answer"] } else { self.messages };
         (*rng.choose(choices)).to_owned()
     }
 

@@ -9,7 +9,8 @@
 //!
 //! The fuzzer knows no protocol: it reads options, workloads, messages and operator commands from the [`System`].
 //!
-//! A run is *meaningful* if it has a successful operation, then a fault, then a successful operation after healing.
+//! A run is *meaningful* if it has a successful operation, then a fault, then a successful operation after healing. For a
+//! system without workloads, a fault is enough.
 
 mod nemesis;
 mod options;
@@ -18,7 +19,7 @@ mod cluster;
 mod failing_run;
 
 use engine::command::{Command, NodeSelector};
-use engine::system::{self, Settings, System, Systems};
+use engine::system::{self, Settings, System};
 use sim::rng::Rng;
 use sim::{Span, Time};
 use worker_api::Diagnostic;
@@ -27,6 +28,7 @@ use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 
 use cluster::Cluster;
 pub use failing_run::FailingRun;
+pub(crate) use plan::run_for;
 pub use plan::{FuzzViolation, Plan, PlanStep, RunResult, StepKind};
 
 /// A fuzzer for one system.
@@ -44,7 +46,7 @@ const RECOVERY_TIMEOUT: Span = Span::seconds(300);
 impl Fuzzer {
     /// # Errors
     /// The target names an unknown system, option or seeded bug, or options that the product rejects.
-    pub fn new(systems: Systems, target: &FuzzTarget) -> Result<Fuzzer, Diagnostic> {
+    pub fn new(systems: &[&'static dyn System], target: &FuzzTarget) -> Result<Fuzzer, Diagnostic> {
         let system = system::find(systems, &target.system)?;
         let mut settings = Settings::defaults(system.options());
         for (name, value) in &target.options {
@@ -86,6 +88,12 @@ impl Fuzzer {
     pub fn run_with_stats(&self, seed: u64) -> (RunResult, FuzzStats) {
         let plan = self.plan(seed);
         let result = plan.run(self.system);
+        let stats = self.stats(&plan, &result);
+        (result, stats)
+    }
+
+    /// The coverage statistics of one run.
+    pub(crate) fn stats(&self, plan: &Plan, result: &RunResult) -> FuzzStats {
         let injected = plan
             .steps
             .iter()
@@ -98,15 +106,14 @@ impl Fuzzer {
         let named = |name: &&'static str, is_present: bool| ((*name).to_owned(), u64::from(is_present));
         let milestones = self.system.milestone_names();
         let messages = self.system.message_names().iter().zip(0..);
-        let stats = FuzzStats {
+        FuzzStats {
             runs: 1,
             meaningful_runs: u64::from(result.is_meaningful),
             events: result.events,
             faults,
             milestones: milestones.iter().map(|name| named(name, result.milestone_counts.count(name) > 0)).collect(),
             messages: messages.map(|(name, kind)| named(name, result.delivered_kinds.contains(&kind))).collect(),
-        };
-        (result, stats)
+        }
     }
 }
 
@@ -125,7 +132,7 @@ fn fault_phase(system: &'static dyn System, cluster: &Cluster, rng: &mut Rng) ->
     let mean_gap_ms = *rng.choose(&[1, 5, 20, 100, 400, 1_000, 3_000]);
     let fault_count = if all == 0 { 0 } else { rng.log_uniform(1, 16) };
     let request_count = rng.log_uniform(2, 48);
-    let kind = rng.choose(system.workloads()).0;
+    let workload = sample_workload(system, rng);
     let mixed = rng.chance(50);
     let mut at = Time::ZERO + *rng.choose(&[Span::ZERO, Span::millis(300), Span::seconds(1), Span::seconds(5)]);
     let mut timed = TimedCommands::new();
@@ -144,26 +151,32 @@ fn fault_phase(system: &'static dyn System, cluster: &Cluster, rng: &mut Rng) ->
             timed.extend(sequence.into_iter().map(|(after, kind, command)| (at + after, kind, command)));
         } else {
             remaining.1 -= 1;
-            let kind = if mixed { rng.choose(system.workloads()).0 } else { kind };
+            let workload = if mixed { sample_workload(system, rng) } else { workload };
             // Spread some requests over the duration of long faults.
             let last = timed.iter().map(|(at, ..)| *at).max().unwrap_or(at);
             let at = if rng.chance(50) { at + Span(rng.below(last.since(at).0)) } else { at };
-            timed.extend(sample_request(system, cluster, kind, at, remaining.1, rng));
+            timed.extend(workload.and_then(|workload| sample_request(system, cluster, workload, at, remaining.1, rng)));
         }
     }
     timed
 }
 
+/// Returns `None` if the system has no workloads.
+fn sample_workload(system: &dyn System, rng: &mut Rng) -> Option<&'static str> {
+    let workloads = system.workloads();
+    (!workloads.is_empty()).then(|| rng.choose(workloads).0)
+}
+
 fn sample_request(
     system: &dyn System,
     cluster: &Cluster,
-    kind: &str,
+    workload: &str,
     at: Time,
     ordinal: u64,
     rng: &mut Rng,
 ) -> Option<(Time, StepKind, Command)> {
     let (id, node) = rng.choose(&cluster.requesters).clone();
-    let text = system.workload_input(kind, id, ordinal, rng.next_u64())?;
+    let text = system.workload_input(workload, id, ordinal, rng.next_u64())?;
     Some((at, StepKind::Request, Command::Input { node, text }))
 }
 
@@ -193,8 +206,8 @@ fn healing_phase(
     }
     for turn in 1..=4 {
         for (id, node) in &cluster.requesters {
-            let kind = rng.choose(system.workloads()).0;
-            let text = system.workload_input(kind, *id, 1_000 + turn, rng.next_u64());
+            let Some(workload) = sample_workload(system, rng) else { continue };
+            let text = system.workload_input(workload, *id, 1_000 + turn, rng.next_u64());
             let command = text.map(|text| Command::Input { node: node.clone(), text });
             timed.extend(command.map(|command| (at + Span::seconds(5 * turn), StepKind::Request, command)));
         }

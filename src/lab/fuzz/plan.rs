@@ -41,7 +41,8 @@ pub enum StepKind {
 #[derive(Clone, Debug, Default)]
 pub struct RunResult {
     pub violation: Option<FuzzViolation>,
-    /// Whether the run had a successful operation, then a fault, then a successful operation after healing.
+    /// Whether the run had a successful operation, then a fault, then a successful operation after healing. For a
+    /// system without workloads, a fault is enough.
     pub is_meaningful: bool,
     pub events: u64,
     /// For each step of the plan, whether it had an effect.
@@ -70,26 +71,31 @@ impl Plan {
     ///
     /// With seeded bugs enabled, a violation counts only if it disappears with the bugs off.
     pub fn run(&self, system: &'static dyn System) -> RunResult {
-        let mut result = self.run_once(system);
+        let mut result = self.run_once(system).0;
         let Some(violation) = result.violation.as_ref().filter(|_| self.settings.bugs().next().is_some()) else {
             return result;
         };
         let mut without_bugs = self.clone();
         without_bugs.settings.clear_bugs();
-        let other = without_bugs.run_once(system).violation;
+        let other = without_bugs.run_once(system).0.violation;
         if other.is_some_and(|other| other.property == violation.property) {
             result.violation = None;
         }
         result
     }
 
-    fn run_once(&self, system: &'static dyn System) -> RunResult {
+    /// Runs the plan without the comparison that `run` makes for seeded bugs, and returns the headless run too.
+    pub(crate) fn run_once(&self, system: &dyn System) -> (RunResult, Box<dyn Engine>) {
         let mut engine = system.start(&self.settings, RecordOptions { headless: true, ..RecordOptions::default() });
+        (self.execute(engine.as_mut(), !system.workloads().is_empty()), engine)
+    }
+
+    fn execute(&self, engine: &mut dyn Engine, has_workloads: bool) -> RunResult {
         let mut result = RunResult { effective: vec![false; self.steps.len()], ..RunResult::default() };
-        let (mut has_fault_after_ok, mut ok_before_healing) = (false, 0);
+        let (mut has_relevant_fault, mut ok_before_healing) = (false, 0);
         for (index, step) in self.steps.iter().enumerate() {
-            if step.gap > Span::ZERO && !run_for(engine.as_mut(), step.gap) {
-                return result.with_violation(engine.as_ref(), index);
+            if step.gap > Span::ZERO && !run_for(engine, step.gap) {
+                return result.with_violation(engine, index);
             }
             if engine.validate_command(&step.command).is_err() {
                 continue;
@@ -98,19 +104,20 @@ impl Plan {
                 ok_before_healing = engine.ok_count();
             }
             result.effective[index] = engine.execute(&step.command).is_ok();
-            has_fault_after_ok |= result.effective[index] && step.kind == StepKind::Fault && engine.ok_count() > 0;
+            has_relevant_fault |=
+                result.effective[index] && step.kind == StepKind::Fault && (!has_workloads || engine.ok_count() > 0);
             if engine.first_violated().is_some() {
-                return result.with_violation(engine.as_ref(), index + 1);
+                return result.with_violation(engine, index + 1);
             }
         }
         let mut remaining = self.tail;
         while remaining > Span::ZERO {
             let slice = if self.heals { remaining.min(LIVENESS_CHECK_INTERVAL) } else { remaining };
             remaining = Span(remaining.0 - slice.0);
-            if !run_for(engine.as_mut(), slice) {
-                return result.with_violation(engine.as_ref(), self.steps.len());
+            if !run_for(engine, slice) {
+                return result.with_violation(engine, self.steps.len());
             }
-            if self.heals && violated_liveness(engine.as_ref()).is_none() {
+            if self.heals && violated_liveness(engine).is_none() {
                 break;
             }
         }
@@ -129,11 +136,12 @@ impl Plan {
                 at,
                 steps_executed: steps,
             });
-            return result.with_coverage(engine.as_ref());
+            return result.with_coverage(engine);
         }
-        result.is_meaningful = has_fault_after_ok && self.heals && engine.ok_count() > ok_before_healing;
+        result.is_meaningful =
+            has_relevant_fault && self.heals && (!has_workloads || engine.ok_count() > ok_before_healing);
         if self.heals {
-            result.violation = violated_liveness(engine.as_ref()).map(|(property, message)| FuzzViolation {
+            result.violation = violated_liveness(engine).map(|(property, message)| FuzzViolation {
                 property,
                 message,
                 expectation: Expectation::Eventually,
@@ -141,7 +149,7 @@ impl Plan {
                 steps_executed: self.steps.len(),
             });
         }
-        result.with_coverage(engine.as_ref())
+        result.with_coverage(engine)
     }
 }
 
@@ -172,7 +180,7 @@ impl RunResult {
 }
 
 /// Returns false if an invariant is violated or the event limit is exceeded.
-fn run_for(engine: &mut dyn Engine, span: Span) -> bool {
+pub(crate) fn run_for(engine: &mut dyn Engine, span: Span) -> bool {
     let until = engine.position().time + span;
     while engine.next_event_time().is_some_and(|next| next <= until) {
         if !engine.step() || engine.first_violated().is_some() || engine.event_count() > MAX_EVENTS {

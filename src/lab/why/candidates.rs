@@ -1,35 +1,20 @@
 //! The candidate causes of a fact: earlier commands, non-default options and seeded bugs.
 
-use engine::Engine;
 use engine::action_text::describe_line;
 use engine::command::Command;
-use engine::schedule::Schedule;
-use engine::system::{self, RecordOptions, System};
-use sim::{NETWORK_OPTIONS, Settings, Span};
+use engine::system::{self, RecordOptions};
+use sim::{NETWORK_OPTIONS, Span};
 use text::{Text, text};
 use worker_api::frame::Position;
 use worker_api::why::{Cause, CauseKind, Removal};
 
-use crate::timeline::{Replay, Timeline};
-
-/// Everything that determines a run.
-#[derive(Clone)]
-pub struct RunInputs {
-    pub system: &'static dyn System,
-    pub settings: Settings,
-    pub schedule: Schedule,
-}
+use crate::inputs::RunInputs;
+use crate::timeline::Replay;
 
 impl RunInputs {
-    /// Boots a new run.
-    pub fn start(&self) -> Box<dyn Engine> {
-        self.system.start(&self.settings, RecordOptions::default())
-    }
-
     /// Replays to `at`, with the formatted trace.
     pub fn replay_with_trace(&self, at: Position) -> Replay {
-        let start = self.system.start(&self.settings, RecordOptions { trace: true, ..RecordOptions::default() });
-        let mut run = Timeline::new(start, self.schedule.clone()).replay_from_cursor();
+        let mut run = self.replay_with(RecordOptions { trace: true, ..RecordOptions::default() });
         while run.step(at.time).is_some() {}
         run
     }

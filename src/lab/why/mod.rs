@@ -16,8 +16,9 @@ use worker_api::frame::{OperationFrame, Outcome, Position};
 use worker_api::why::{Blocker, Cause, Counterfactual, Explanation, Outage, Question, Removal};
 use worker_api::{Diagnostic, TraceKind, TraceLine};
 
+use crate::inputs::RunInputs;
 use crate::timeline::Timeline;
-use candidates::RunInputs;
+
 use counterfactual::describe_counterfactual;
 use fact::{
     Event, Fact, Observation, UNAVAILABLE_KEY, client_operations, find_operation, violation_message, waiting_for,

@@ -1,4 +1,9 @@
-//! UTF-16 input, as written by some Windows shells and editors.
+//! Decodes and normalizes text files from other platforms.
+
+/// Removes a byte order mark, and replaces CRLF and CR line ends by LF. Line numbers stay the same.
+pub fn normalize_line_ends(text: &str) -> String {
+    text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n").replace('\r', "\n")
+}
 
 /// Decodes text that starts with a UTF-16 byte order mark. Returns `None` for any other input.
 pub fn decode_utf16(bytes: &[u8]) -> Option<String> {

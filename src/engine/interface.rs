@@ -1,0 +1,183 @@
+//! The object-safe interface of a run, as one trait per job, and the data that it returns.
+
+use checkers::models::Checker;
+use describe::Guarantee;
+use sim::{Expectation, NoEffect, Span, Time};
+use text::{Diagnostic, Text};
+use worker_api::frame::{Frame, Position, Violation};
+use worker_api::why::Outage;
+use worker_api::{FaultBar, LeaderBar, Mark, ResourceArrival, Sentence, TraceLine, TrackInterval};
+
+use crate::client_history::ClientHistory;
+use crate::command::Command;
+use crate::pacing::Pacing;
+use crate::recorder::OutcomeCounts;
+use crate::script::Condition;
+use crate::trace::TraceSegment;
+
+/// A run of some system at one position.
+///
+/// The methods of all supertraits can be called on a `dyn Engine` without importing them.
+pub trait Engine:
+    Stepping + CommandExecution + ConditionEvaluation + PropertyChecking + Viewing + Tracing + Send
+{
+    /// Returns an independent copy of the run. Most of the state is shared until it changes.
+    fn fork(&self) -> Box<dyn Engine>;
+}
+
+/// Moves a run through simulated time.
+pub trait Stepping {
+    fn position(&self) -> Position;
+    /// The number of events so far, not counting commands.
+    fn event_count(&self) -> u64;
+    /// The time of the next event, if there is one.
+    fn next_event_time(&self) -> Option<Time>;
+    /// Executes the next event. Returns false if there is none.
+    fn step(&mut self) -> bool;
+    /// Moves the clock forward without executing events. Does nothing if `to` is in the past.
+    fn advance(&mut self, to: Time);
+    /// A hash of the world's state.
+    fn fingerprint(&self) -> u64;
+    /// Whether no non-routine message is in flight, no sync is running and no operation is pending.
+    fn is_quiescent(&self) -> bool;
+    /// The last time a non-routine message was sent or received, or a thread made a step.
+    fn last_activity(&self) -> Time;
+}
+
+/// Validates and executes script commands.
+pub trait CommandExecution {
+    /// Checks that a command names only nodes, messages and files that exist.
+    ///
+    /// # Errors
+    /// The unknown name, with a hint. The error has no location.
+    fn validate_command(&self, command: &Command) -> Result<(), Diagnostic>;
+    /// Executes a command at the current position.
+    ///
+    /// # Errors
+    /// The reason why the command has no effect now.
+    fn execute(&mut self, command: &Command) -> Result<(), NoEffect>;
+}
+
+/// Evaluates the conditions of `until` and `expect`.
+pub trait ConditionEvaluation {
+    /// Checks that a condition names only nodes, milestones, counters and properties that exist.
+    ///
+    /// # Errors
+    /// The unknown name, with a hint. The error has no location.
+    fn validate_condition(&self, condition: &Condition) -> Result<(), Diagnostic>;
+    /// Whether a condition holds now. Milestones are counted from the baseline `since`.
+    fn satisfies(&self, condition: &Condition, since: &MilestoneCounts) -> bool;
+    /// Describes the current state of a condition that does not hold.
+    fn explain(&self, condition: &Condition) -> Text;
+    /// Why a condition that does not hold now never will, if that is certain.
+    fn unreachable_reason(&self, condition: &Condition) -> Option<Text>;
+    fn milestone_counts(&self) -> MilestoneCounts;
+}
+
+/// Reports on invariants, liveness properties and the client history.
+pub trait PropertyChecking {
+    /// The protocol's properties, then the guarantee to clients, then the assertions if one has failed. Checks the client
+    /// history, which can be slow.
+    fn properties(&self) -> Vec<PropertyReport>;
+    /// The name of the first invariant that was violated. Does not check the client history.
+    fn first_violated(&self) -> Option<&'static str>;
+    /// A property's status in the current state, including liveness properties. Returns `None` for an unknown name.
+    fn property_status(&self, name: &str) -> Option<PropertyStatus>;
+    /// Checks the client history against the system's guarantee, and returns a violation with the property's name. This can
+    /// be slow.
+    fn check_history(&self) -> Option<(&'static str, Violation)>;
+}
+
+/// Describes a run for the page and for comparisons.
+pub trait Viewing {
+    /// The visible state at the current position.
+    fn frame(&self) -> Frame;
+    fn timeline_data(&self) -> TimelineData;
+    /// The number of timeline marks so far.
+    fn mark_count(&self) -> u64;
+    /// The `newest` sentences of the narration, oldest first.
+    fn narration(&self, newest: usize) -> Vec<Sentence>;
+    fn pacing(&self) -> &Pacing;
+    fn median_latency(&self) -> Span;
+    /// The current outages, cluster-wide ones first.
+    fn outages(&self) -> Vec<Outage>;
+    /// Whether the thing that `outage` reports as missing is still missing.
+    fn is_outage_active(&self, outage: &Outage) -> bool;
+    /// A hash of the client-visible data of each running server.
+    fn replica_hashes(&self) -> Vec<u64>;
+    /// The number of successful operations so far.
+    fn ok_count(&self) -> u64;
+    /// The outcomes of all operations so far.
+    fn outcome_counts(&self) -> OutcomeCounts;
+    fn node_name(&self, id: sim::NodeId) -> String;
+}
+
+/// Gives access to a run's trace and transcript.
+pub trait Tracing {
+    /// The compact trace since the last checkpoint.
+    fn segment(&self) -> &TraceSegment;
+    /// Discards the compact trace at a checkpoint. Earlier entries are recomputed on demand.
+    fn begin_segment(&mut self);
+    /// Starts collecting the formatted trace for `take_trace`.
+    fn enable_trace(&mut self);
+    fn take_trace(&mut self) -> Vec<TraceLine>;
+    /// The formatted trace so far; empty unless it is enabled.
+    fn trace(&self) -> &[TraceLine];
+    /// The hash of the whole trace; 0 unless the run was started with `RecordOptions::hash`.
+    fn trace_hash(&self) -> u64;
+    /// The short names of messages, indexed by message kind.
+    fn message_names(&self) -> &'static [&'static str];
+    /// Starts collecting transcript lines for `take_transcript`, optionally with notes and messages.
+    fn enable_transcript(&mut self, notes: bool, messages: bool);
+    fn take_transcript(&mut self) -> Vec<(Time, String)>;
+}
+
+/// A property and its results so far.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PropertyReport {
+    pub name: &'static str,
+    pub description: &'static str,
+    pub expectation: Expectation,
+    /// How many checks were not vacuous.
+    pub times_exercised: u64,
+    pub violation: Option<Violation>,
+    /// Since when and why the property is no longer checked.
+    pub unchecked_reason: Option<Text>,
+}
+
+/// A property's status in one state.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PropertyStatus {
+    Holds,
+    Violated(Text),
+    /// Since when and why the property is no longer checked.
+    Unchecked(Text),
+}
+
+/// How often each milestone has been reached.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct MilestoneCounts(pub Vec<(&'static str, u32)>);
+
+impl MilestoneCounts {
+    pub fn count(&self, name: &str) -> u32 {
+        self.0.iter().find(|(known, _)| *known == name).map_or(0, |(_, count)| *count)
+    }
+}
+
+/// The recorded data of a run for the timeline. Each list of marks, bars or times is limited to its newest items.
+#[derive(Clone, Debug, Default)]
+pub struct TimelineData {
+    pub marks: Vec<Mark>,
+    pub faults: Vec<FaultBar>,
+    pub leaders: Vec<LeaderBar>,
+    pub intervals: Vec<TrackInterval>,
+    pub arrivals: Vec<ResourceArrival>,
+    pub writes: Vec<Time>,
+    pub pacing: Pacing,
+    /// The violated properties, by name.
+    pub violations: Vec<(String, Violation)>,
+    pub client_history: ClientHistory,
+    pub guarantee: Option<Guarantee>,
+    /// The checker of the guarantee's model.
+    pub checker: Option<Checker>,
+}

@@ -1,0 +1,116 @@
+//! Resolves the names in a command to the nodes, links, messages, timers and files of a run.
+
+use describe::Describe;
+use sim::{CONTROL_PACKETS, NoEffect, NodeId, PacketId};
+use text::{Text, text};
+
+use super::Run;
+use crate::command::{LinkSelector, MessageSelector, NodeSelector};
+use crate::lexer::unknown_name;
+use crate::quoting::unquote;
+
+impl<P: Describe> Run<P> {
+    pub(super) fn resolve_node(&self, selector: &NodeSelector) -> Result<NodeId, NoEffect> {
+        if let Some(id) = self.world.roster().find(&selector.0) {
+            return Ok(id);
+        }
+        let leader = P::leader(&self.world).map(|(id, _)| id);
+        if let Some(leader) = leader.filter(|_| selector.0 == "leader") {
+            return Ok(leader);
+        }
+        let has_role = |id: &NodeId| P::node_view(&self.world, *id).role == selector.0;
+        let ids = leader.into_iter().chain(self.world.roster().ids());
+        ids.filter(has_role)
+            .find(|id| self.world.node(*id).is_some())
+            .ok_or_else(|| NoEffect(text!("no running node has the role `{role}`", role = Text::verbatim(selector))))
+    }
+
+    pub(super) fn directions(&self, link: &LinkSelector) -> Result<Vec<(NodeId, NodeId)>, NoEffect> {
+        let ends = |selector: &NodeSelector| match selector.is_all() {
+            true => Ok(self.world.roster().ids().collect()),
+            false => self.resolve_node(selector).map(|id| vec![id]),
+        };
+        let (one, other): (Vec<NodeId>, Vec<NodeId>) = (ends(&link.a)?, ends(&link.b)?);
+        let pairs = one.iter().flat_map(|a| other.iter().map(|b| (*a, *b)));
+        let mut directions: Vec<(NodeId, NodeId)> = pairs.filter(|(a, b)| a != b).collect();
+        if directions.is_empty() {
+            return Err(NoEffect(text!("a link needs two different nodes")));
+        }
+        if !link.one_way {
+            let back: Vec<_> = directions.iter().map(|(a, b)| (*b, *a)).collect();
+            directions.extend(back);
+        }
+        Ok(directions)
+    }
+
+    pub(super) fn resolve_sides(&self, sides: &[Vec<NodeSelector>]) -> Result<Vec<Vec<NodeId>>, NoEffect> {
+        let mut seen = Vec::new();
+        let mut resolve = |selector: &NodeSelector| {
+            let id = self.resolve_node(selector)?;
+            if seen.contains(&id) {
+                return Err(NoEffect(text!("{node} cannot be on two sides", node = self.world.roster().name(id))));
+            }
+            seen.push(id);
+            Ok(id)
+        };
+        sides.iter().map(|side| side.iter().map(&mut resolve).collect()).collect()
+    }
+
+    /// The current name of the message that a script calls `written`, or `written` itself if there is no such message.
+    pub(super) fn message_name<'a>(&self, written: &'a str) -> &'a str {
+        self.legacy.resolve(P::MESSAGES.iter().chain(&CONTROL_PACKETS).copied(), written).unwrap_or(written)
+    }
+
+    /// The message or step that `before` names. An exact match wins: the step `write` is not the message `WRITE`.
+    pub(super) fn resolve_effect(&self, written: &str) -> Option<&'static str> {
+        effect_names::<P>()
+            .find(|name| *name == written)
+            .or_else(|| self.legacy.resolve(P::MESSAGES.iter().copied(), written))
+            .or_else(|| effect_names::<P>().find(|name| name.eq_ignore_ascii_case(written)))
+    }
+
+    pub(super) fn resolve_message(&self, message: &MessageSelector) -> Result<PacketId, NoEffect> {
+        let (from, to) = (self.resolve_node(&message.from)?, self.resolve_node(&message.to)?);
+        let network = self.world.network();
+        let wanted = self.message_name(&message.name);
+        let named = network
+            .in_flight(from, to)
+            .filter(|packet| P::MESSAGES[usize::from(P::message_kind(packet.body))].eq_ignore_ascii_case(wanted));
+        let control = network.control_packets(from, to).filter(|(_, name)| name.eq_ignore_ascii_case(wanted));
+        let mut numbers: Vec<u32> =
+            named.map(|packet| packet.id.number).chain(control.map(|(id, _)| id.number)).collect();
+        numbers.sort();
+        let index = message.nth as usize - 1;
+        let number = numbers
+            .get(index)
+            .ok_or_else(|| NoEffect(text!("no message `{message}` is in flight", message = Text::verbatim(message))))?;
+        Ok(PacketId { from, to, number: *number })
+    }
+
+    /// Finds a timer that is set by its current name, or else by its released one.
+    pub(super) fn resolve_timer(&self, id: NodeId, name: &str) -> Result<P::Timer, NoEffect> {
+        let timers = || self.world.host(id).timers().map(|(timer, _)| timer);
+        let current = timers().find(|timer| P::timer_name(timer) == name);
+        let timer = current.or_else(|| timers().find(|timer| self.legacy.is_timer(&P::timer_name(timer), name)));
+        let node = self.world.roster().name(id);
+        timer.cloned().ok_or_else(|| NoEffect(text!("{node} has no timer `{name}` set", name = Text::verbatim(name))))
+    }
+
+    pub(super) fn resolve_file(name: &str) -> Result<u8, NoEffect> {
+        let index = P::FILES.iter().position(|index| index.eq_ignore_ascii_case(name));
+        index.map(|file| file as u8).ok_or_else(|| NoEffect(unknown_name("file", name)))
+    }
+
+    /// Parses a command with its quotes removed, or else as written: earlier releases treated quotes as ordinary characters.
+    pub(super) fn parse_input(text: &str) -> Result<P::Input, Text> {
+        if !text.contains('"') {
+            return P::parse_input(text);
+        }
+        P::parse_input(&unquote(text)).or_else(|_| P::parse_input(text))
+    }
+}
+
+/// The effects that a failpoint can precede: each message by its short name, a write, a sync and a response.
+pub(super) fn effect_names<P: Describe>() -> impl Iterator<Item = &'static str> {
+    P::MESSAGES.iter().chain(&["write", "sync", "answer"]).copied()
+}

@@ -1,0 +1,49 @@
+//! Access to a run's trace and transcript.
+
+use describe::Describe;
+use sim::Time;
+use worker_api::TraceLine;
+
+use super::Run;
+use crate::Tracing;
+use crate::recorder::Transcript;
+use crate::trace::TraceSegment;
+
+impl<P: Describe> Tracing for Run<P> {
+    fn segment(&self) -> &TraceSegment {
+        &self.recorder.trace.segment
+    }
+
+    fn begin_segment(&mut self) {
+        self.recorder.trace.segment = TraceSegment::starting_at(u64::from(self.world.trace_len()) + 1);
+    }
+
+    fn enable_trace(&mut self) {
+        self.recorder.trace.lines.get_or_insert_default();
+    }
+
+    fn take_trace(&mut self) -> Vec<TraceLine> {
+        self.recorder.trace.lines.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
+    fn trace(&self) -> &[TraceLine] {
+        self.recorder.trace.lines.as_deref().unwrap_or_default()
+    }
+
+    fn trace_hash(&self) -> u64 {
+        self.recorder.trace.hash.unwrap_or_default()
+    }
+
+    fn message_names(&self) -> &'static [&'static str] {
+        P::MESSAGES
+    }
+
+    fn enable_transcript(&mut self, shows_notes: bool, shows_messages: bool) {
+        let lines = self.recorder.transcript.take().map(|transcript| transcript.lines).unwrap_or_default();
+        self.recorder.transcript = Some(Box::new(Transcript { shows_notes, shows_messages, lines }));
+    }
+
+    fn take_transcript(&mut self) -> Vec<(Time, String)> {
+        self.recorder.transcript.as_mut().map(|transcript| std::mem::take(&mut transcript.lines)).unwrap_or_default()
+    }
+}

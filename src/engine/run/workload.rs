@@ -1,0 +1,69 @@
+//! Workloads: operations that a client submits at regular intervals.
+
+use std::sync::Arc;
+
+use describe::Describe;
+use sim::{Action, NoEffect, NodeId, Span, Time, random};
+use text::text;
+
+use super::Run;
+
+/// Submits operations at multiples of `every`. The times are absolute, so an edit of the schedule does not shift them.
+#[derive(Clone, Debug)]
+pub(super) struct Workload {
+    pub node: NodeId,
+    kind: String,
+    every: Span,
+    until: Option<Time>,
+    /// The first multiple that has not been used yet.
+    next_tick: u64,
+}
+
+impl Workload {
+    /// The time and number of the next tick. Ticks that passed during a `hold` are skipped.
+    fn next(&self, now: Time) -> Option<(Time, u64)> {
+        let tick = self.next_tick.max(now.0.div_ceil(self.every.0));
+        let at = Time(tick.saturating_mul(self.every.0));
+        self.until.is_none_or(|until| at <= until).then_some((at, tick))
+    }
+}
+
+impl<P: Describe> Run<P> {
+    /// Replaces the node's workload, if it has one.
+    pub(super) fn start_workload(&mut self, node: NodeId, kind: &str, every: Span, until: Option<Time>) {
+        let workloads = Arc::make_mut(&mut self.workloads);
+        workloads.retain(|other| other.node != node);
+        let every = every.max(Span(1));
+        let index = workloads.partition_point(|other| other.node < node);
+        workloads.insert(index, Workload { node, kind: kind.to_owned(), every, until, next_tick: 1 });
+    }
+
+    pub(super) fn stop_workload(&mut self, node: NodeId) -> Result<(), NoEffect> {
+        let workloads = Arc::make_mut(&mut self.workloads);
+        let before = workloads.len();
+        workloads.retain(|other| other.node != node);
+        if workloads.len() < before { Ok(()) } else { Err(NoEffect(text!("the node has no workload"))) }
+    }
+
+    /// The earliest workload tick, as (time, workload index, tick number).
+    pub(super) fn next_workload_tick(&self) -> Option<(Time, usize, u64)> {
+        if self.world.is_held() {
+            return None;
+        }
+        let now = self.world.now();
+        let ticks = self.workloads.iter().enumerate();
+        ticks.filter_map(|(index, workload)| workload.next(now).map(|(at, tick)| (at, index, tick))).min()
+    }
+
+    pub(super) fn submit_workload_input(&mut self, index: usize, tick: u64) {
+        let seed = self.world.network_config().seed;
+        let workload = &mut Arc::make_mut(&mut self.workloads)[index];
+        let node = workload.node;
+        workload.next_tick = tick + 1;
+        let bits = random::fold(&[seed, 5, u64::from(node.0), random::hash_name(&workload.kind), tick]);
+        if let Some(input) = P::workload(&workload.kind, node, tick, bits) {
+            // A client that is down skips the tick.
+            let _missed = self.apply(Action::Input { node, input });
+        }
+    }
+}

@@ -1,0 +1,135 @@
+//! Builds, changes and validates the settings of a run.
+
+use sim::{InvalidSetting, NETWORK_OPTIONS, OptionRange, OptionSpec, Settings};
+use text::{Text, text};
+use worker_api::{Diagnostic, did_you_mean};
+
+use super::{ModelCheck, System, find};
+use crate::lexer::Lexer;
+use crate::script::Script;
+
+/// Returns the system and the settings that a script selects.
+///
+/// # Errors
+/// The first system, option or seeded bug that is unknown, or an option that the product rejects.
+pub fn settings(
+    systems: &[&'static dyn System],
+    script: &Script,
+) -> Result<(&'static dyn System, Settings), Diagnostic> {
+    let system = find(systems, &script.system.text).map_err(|error| script.system.locate(error))?;
+    let mut settings = Settings::defaults(system.options());
+    if let Some(seed) = script.seed {
+        settings.seed = seed;
+    }
+    for (name, value) in &script.options {
+        let spec = find_option(system, &name.text).map_err(|error| name.locate(error))?;
+        set_value(&mut settings, spec, &value.text).map_err(|error| value.locate(error))?;
+    }
+    for name in &script.bugs {
+        set_bug(system, &mut settings, &name.text, true).map_err(|error| name.locate(error))?;
+    }
+    validate_script(system, &settings, script)?;
+    Ok((system, settings))
+}
+
+/// Checks the options against each other. Call it after the last change: settings on the way there may be invalid.
+///
+/// # Errors
+/// The product refuses to start with these settings.
+pub fn validate(system: &dyn System, settings: &Settings) -> Result<(), Diagnostic> {
+    system.validate(settings).map_err(|invalid| invalid_setting_error(system, invalid))
+}
+
+/// Like [`validate`]. The error points at the line that sets the option, or else at the last option of the script.
+pub(crate) fn validate_script(system: &dyn System, settings: &Settings, script: &Script) -> Result<(), Diagnostic> {
+    system.validate(settings).map_err(|invalid| {
+        let line = script.options.iter().rfind(|(name, _)| name.text == invalid.option).or(script.options.last());
+        line.map_or(&script.system, |(_, value)| value).locate(invalid_setting_error(system, invalid))
+    })
+}
+
+fn invalid_setting_error(system: &dyn System, InvalidSetting { option, reason }: InvalidSetting) -> Diagnostic {
+    Diagnostic::new(
+        text!("invalid option `{name}`: {reason}", name = Text::verbatim(option)),
+        text!("{system} refuses to start with this configuration", system = system.name()),
+    )
+}
+
+/// Sets one option.
+///
+/// # Errors
+/// The option is unknown, or the value is out of range.
+pub fn set_option(system: &dyn System, settings: &mut Settings, name: &str, value: &str) -> Result<(), Diagnostic> {
+    set_value(settings, find_option(system, name)?, value)
+}
+
+fn find_option(system: &dyn System, name: &str) -> Result<&'static OptionSpec, Diagnostic> {
+    let mut known = system.options().iter().chain(NETWORK_OPTIONS);
+    known.clone().find(|spec| spec.name == name).ok_or_else(|| {
+        let hint = did_you_mean(name, known.by_ref().map(|spec| spec.name));
+        Diagnostic::new(text!("{system} has no option `{name}`", system = system.name()), hint)
+    })
+}
+
+fn set_value(settings: &mut Settings, spec: &OptionSpec, value: &str) -> Result<(), Diagnostic> {
+    settings.set(spec, value).map_err(|error| Diagnostic::new(error.reason, spec.title))
+}
+
+/// The settings for model checking: the common options, overridden by the system's, overridden by `options`.
+///
+/// # Errors
+/// See [`set_option`].
+pub fn model_check_settings(system: &dyn ModelCheck, options: &[(&str, &str)]) -> Result<Settings, Diagnostic> {
+    const COMMON_OPTIONS: [(&str, &str); 3] = [("chance", "lowest"), ("connections", "given"), ("jitter", "off")];
+    let mut settings = Settings::defaults(system.options());
+    for (name, value) in COMMON_OPTIONS.iter().chain(system.model_check_options()).chain(options) {
+        set_option(system, &mut settings, name, value)?;
+    }
+    Ok(settings)
+}
+
+/// Enables or disables a seeded bug.
+///
+/// # Errors
+/// The name is unknown. The hint suggests a similar one.
+pub fn set_bug(system: &dyn System, settings: &mut Settings, name: &str, on: bool) -> Result<(), Diagnostic> {
+    let Some(bug) = system.seeded_bugs().iter().find(|bug| bug.name == name) else {
+        return Err(Diagnostic {
+            message: text!("{system} has no seeded bug `{name}`", system = system.name()),
+            hint: did_you_mean(name, system.seeded_bugs().iter().map(|bug| bug.name)),
+            ..Diagnostic::default()
+        });
+    };
+    settings.set_bug(bug, on);
+    Ok(())
+}
+
+/// Applies `option NAME VALUE`, `flaw NAME [on|off]` or `seed N`.
+///
+/// # Errors
+/// The line is malformed, or names something unknown.
+pub fn apply_setting_line(system: &dyn System, settings: &mut Settings, line: &str) -> Result<(), Diagnostic> {
+    let mut words = Lexer::new(line);
+
+    let keyword = words.word("`option`, `flaw` or `seed`")?;
+    match keyword.text {
+        "seed" => settings.seed = words.number("a seed", 0, u64::MAX)?,
+        "option" => {
+            let name = words.word("an option name")?.text;
+            let value = words.word("a value")?.text;
+            set_option(system, settings, name, value)?;
+        }
+        "flaw" | "bug" => {
+            let name = words.word("the name of a seeded bug")?.text;
+            let on = words.skip("on") || !words.skip("off");
+            set_bug(system, settings, name, on)?;
+        }
+        _ => return Err(words.unknown_word(keyword, "setting", ["option", "flaw", "seed"].into_iter())),
+    }
+    words.expect_end()
+}
+
+/// The number of leading numeric options, which by convention set the numbers of nodes.
+pub fn size_option_count(system: &dyn System) -> usize {
+    system.options().iter().take_while(|spec| matches!(spec.range, OptionRange::Number { .. })).count()
+}

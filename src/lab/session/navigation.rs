@@ -1,0 +1,184 @@
+//! Moves the cursor of the open run: playing, seeking, stepping and running until a condition holds.
+
+use engine::MilestoneCounts;
+use engine::script::Condition;
+use sim::{Span, Time};
+use text::{Text, text};
+use worker_api::frame::Position;
+use worker_api::mark_dedup::is_first_occurrence;
+use worker_api::{Diagnostic, Pace};
+
+use super::{OpenRun, SEEK_BUDGET};
+use crate::pace;
+use crate::timeline::Timeline;
+
+/// The steps that one request may execute while playing.
+const ADVANCE_BUDGET: u64 = 3_000;
+/// The steps that one `RunUntil` request executes, and the simulated time after which the search gives up.
+const RUN_UNTIL_BUDGET: u32 = 3_000;
+const RUN_UNTIL_HORIZON: Span = Span::seconds(600);
+/// How far to simulate in search of the next mark.
+const MARK_SEARCH_HORIZON: Span = Span::seconds(60);
+/// An idle gap may consist of several segments.
+const MAX_SEGMENTS_PER_STEP: u32 = 12;
+/// The page has one request outstanding and one queued, so it acts on one of the last three replies.
+const MAX_RECENT_POSITIONS: usize = 3;
+
+/// The state of a `RunUntil` that takes several requests.
+pub(super) struct ConditionSearch {
+    condition: String,
+    /// The position to return to if the condition is not reached.
+    from: Position,
+    since: MilestoneCounts,
+    violations: usize,
+    until: Time,
+}
+
+impl OpenRun {
+    pub(super) fn advance(&mut self, to: Time) {
+        let to = Position { time: to, seq: u32::MAX };
+        if to > self.timeline.position() {
+            self.timeline.seek(to, ADVANCE_BUDGET);
+        }
+        if self.recent_positions.len() == MAX_RECENT_POSITIONS {
+            self.recent_positions.pop_front();
+        }
+        self.recent_positions.push_back(self.timeline.position());
+        self.notice = None;
+    }
+
+    pub(super) fn seek(&mut self, to: Position) {
+        self.timeline.seek(to, SEEK_BUDGET);
+        self.reset_playback();
+    }
+
+    pub(super) fn step(&mut self, events: i64) {
+        let target = self.timeline.steps().saturating_add_signed(events);
+        self.timeline.seek_step(target);
+        self.reset_playback();
+    }
+
+    pub(super) fn step_mark(&mut self, forward: bool) {
+        let here = self.timeline.position();
+        let marks = &self.branch().timeline_data.marks;
+        let mut new = marks.iter().zip(is_first_occurrence(marks)).filter(|(_, new)| *new).map(|(mark, _)| mark.at);
+        let target = if forward {
+            new.find(|at| *at > here)
+        } else {
+            Some(new.take_while(|at| *at < here).last().unwrap_or_default())
+        };
+        let found = match target {
+            Some(at) => {
+                self.timeline.seek(at, SEEK_BUDGET);
+                true
+            }
+            None => self.run_to_next_mark(here),
+        };
+        self.reset_playback();
+        if !found {
+            self.notice = Some(text!("No milestone in the next minute"));
+        }
+    }
+
+    pub(super) fn step_burst(&mut self, forward: bool) {
+        let here = self.timeline.position();
+        if forward {
+            // Skip to the end of this burst, and across the idle gap after it.
+            for _ in 0..MAX_SEGMENTS_PER_STEP {
+                let pace = self.pace_here();
+                self.timeline.seek(Position::at(pace.until), SEEK_BUDGET);
+                if self.timeline.next_position().is_none() || self.pace_here().is_burst {
+                    break;
+                }
+            }
+        } else {
+            let pacing = &self.branch().timeline_data.pacing;
+            let before = pacing.bursts().map(|burst| burst.from).take_while(|from| *from < here.time).last();
+            self.timeline.seek(Position::at(before.unwrap_or_default()), SEEK_BUDGET);
+        }
+        self.reset_playback();
+    }
+
+    pub(super) fn pace_here(&self) -> Pace {
+        let branch = self.branch();
+        let known = Time(branch.computed_until.time.0.saturating_sub(1));
+        pace::pace(&self.timeline, &branch.timeline_data.pacing, known)
+    }
+
+    /// Runs until a condition holds. The condition `violation` waits for one more property to be violated.
+    pub(super) fn run_until(&mut self, condition: String) -> Result<(), Diagnostic> {
+        let wanted = match condition.as_str() {
+            "violation" => None,
+            text => {
+                let wanted = Condition::from_text(text)?;
+                let checked = self.timeline.engine().validate_condition(&wanted);
+                checked.map_err(|error| error.at(0, 1))?;
+                Some(wanted)
+            }
+        };
+        let violation_count = |timeline: &Timeline| {
+            timeline.engine().properties().iter().filter(|property| property.violation.is_some()).count()
+        };
+        let resumed = self.search.take().filter(|search| search.condition == condition);
+        let search = resumed.unwrap_or_else(|| ConditionSearch {
+            since: self.timeline.engine().milestone_counts(),
+            violations: violation_count(&self.timeline),
+            from: self.timeline.position(),
+            until: self.timeline.position().time + RUN_UNTIL_HORIZON,
+            condition,
+        });
+        self.reset_playback();
+        for _ in 0..RUN_UNTIL_BUDGET {
+            let steps = self.timeline.steps();
+            let ended = self.timeline.next_position().is_none_or(|next| next.time > search.until);
+            if !ended {
+                self.timeline.seek_step(steps + 1);
+            }
+            let found = match &wanted {
+                Some(wanted) => self.timeline.engine().satisfies(wanted, &search.since),
+                None => violation_count(&self.timeline) > search.violations,
+            };
+            if found {
+                return Ok(());
+            }
+            if ended {
+                self.timeline.seek(search.from, SEEK_BUDGET);
+                self.notice = Some(match &wanted {
+                    Some(_) => text!(
+                        "`{condition}` is not reached in the next {RUN_UNTIL_HORIZON}",
+                        condition = Text::verbatim(&search.condition)
+                    ),
+                    None => text!("No property is violated in the next {RUN_UNTIL_HORIZON}"),
+                });
+                return Ok(());
+            }
+        }
+        self.search = Some(search);
+        Ok(())
+    }
+
+    /// Runs to the next mark, even a repeated one. If there is none within the horizon, stays and returns false.
+    fn run_to_next_mark(&mut self, here: Position) -> bool {
+        let before = self.timeline.engine().mark_count();
+        for _ in 0..SEEK_BUDGET {
+            if self.timeline.next_position().is_none_or(|next| next.time > here.time + MARK_SEARCH_HORIZON) {
+                break;
+            }
+            let steps = self.timeline.steps();
+            self.timeline.seek_step(steps + 1);
+            if self.timeline.engine().mark_count() > before {
+                return true;
+            }
+        }
+        self.timeline.seek(here, SEEK_BUDGET);
+        false
+    }
+
+    /// Discards the state that depends on continuous playback.
+    fn reset_playback(&mut self) {
+        self.search = None;
+        self.pace = None;
+        self.recent_positions.clear();
+        self.notice = None;
+    }
+}

@@ -1,0 +1,101 @@
+//! Opens a scenario, script or link: as a new run, or as a branch of the open one.
+
+use std::collections::VecDeque;
+
+use engine::play::{self, Playback};
+use engine::schedule::Schedule;
+use engine::script::Script;
+use engine::system::{self, RecordOptions, Systems};
+use text::{Text, text};
+use worker_api::frame::Position;
+use worker_api::{Diagnostic, RunSource, share};
+
+use super::{OpenRun, SEEK_BUDGET};
+use crate::branch::{Branch, SourceScript};
+use crate::timeline::Timeline;
+
+impl OpenRun {
+    pub(super) fn new(systems: Systems, source: RunSource, revision: u32) -> Result<OpenRun, Diagnostic> {
+        let (text, scenario, resume) = match source {
+            RunSource::Scenario { system, name } => {
+                (system::scenario(system::find(systems, &system)?, &name)?.to_owned(), name, None)
+            }
+            RunSource::Script { text } | RunSource::Counterexample { text, .. } => (text, String::new(), None),
+            RunSource::Link { fragment } => (share::unpack(&fragment)?, String::new(), None),
+            RunSource::Resume { text, at } => (text, String::new(), Some(at)),
+        };
+        let script = Script::parse(&text)?;
+        let playback = play::play(systems, &script, RecordOptions::default())?;
+        let notice = failed_expectation(&playback);
+        let start = playback.system.start(&playback.settings, RecordOptions::default());
+        let mut branch =
+            Branch::root(script.title.clone(), playback.settings, playback.schedule.clone(), playback.end.time);
+        branch.liveness_violations = playback.liveness_violations;
+        branch.source_script = source_script(&script, &playback.schedule, playback.end);
+        branch.set_timeline_data(playback.engine.timeline_data(), playback.end);
+        let mut open = OpenRun {
+            system: playback.system,
+            timeline: Timeline::new(start, playback.schedule),
+            branches: vec![branch],
+            current: 0,
+            undo: Vec::new(),
+            pace: None,
+            recent_positions: VecDeque::new(),
+            notice,
+            revision,
+            unchanged_until: Position::default(),
+            reader: None,
+            sampler: None,
+            search: None,
+            scenario,
+            script,
+        };
+        if let Some(at) = resume.or(open.script.playhead) {
+            open.compare_digest(at);
+            open.timeline.seek(at, SEEK_BUDGET);
+        }
+        Ok(open)
+    }
+
+    /// Opens a script of the same system as a new branch, at its playhead or else at `fallback`.
+    pub(super) fn add_script_as_branch(
+        &mut self,
+        systems: Systems,
+        script: Script,
+        label: Text,
+        fallback: Position,
+        notice: &'static str,
+    ) -> Result<(), Diagnostic> {
+        let playback = play::play(systems, &script, RecordOptions::default())?;
+        let failure = failed_expectation(&playback);
+        let to = script.playhead.unwrap_or(fallback.min(playback.end));
+        self.push_undo(self.timeline.position(), label.clone());
+        let id = self.branches.len() as u32;
+        let source_script = source_script(&script, &playback.schedule, playback.end);
+        let mut branch = Branch {
+            title: script.title,
+            source_script,
+            settings: playback.settings,
+            end: playback.end.time,
+            liveness_violations: playback.liveness_violations,
+            ..self.branch().child(id, label, playback.schedule, Position::default())
+        };
+        branch.set_timeline_data(playback.engine.timeline_data(), playback.end);
+        self.branches.push(branch);
+        self.reopen(id, to);
+        self.notice = failure.or_else(|| Some(notice.into()));
+        Ok(())
+    }
+}
+
+/// Returns `None` for a link's script, which is generated.
+fn source_script(script: &Script, schedule: &Schedule, end: Position) -> Option<SourceScript> {
+    let source = script.source.clone();
+    script.playhead.is_none().then(|| SourceScript { source, schedule: schedule.clone(), end })
+}
+
+/// The first failed expectation. Unexpected violations are left out, because the page shows them anyway.
+fn failed_expectation(playback: &Playback) -> Option<Text> {
+    let (line, reason) = playback.failures.iter().find(|(line, _)| *line > 0)?;
+    Some(text!("The expectation on line {line} of the script failed: {reason}"))
+}

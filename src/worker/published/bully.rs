@@ -1,0 +1,5 @@
+//! A worker with only the `bully` system.
+
+fn main() {
+    worker::serve_system::<catalogue::Bully>();
+}
