@@ -127,9 +127,9 @@ mod tests {
     #[test]
     fn sides_are_the_connected_components() {
         assert!(sides(&[]).is_empty(), "all servers are together");
-        assert!(sides(&[(0, 2)]).is_empty(), "one joins the others");
-        assert_eq!(sides(&[(0, 2), (1, 2)]), [vec![0, 1, 3], vec![2]], "a client is where its home is");
-        assert_eq!(sides(&[(0, 1), (0, 2), (1, 3)]), [vec![0, 3], vec![1, 2]], "or else at another that it reaches");
+        assert!(sides(&[(0, 2)]).is_empty(), "server 1 connects the others");
+        assert_eq!(sides(&[(0, 2), (1, 2)]), [vec![0, 1, 3], vec![2]], "a client is on the side of its home server");
+        assert_eq!(sides(&[(0, 1), (0, 2), (1, 3)]), [vec![0, 3], vec![1, 2]], "the client falls back to server 0");
         assert_eq!(sides(&[(0, 1), (0, 2), (1, 2)]), [vec![0], vec![1, 3], vec![2]]);
     }
 }

@@ -41,8 +41,8 @@ pub fn key_value_operation(op: &Request, response: Option<&Response>) -> (&'stat
     let pair = |key: &Word, value: Value| Value::list([text(key), value]);
     match (op, response) {
         // A failed cas changes nothing and observes the current value, so it is checked as a read.
-        (Request::Get { key }, Some(Response::Value(seen)))
-        | (Request::Cas { key, .. }, Some(Response::Differs(seen))) => ("get", pair(key, text(seen))),
+        (Request::Get { key }, Some(Response::Value(value)))
+        | (Request::Cas { key, .. }, Some(Response::Differs(value))) => ("get", pair(key, text(value))),
         (Request::Get { key }, _) | (Request::Cas { key, .. }, Some(Response::Absent)) => {
             ("get", pair(key, Value::Nil))
         }

@@ -140,11 +140,11 @@ mod tests {
             assert!(moved && ledger.balances().next().is_none());
             ledger.read(&"a", balance).then_some(ledger)
         };
-        assert_eq!((after(3), after(0)), (None, None), "it held 5 at first, and 4 at the end");
-        assert_eq!(after(7).map(|mut ledger| ledger.read(&"b", 2)), Some(false), "of five that came it gave two");
-        let mut ledger = after(4).expect("as little as can be");
-        assert!(ledger.read(&"a", 4) && !ledger.read(&"a", 9), "it is known now");
-        assert!(ledger.read(&"b", 3) && ledger.read(&"c", 0), "the others are not");
-        assert!(!ledger.read(&"d", -1), "nobody is in debt");
+        assert_eq!((after(3), after(0)), (None, None), "the last transfer needs a balance of 4");
+        assert_eq!(after(7).map(|mut ledger| ledger.read(&"b", 2)), Some(false), "b received 5 and sent 2");
+        let mut ledger = after(4).expect("the lowest possible balance");
+        assert!(ledger.read(&"a", 4) && !ledger.read(&"a", 9), "the read fixed the balance");
+        assert!(ledger.read(&"b", 3) && ledger.read(&"c", 0), "other balances are still unknown");
+        assert!(!ledger.read(&"d", -1), "balances are never negative");
     }
 }

@@ -175,7 +175,7 @@ impl<P: Protocol> World<P> {
         let timers = std::mem::take(&mut host.timers);
         let open = std::mem::take(&mut host.open_operations);
         let syncs = std::mem::take(&mut host.sync_keys);
-        for key in timers.values().map(|armed| armed.key).chain(syncs.into_iter().flatten()) {
+        for key in timers.values().map(|timer| timer.key).chain(syncs.into_iter().flatten()) {
             self.queue.remove(key);
         }
         self.cause = self.record(id, TraceEvent::Crashed { kind }, observer);

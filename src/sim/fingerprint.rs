@@ -15,22 +15,26 @@ use super::world::World;
 pub struct StableHasher(u64);
 
 impl Default for StableHasher {
+    #[inline]
     fn default() -> Self {
         StableHasher(0x6669_6e67_6572_7072)
     }
 }
 
 impl StableHasher {
+    #[inline]
     fn write_word(&mut self, word: u64) {
         self.0 = mix(self.0 ^ word).rotate_left(5);
     }
 }
 
 impl Hasher for StableHasher {
+    #[inline]
     fn finish(&self) -> u64 {
         mix(self.0)
     }
 
+    #[inline]
     fn write(&mut self, bytes: &[u8]) {
         self.write_word(bytes.len() as u64);
         for chunk in bytes.chunks(8) {
@@ -40,26 +44,32 @@ impl Hasher for StableHasher {
         }
     }
 
+    #[inline]
     fn write_u8(&mut self, n: u8) {
         self.write_word(u64::from(n));
     }
 
+    #[inline]
     fn write_u16(&mut self, n: u16) {
         self.write_word(u64::from(n));
     }
 
+    #[inline]
     fn write_u32(&mut self, n: u32) {
         self.write_word(u64::from(n));
     }
 
+    #[inline]
     fn write_u64(&mut self, n: u64) {
         self.write_word(n);
     }
 
+    #[inline]
     fn write_usize(&mut self, n: usize) {
         self.write_word(n as u64);
     }
 
+    #[inline]
     fn write_isize(&mut self, n: isize) {
         self.write_word(n as i64 as u64);
     }
@@ -136,16 +146,17 @@ impl<P: Protocol> Host<P> {
 impl<P: Protocol> Link<P> {
     /// Hashes the link with incarnations relative to the newest one in either direction, so reconnects do not matter.
     pub(super) fn fingerprint(&self, back: &Link<P>, delivery: Delivery) -> u64 {
-        self.hash(delivery, |channel, half| {
-            let newest =
-                half.newest_incarnation.max(back.channels.get(channel).map_or(0, |half| half.newest_incarnation));
-            (newest, newest - half.newest_incarnation)
+        self.hash(delivery, |channel, endpoint| {
+            let newest = endpoint
+                .newest_incarnation
+                .max(back.channels.get(channel).map_or(0, |endpoint| endpoint.newest_incarnation));
+            (newest, newest - endpoint.newest_incarnation)
         })
     }
 
     /// Like the fingerprint, but with absolute incarnations.
     pub(super) fn exact_hash(&self, delivery: Delivery) -> u64 {
-        self.hash(delivery, |_, half| (0, half.newest_incarnation))
+        self.hash(delivery, |_, endpoint| (0, endpoint.newest_incarnation))
     }
 
     /// Hashes each incarnation as its distance from the endpoint's `base`.
@@ -153,23 +164,23 @@ impl<P: Protocol> Link<P> {
         let mut hasher = StableHasher::default();
         self.faults.hash(&mut hasher);
         let mut packet_hashes: Vec<u64> = Vec::new();
-        let is_used = |half: &Endpoint<P>| half.newest_incarnation > 0 || !half.queue.is_empty();
-        for (channel, half) in self.channels.iter().enumerate().filter(|(_, half)| is_used(half)) {
-            let (base, newest) = base(channel, half);
-            let (state, incarnation) = match half.state {
+        let is_used = |endpoint: &Endpoint<P>| endpoint.newest_incarnation > 0 || !endpoint.queue.is_empty();
+        for (channel, endpoint) in self.channels.iter().enumerate().filter(|(_, endpoint)| is_used(endpoint)) {
+            let (base, newest) = base(channel, endpoint);
+            let (state, incarnation) = match endpoint.state {
                 ConnectionState::Closed => (0_u8, base),
                 ConnectionState::Opening(incarnation) => (1, incarnation),
                 ConnectionState::Open(incarnation) => (2, incarnation),
             };
-            (channel as u8, state, base.abs_diff(incarnation), newest, half.unacked_bytes).hash(&mut hasher);
-            if half.blackholed_through > 0 {
-                ("forgotten", base.abs_diff(half.blackholed_through)).hash(&mut hasher);
+            (channel as u8, state, base.abs_diff(incarnation), newest, endpoint.unacked_bytes).hash(&mut hasher);
+            if endpoint.blackholed_through > 0 {
+                ("forgotten", base.abs_diff(endpoint.blackholed_through)).hash(&mut hasher);
             }
-            if let Some(keep_alive) = half.keep_alive {
+            if let Some(keep_alive) = endpoint.keep_alive {
                 ("keepalive", keep_alive.after).hash(&mut hasher);
             }
             packet_hashes
-                .extend(half.queue.iter().map(|packet| packet.payload.hash(base.abs_diff(packet.incarnation))));
+                .extend(endpoint.queue.iter().map(|packet| packet.payload.hash(base.abs_diff(packet.incarnation))));
             if delivery != Delivery::Fifo {
                 packet_hashes.sort_unstable();
             }

@@ -20,6 +20,7 @@ pub const fn mix(mut z: u64) -> u64 {
 }
 
 /// Hashes a sequence of words; order matters.
+#[inline]
 pub const fn fold(words: &[u64]) -> u64 {
     let mut state = 0x6e65_7473_706c_6974;
     let mut i = 0;

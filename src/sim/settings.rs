@@ -188,7 +188,7 @@ impl Settings {
         for (child_name, parent_name) in names {
             let spec = child_options.iter().find(|spec| spec.name == *child_name);
             let is_set = spec.is_some_and(|spec| settings.set(spec, self.text(parent_name)).is_ok());
-            debug_assert!(is_set, "{child_name} does not take what {parent_name} does");
+            debug_assert!(is_set, "{child_name} does not accept the value of {parent_name}");
         }
         settings
     }

@@ -1,5 +1,6 @@
 //! Table-driven tests of the lock table.
 
+use super::Notification::{Cancelled, Free, Lost, NotHolder, Queued, Released, Renewed, TimedOut};
 use super::*;
 
 const DEFAULT_RULES: Rules =
@@ -9,8 +10,8 @@ fn id(client: u16, number: u32) -> RequestId {
     RequestId { client, incarnation: 1, number }
 }
 
-/// Applies a script of `client verb [token]` steps and returns the notifications.
-fn play(table: &mut LockTable, rules: Rules, script: &str) -> String {
+/// Applies a script of `client verb [token]` steps and returns the notifications, each with its client (from 1).
+fn play(table: &mut LockTable, rules: Rules, script: &str) -> Vec<(u16, Notification)> {
     let mut notifications = Vec::new();
     for line in script.split(';') {
         let words: Vec<&str> = line.split_whitespace().collect();
@@ -30,52 +31,79 @@ fn play(table: &mut LockTable, rules: Rules, script: &str) -> String {
         };
         for outcome in table.apply(&op, rules).0 {
             if let Outcome::Notify { request, notification, .. } = outcome {
-                notifications.push(format!("{} {notification:?}", request.client + 1));
+                notifications.push((request.client + 1, notification));
             }
         }
     }
-    notifications.join("; ").replace(" { ", " ").replace(" }", "").replace("lease: 10", "").replace(", ", "")
+    notifications
+}
+
+fn granted(token: u64) -> Notification {
+    Notification::Granted { token, lease: 10 }
 }
 
 #[test]
 fn operations_produce_the_expected_notifications() {
     for (script, notifications) in [
-        ("1 acquire; 1 accept 1; 1 release 1", "1 Granted token: 1; 1 Renewed token: 1; 1 Released token: 1"),
+        (
+            "1 acquire; 1 accept 1; 1 release 1",
+            vec![(1, granted(1)), (1, Renewed { token: 1 }), (1, Released { token: 1 })],
+        ),
         (
             "1 acquire; 2 acquire; 3 acquire; 1 release 1",
-            "1 Granted token: 1; 2 Queued place: 1; 3 Queued place: 2; 1 Released token: 1; 2 Granted token: 2; \
-             3 Queued place: 1",
+            vec![
+                (1, granted(1)),
+                (2, Queued { place: 1 }),
+                (3, Queued { place: 2 }),
+                (1, Released { token: 1 }),
+                (2, granted(2)),
+                (3, Queued { place: 1 }),
+            ],
         ),
         // Duplicates are answered but not executed again.
-        ("1 acquire; 1 acquire", "1 Granted token: 1; 1 Granted token: 1"),
-        ("1 acquire; 2 acquire; 2 acquire", "1 Granted token: 1; 2 Queued place: 1; 2 Queued place: 1"),
-        ("1 acquire; 1 release 1; 1 release 1", "1 Granted token: 1; 1 Released token: 1; 1 Released token: 1"),
+        ("1 acquire; 1 acquire", vec![(1, granted(1)), (1, granted(1))]),
+        ("1 acquire; 2 acquire; 2 acquire", vec![(1, granted(1)), (2, Queued { place: 1 }), (2, Queued { place: 1 })]),
+        (
+            "1 acquire; 1 release 1; 1 release 1",
+            vec![(1, granted(1)), (1, Released { token: 1 }), (1, Released { token: 1 })],
+        ),
         // After a confirmation the request is forgotten, and a late duplicate is ignored.
-        ("1 acquire; 1 release 1; 1 confirm; 1 acquire", "1 Granted token: 1; 1 Released token: 1"),
+        ("1 acquire; 1 release 1; 1 confirm; 1 acquire", vec![(1, granted(1)), (1, Released { token: 1 })]),
         // A release by a former holder is rejected.
         (
             "1 acquire; 2 acquire; 1 accept 1; 1 expire 1; 1 release 1",
-            "1 Granted token: 1; 2 Queued place: 1; 1 Renewed token: 1; 1 Lost token: 1; 2 Granted token: 2; \
-             1 NotHolder token: 1",
+            vec![
+                (1, granted(1)),
+                (2, Queued { place: 1 }),
+                (1, Renewed { token: 1 }),
+                (1, Lost { token: 1 }),
+                (2, granted(2)),
+                (1, NotHolder { token: 1 }),
+            ],
         ),
         // Only an unacknowledged offer can be passed on, and only a held lock can expire.
         (
             "1 acquire; 2 acquire; 1 expire 1; 1 pass 1; 2 accept 2; 2 pass 2",
-            "1 Granted token: 1; 2 Queued place: 1; 1 Lost token: 1; 2 Granted token: 2; 2 Renewed token: 2",
+            vec![
+                (1, granted(1)),
+                (2, Queued { place: 1 }),
+                (1, Lost { token: 1 }),
+                (2, granted(2)),
+                (2, Renewed { token: 2 }),
+            ],
         ),
         // A timed-out waiter is never granted the lock, and a request cancelled in advance is not queued.
         (
             "1 acquire; 2 acquire; 2 timeout; 1 release 1; 2 acquire",
-            "1 Granted token: 1; 2 Queued place: 1; 2 TimedOut; 1 Released token: 1; 2 TimedOut",
+            vec![(1, granted(1)), (2, Queued { place: 1 }), (2, TimedOut), (1, Released { token: 1 }), (2, TimedOut)],
         ),
-        ("1 cancel; 1 acquire", "1 Cancelled; 1 Cancelled"),
-        ("1 acquire; 2 acquire; 1 cancel", "1 Granted token: 1; 2 Queued place: 1; 1 Cancelled; 2 Granted token: 2"),
+        ("1 cancel; 1 acquire", vec![(1, Cancelled), (1, Cancelled)]),
+        (
+            "1 acquire; 2 acquire; 1 cancel",
+            vec![(1, granted(1)), (2, Queued { place: 1 }), (1, Cancelled), (2, granted(2))],
+        ),
     ] {
-        assert_eq!(
-            play(&mut LockTable::default(), DEFAULT_RULES, script).replace(" ;", ";").trim(),
-            notifications,
-            "{script}"
-        );
+        assert_eq!(play(&mut LockTable::default(), DEFAULT_RULES, script), notifications, "{script}");
     }
 }
 
@@ -84,10 +112,8 @@ fn with_wake_all_the_first_retry_gets_the_lock() {
     let rules = Rules { wakes_all: true, ..DEFAULT_RULES };
     let notifications =
         play(&mut LockTable::default(), rules, "1 acquire; 2 acquire; 3 acquire; 1 release 1; 3 acquire; 2 acquire");
-    assert!(
-        notifications.contains("2 Free; 3 Free; 3 Granted token: 2") && notifications.ends_with("2 Queued place: 1"),
-        "{notifications}"
-    );
+    let expected = [(2, Free), (3, Free), (3, granted(2)), (2, Queued { place: 1 })];
+    assert!(notifications.ends_with(&expected), "{notifications:?}");
 }
 
 #[test]

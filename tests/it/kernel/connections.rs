@@ -2,8 +2,8 @@
 
 use sim::{CrashKind, DisconnectReason, Fault, Time};
 
-use super::harness::{Harness, ms, n};
-use super::scripted::{Command::*, Observed};
+use super::harness::{Harness, Traced, ms, n};
+use super::scripted::{Command::*, Message, Observed};
 
 #[test]
 fn opening_takes_a_round_trip() {
@@ -20,7 +20,7 @@ fn the_accepting_end_can_send_immediately() {
     harness.command(2, [On(Observed::Connected(1), vec![SendStream(1, 7)])]);
     harness.command(1, [Connect(2)]);
     harness.run_for(ms(5));
-    assert_eq!(harness.events(1), [Observed::Connected(2), Observed::Word(2, 7)]);
+    assert_eq!(harness.events(1), [Observed::Connected(2), Observed::Small(2, 7)]);
     assert_eq!(harness.events(2), [Observed::Connected(1)]);
 }
 
@@ -35,8 +35,8 @@ fn a_simultaneous_open_yields_one_connection() {
         harness.command(1, [SendStream(2, 1)]);
         harness.command(2, [SendStream(1, 2)]);
         harness.run_for(ms(5));
-        assert_eq!(harness.events(1), [Observed::Connected(2), Observed::Word(2, 2)], "{later} us later");
-        assert_eq!(harness.events(2), [Observed::Connected(1), Observed::Word(1, 1)], "{later} us later");
+        assert_eq!(harness.events(1), [Observed::Connected(2), Observed::Small(2, 2)], "{later} us later");
+        assert_eq!(harness.events(2), [Observed::Connected(1), Observed::Small(1, 1)], "{later} us later");
         let (_, here, there) = harness.world.network().channels(n(1), n(2)).next().expect("a connection");
         assert_eq!(here, there);
     }
@@ -132,9 +132,9 @@ fn data_sent_before_a_close_is_delivered() {
         }
         harness.run_for(ms(5));
         let expected =
-            [Observed::Word(1, 1), Observed::Word(1, 2), Observed::Disconnected(1, DisconnectReason::Closed)];
+            [Observed::Small(1, 1), Observed::Small(1, 2), Observed::Disconnected(1, DisconnectReason::Closed)];
         assert_eq!(harness.events(2)[1..], expected);
-        assert_eq!(harness.find(1, "unsent to 2 Word(3)").is_some(), !dies);
+        assert_eq!(harness.find(1, Traced::Unsent(2, Message::Small(3))).is_some(), !dies);
     }
 }
 
@@ -164,20 +164,20 @@ fn a_sender_detects_a_cut_by_its_transport_timeout() {
         harness.timed_events(1)[1..],
         [(Time(2_510_000), Observed::Disconnected(2, DisconnectReason::TimedOut))]
     );
-    assert_eq!(harness.events(2), [Observed::Connected(1)], "who says nothing learns nothing");
-    let lost = harness.find(1, "lost 2 timed out").expect("seen");
-    assert_eq!(harness.find(1, "sent to 2").expect("seen").number, lost.cause);
+    assert_eq!(harness.events(2), [Observed::Connected(1)], "an idle end notices nothing");
+    let lost = harness.find(1, Traced::Disconnected(2, DisconnectReason::TimedOut)).expect("a trace entry");
+    assert_eq!(harness.find(1, Traced::Sent(2, Message::Small(1))).expect("a trace entry").number, lost.cause);
 
     harness.heal(1, 2);
     harness.heal(2, 1);
     harness.run_for(ms(100));
-    assert_eq!(harness.received(2), [] as [u32; 0], "what the transport gave up on is lost");
+    assert_eq!(harness.received(2), [] as [u32; 0], "data is lost at the transport timeout");
     harness.command(2, [SendStream(1, 2)]);
     harness.run_for(ms(100));
     assert_eq!(
         harness.events(2)[1..],
         [Observed::Disconnected(1, DisconnectReason::Reset)],
-        "the end that stayed open hears that it is alone"
+        "the half-open end gets a reset"
     );
     assert_eq!(harness.received(1), [] as [u32; 0]);
 }
@@ -190,7 +190,7 @@ fn the_transport_timeout_starts_when_acks_are_blocked() {
     harness.run_for(ms(5_000));
     harness.cut(1, 2);
     harness.run_for(ms(1_900));
-    assert_eq!(harness.events(1).len(), 1, "a slow transfer was no silence");
+    assert_eq!(harness.events(1).len(), 1, "a slow transfer does not start the timeout");
     harness.heal(1, 2);
     harness.run_for(ms(60_000));
     assert_eq!((harness.events(1).len(), harness.received(2)), (1, vec![1]));
@@ -212,7 +212,7 @@ fn a_rebooted_host_resets_old_connections() {
     harness.crash(2, CrashKind::PowerLoss);
     harness.restart(2);
     harness.run_for(ms(2));
-    assert_eq!(harness.events(1).len(), 1, "who says nothing learns nothing");
+    assert_eq!(harness.events(1).len(), 1, "an idle end notices nothing");
     harness.command(2, [Connect(1)]);
     harness.run_for(ms(5));
     assert_eq!(harness.events(1)[1..], [Observed::Disconnected(2, DisconnectReason::Replaced), Observed::Connected(2)]);
@@ -261,7 +261,7 @@ fn old_packets_never_reach_a_new_connection() {
         let losses = harness.events(node).into_iter().filter(|observed| matches!(observed, Observed::Disconnected(..)));
         assert_eq!(losses.count(), 1, "an answer to an old packet does not end the new connection");
     }
-    assert!(harness.find(1, "dropped #1 Word(1): the connection is closed").is_some());
+    assert!(harness.find(1, Traced::Dropped(Message::Small(1), "the connection is closed")).is_some());
 }
 
 #[test]
@@ -312,7 +312,7 @@ fn a_syn_stalls_at_a_cut_until_the_connect_timeout() {
         (Time(1_000), Observed::Connected(1)),
         (Time(2_001_000), Observed::Disconnected(1, DisconnectReason::TimedOut)),
     ];
-    assert_eq!(harness.timed_events(2), expected, "the answer never got through");
+    assert_eq!(harness.timed_events(2), expected, "the SYN-ACK never arrived");
 }
 
 #[test]
@@ -320,8 +320,9 @@ fn instant_connections_need_no_packets() {
     let harness = Harness::new(&[("connections", "given"), ("eager", "yes")]);
     for node in 1..=3 {
         assert_eq!(harness.events(node).len(), 2, "n{node} is connected before anything happens");
-        let booted = harness.find(node, "booted").expect("seen").number;
-        assert!(harness.find(node, "perceived").expect("seen").number > booted);
+        let booted = harness.find(node, Traced::Booted).expect("a trace entry").number;
+        let note = harness.entries(|event| matches!(event, Traced::Note(_))).find(|entry| entry.node == node);
+        assert!(note.expect("a note per event").number > booted);
         for peer in 1..=3 {
             assert_eq!(harness.world.network().control_packets(n(node), n(peer)).count(), 0);
         }
@@ -332,10 +333,10 @@ fn instant_connections_need_no_packets() {
 #[test]
 fn an_instant_connection_is_reported_after_the_step() {
     let mut harness = Harness::new(&[("connections", "given")]);
-    harness.command(1, [On(Observed::Connected(2), vec![CancelTimer("patience")])]);
-    harness.command(1, [Connect(2), SetTimer("patience", ms(10))]);
+    harness.command(1, [On(Observed::Connected(2), vec![CancelTimer("timeout")])]);
+    harness.command(1, [Connect(2), SetTimer("timeout", ms(10))]);
     harness.run_for(ms(50));
-    assert_eq!(harness.events(1), [Observed::Connected(2)], "the timer was set before the connection was perceived");
+    assert_eq!(harness.events(1), [Observed::Connected(2)], "the timer was set before the Connected event");
 }
 
 #[test]

@@ -1,9 +1,12 @@
 //! A minimal system with an orderly shutdown, a start flag and a constraint between its options.
 
-use describe::{Describe, Epoch, Fill, LegendLine, MessageView, NodeView, Shape};
+use describe::{
+    Availability, ClusterView, Controls, Epoch, Fill, FuzzHints, HistoryChecking, LegendLine, MessageView,
+    ModelCheckHints, NodeView, Panels, Shape, Translation,
+};
 use sim::{
-    BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, OptionSpec, Property, Protocol,
-    ProtocolTypes, Roster, Route, SeededBug, Settings, Span, World,
+    BootInfo, Context, Event, InvalidSetting, NodeId, NodeKind, OptionSpec, Protocol, ProtocolTypes, Roster, Route,
+    Settings, Span, World,
 };
 use text::Text;
 
@@ -42,26 +45,14 @@ impl Protocol for Daemon {
 
     type Role = ();
     type Config = ();
+
     /// The first event of the process, if it was an input, and otherwise `plain`.
     type Node = Option<String>;
     type Stable = ();
     type Ghost = ();
 
-    fn options() -> &'static [OptionSpec] {
-        const { &[OptionSpec::span("heartbeat", "100ms", "Heartbeat"), OptionSpec::span("timeout", "200ms", "Timeout")] }
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &[]
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        &[]
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        &[]
-    }
+    const OPTIONS: &'static [OptionSpec] =
+        &[OptionSpec::span("heartbeat", "100ms", "Heartbeat"), OptionSpec::span("timeout", "200ms", "Timeout")];
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         if settings.span("timeout") > settings.span("heartbeat") {
@@ -80,8 +71,8 @@ impl Protocol for Daemon {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Option<String> {
-        setup.roster.ids().for_each(|peer| ctx.connect(peer, 0));
+    fn boot(info: BootInfo<'_, Self>, (): &(), ctx: &mut Context<'_, Self>) -> Option<String> {
+        info.roster.ids().for_each(|peer| ctx.connect(peer, 0));
         None
     }
 
@@ -107,20 +98,10 @@ impl Protocol for Daemon {
     fn stop_input() -> Option<String> {
         Some("SIGTERM".to_owned())
     }
-
-    fn workload(_kind: &str, _client: NodeId, _ordinal: u64, _bits: u64) -> Option<String> {
-        None
-    }
 }
 
-impl Describe for Daemon {
-    const SCENARIOS: &'static [(&'static str, &'static str)] = &[];
-    const CHINESE: &'static [&'static str] = &[];
-    const GLOSSARY: &'static [(&'static str, &'static str)] = &[];
+impl ClusterView for Daemon {
     const ROLES: &'static [&'static str] = &[];
-    const START_FLAGS: &'static [(&'static str, &'static str)] = &[("restart n1 --peers n1 n2", "Sets the peers")];
-    const FUZZ_STOP: bool = true;
-    const FUZZ_FORGET: bool = true;
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         NodeView { label: Text::verbatim(world.node(id).cloned().flatten().unwrap_or_default()), ..NodeView::default() }
@@ -138,3 +119,23 @@ impl Describe for Daemon {
         world.roster().ids().find(|id| world.node(*id).is_some()).map(|id| (id, None))
     }
 }
+
+impl Panels for Daemon {}
+
+impl Availability for Daemon {}
+
+impl Controls for Daemon {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = &[];
+    const START_FLAGS: &'static [(&'static str, &'static str)] = &[("restart n1 --peers n1 n2", "Sets the peers")];
+}
+
+impl Translation for Daemon {}
+
+impl FuzzHints for Daemon {
+    const FUZZ_STOP: bool = true;
+    const FUZZ_FORGET: bool = true;
+}
+
+impl ModelCheckHints for Daemon {}
+
+impl HistoryChecking for Daemon {}

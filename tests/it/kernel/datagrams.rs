@@ -2,8 +2,8 @@
 
 use sim::{CrashKind, Fault, Span};
 
-use super::harness::{Harness, ms, n};
-use super::scripted::Command::*;
+use super::harness::{Harness, Traced, ms, n};
+use super::scripted::{Command::*, Message};
 
 fn send_datagrams(harness: &mut Harness, count: u32) {
     for number in 1..=count {
@@ -18,7 +18,7 @@ fn a_datagram_needs_no_connection() {
     harness.command(1, [SendDatagram(2, 1), SendStream(2, 2)]);
     harness.run_for(ms(1));
     assert_eq!(harness.received(2), [1]);
-    assert!(harness.find(1, "unsent to 2 Word(2)").is_some());
+    assert!(harness.find(1, Traced::Unsent(2, Message::Small(2))).is_some());
 }
 
 #[test]
@@ -31,8 +31,8 @@ fn the_loss_rate_matches_the_configuration() {
         send_datagrams(&mut harness, 1_000);
         harness.run_for(ms(10));
         let lost = 1_000 - harness.received(2).len();
-        assert!(expected.contains(&lost), "{lost} of 1000 lost at {everywhere} and {here} in a hundred");
-        let dropped = harness.trace.0.iter().filter(|seen| seen.text.ends_with("packet loss")).count();
+        assert!(expected.contains(&lost), "{lost} of 1000 lost at {everywhere} and {here} percent");
+        let dropped = harness.entries(|event| matches!(event, Traced::Dropped(_, "packet loss"))).count();
         assert_eq!(dropped, lost);
     }
 }
@@ -75,7 +75,7 @@ fn a_cut_drops_datagrams() {
     harness.command(1, [SendDatagram(2, 4)]);
     harness.run_for(ms(10));
     assert_eq!((harness.received(1), harness.received(2)), (vec![3], vec![4]));
-    assert_eq!(harness.trace.0.iter().filter(|seen| seen.text.ends_with("the link is cut")).count(), 2);
+    assert_eq!(harness.entries(|event| matches!(event, Traced::Dropped(_, "the link is cut"))).count(), 2);
 }
 
 #[test]

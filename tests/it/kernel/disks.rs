@@ -2,7 +2,7 @@
 
 use sim::{CrashKind, Fault};
 
-use super::harness::{Harness, ms, n};
+use super::harness::{Harness, Traced, ms, n};
 use super::scripted::{Command::*, Observed};
 
 fn durable(harness: &Harness) -> Vec<(u8, u64)> {
@@ -21,11 +21,14 @@ fn a_record_is_durable_when_its_sync_completes() {
     assert_eq!(durable(&harness), []);
     assert!(harness.world.host(n(1)).disk.stable().is_empty());
     harness.run_for(ms(1));
-    assert_eq!(durable(&harness), [(0, 2)], "what was written after the sync is not in it");
+    assert_eq!(durable(&harness), [(0, 2)], "a sync does not cover later writes");
     assert_eq!(*harness.world.host(n(1)).disk.stable(), [(0, 7), (0, 8)]);
     let numbers = harness.events(1).into_iter().take(3).collect::<Vec<_>>();
     assert_eq!(numbers, [Observed::Written(1), Observed::Written(2), Observed::Written(3)]);
-    let (synced, completed) = (harness.find(1, "synced").expect("seen"), harness.find(1, "durable").expect("seen"));
+    let (synced, completed) = (
+        harness.find(1, Traced::SyncRequested(0)).expect("a trace entry"),
+        harness.find(1, Traced::Durable(0, 2)).expect("a trace entry"),
+    );
     assert_eq!(completed.cause, synced.number);
 }
 
@@ -58,7 +61,7 @@ fn a_crash_aborts_a_pending_sync() {
     harness.restart(1);
     harness.command(1, [Write(0, 2)]);
     harness.run_for(ms(100));
-    assert_eq!(harness.events(1), [Observed::Written(1)], "records are counted anew, and no sync is answered");
+    assert_eq!(harness.events(1), [Observed::Written(1)], "record numbers restart, and the sync never completes");
     assert!(harness.world.host(n(1)).disk.stable().is_empty());
 }
 
@@ -71,9 +74,10 @@ fn syncs_requested_during_a_sync_are_coalesced() {
     harness.run_for(ms(100));
     assert_eq!(durable(&harness), [(0, 1), (1, 1), (0, 4)], "files do not wait for one another");
     let causes: Vec<u32> =
-        harness.trace.0.iter().filter(|s| s.text.starts_with("durable 0")).map(|s| s.cause).collect();
-    let requested: Vec<u32> = harness.trace.0.iter().filter(|s| s.text == "synced 0").map(|s| s.number).collect();
-    assert_eq!(causes, [requested[0], requested[1]], "each names who asked for it first");
+        harness.entries(|event| matches!(event, Traced::Durable(0, _))).map(|entry| entry.cause).collect();
+    let requested: Vec<u32> =
+        harness.entries(|event| *event == Traced::SyncRequested(0)).map(|entry| entry.number).collect();
+    assert_eq!(causes, [requested[0], requested[1]], "the cause is the first request");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use sim::{CrashKind, DisconnectReason, Fault, Span, Time};
 
-use super::harness::{Harness, ms, n};
+use super::harness::{Harness, Traced, ms, n};
 use super::scripted::{Command::*, Observed};
 
 fn blackhole(harness: &mut Harness) {
@@ -32,15 +32,15 @@ fn data_is_dropped_until_the_sender_times_out_and_a_new_connection_passes() {
     blackhole(&mut harness);
     harness.command(1, [SendStream(2, 2), SendStream(2, 3), SendDatagram(2, 4)]);
     harness.run_for(ms(3_000));
-    assert_eq!(harness.time_of(1, "lost 2 timed out"), at(2_010));
+    assert_eq!(harness.time_of(1, Traced::Disconnected(2, DisconnectReason::TimedOut)), at(2_010));
     harness.command(1, [SendStream(2, 5)]);
     harness.run_for(ms(30_000));
     let expected = [
         Observed::Connected(1),
-        Observed::Card(1, 4),
+        Observed::Datagram(1, 4),
         Observed::Disconnected(1, DisconnectReason::Replaced),
         Observed::Connected(1),
-        Observed::Word(1, 5),
+        Observed::Small(1, 5),
     ];
     assert_eq!(harness.events(2), expected);
     assert!(!harness.world.network().is_blackholed(n(1), n(2), 0));
@@ -80,8 +80,12 @@ fn keepalive_reports_a_dead_connection_that_long_after_its_last_traffic() {
         harness.run_for(ms(200));
         harness.fault(fault.clone());
         harness.run_for(ms(5_000));
-        assert_eq!(harness.time_of(1, "lost 2 timed out"), at(1_500), "{fault:?}, sent by n{sender}");
-        assert_eq!(harness.time_of(2, "lost"), None);
+        assert_eq!(
+            harness.time_of(1, Traced::Disconnected(2, DisconnectReason::TimedOut)),
+            at(1_500),
+            "{fault:?}, sent by n{sender}"
+        );
+        assert!(harness.entries(|event| matches!(event, Traced::Disconnected(..))).all(|entry| entry.node != 2));
     }
 }
 
@@ -93,7 +97,7 @@ fn an_answered_probe_counts_as_traffic_even_if_the_peer_is_paused() {
     harness.run_for(ms(10_500));
     blackhole(&mut harness);
     harness.run_for(ms(5_000));
-    assert_eq!(harness.time_of(1, "lost 2 timed out"), at(11_010));
+    assert_eq!(harness.time_of(1, Traced::Disconnected(2, DisconnectReason::TimedOut)), at(11_010));
 }
 
 #[test]
@@ -103,7 +107,7 @@ fn a_rebooted_host_answers_a_probe_with_a_reset() {
     harness.crash(2, CrashKind::PowerLoss);
     harness.restart(2);
     harness.run_for(ms(5_000));
-    assert_eq!(harness.time_of(1, "lost 2 reset"), at(1_011));
+    assert_eq!(harness.time_of(1, Traced::Disconnected(2, DisconnectReason::Reset)), at(1_011));
 }
 
 #[test]

@@ -3,12 +3,12 @@
 use std::fmt;
 
 use sim::{
-    Action, BootInfo, Context, CrashKind, Embeds, Event, Fault, Interrupt, Milestone, NodeId, NodeKind, OptionSpec,
-    Property, Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings, Time, World,
+    Action, BootInfo, Context, CrashKind, Embeds, EmbedsInput, Event, Fault, Interrupt, NodeId, NodeKind, Protocol,
+    ProtocolTypes, Roster, Route, Settings, Time, World,
 };
 use text::{Inspect, Text};
 
-use super::harness::{Trace, ms, n, settings};
+use super::harness::{ms, n, settings};
 
 /// On input, writes the number, sends `First`, emits an output and sends `Second`. Sends `Last` once the write is durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -53,7 +53,7 @@ impl ProtocolTypes for Child {
         Route::Datagram
     }
     fn timer_name((): &()) -> String {
-        "knock".to_owned()
+        "timer".to_owned()
     }
 }
 
@@ -104,7 +104,7 @@ impl ProtocolTypes for Parent {
     type Operation = Number;
     type Response = Number;
     const MESSAGES: &'static [&'static str] = &["Report", "First", "Second", "Last"];
-    const FILES: &'static [&'static str] = &["diary", "knocks"];
+    const FILES: &'static [&'static str] = &["parent", "child"];
 
     fn message_kind(message: &ParentMessage) -> u8 {
         match message {
@@ -116,33 +116,26 @@ impl ProtocolTypes for Parent {
         Route::Datagram
     }
     fn timer_name((): &()) -> String {
-        "knock".to_owned()
+        "timer".to_owned()
     }
 }
 
-impl Embeds<Child> for Parent {
-    const FILE_BASE: u8 = 1;
-    fn wrap_message(child: ChildMessage) -> ParentMessage {
-        ParentMessage::Child(child)
-    }
-    fn wrap_timer((): ()) {}
-    fn wrap_record(child: u32) -> u32 {
-        child
-    }
-    fn wrap_operation(child: Number) -> Number {
-        child
-    }
-    fn wrap_response(child: Number) -> Number {
-        child
+sim::embed! {
+    impl Embeds<Child> for Parent {
+        file_base: 1,
+        message: ParentMessage::Child,
+        timer: same,
+        record: same,
+        operation: same,
+        response: same,
+        input: same,
     }
 }
 
 impl Protocol for Parent {
-    const NAME: &'static str = "house";
-    const TITLE: &'static str = "House";
-    const SUMMARY: &'static str = "A knocker and a diary.";
-    const SAMPLE_INPUT: &'static str = "1";
-    const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
+    const NAME: &'static str = "parent";
+    const TITLE: &'static str = "Parent";
+    const SUMMARY: &'static str = "A protocol with an embedded child.";
 
     type Role = ();
     type Config = ();
@@ -150,18 +143,6 @@ impl Protocol for Parent {
     type Stable = Vec<u32>;
     type Ghost = ();
 
-    fn options() -> &'static [OptionSpec] {
-        &[]
-    }
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &[]
-    }
-    fn milestones() -> &'static [Milestone] {
-        &[]
-    }
-    fn properties() -> &'static [Property<Self>] {
-        &[]
-    }
     fn configure(_: &Settings) {}
     fn roster((): &()) -> Roster<()> {
         let mut roster = Roster::default();
@@ -194,17 +175,14 @@ impl Protocol for Parent {
     fn parse_input(text: &str) -> Result<Number, Text> {
         text.parse().map(Number).map_err(|_| "a number".into())
     }
-    fn workload(_: &str, _: NodeId, _: u64, _: u64) -> Option<Number> {
-        None
-    }
 }
 
 fn world_after_input(interrupt: Option<(&'static str, Interrupt)>) -> World<Parent> {
     let options = [("latency", "1ms"), ("disk", "5ms"), ("jitter", "off")];
-    let mut world = World::<Parent>::new(&settings::<Parent>(&options), &mut Trace::default());
+    let mut world = World::<Parent>::new(&settings::<Parent>(&options), &mut ());
     if let Some((before, interrupt)) = interrupt {
-        let arm = Fault::SetFailpoint { node: n(1), before, nth: 1, interrupt };
-        world.apply(Action::Fault(arm), &mut ()).expect("armed");
+        let failpoint = Fault::SetFailpoint { node: n(1), before, nth: 1, interrupt };
+        world.apply(Action::Fault(failpoint), &mut ()).expect("the failpoint is set");
     }
     world.apply(Action::Input { node: n(1), input: Number(7) }, &mut ()).expect("it is up");
     run(&mut world);
@@ -229,7 +207,7 @@ const LAST: ParentMessage = ParentMessage::Child(ChildMessage::Last(1));
 #[test]
 fn child_effects_are_wrapped_in_order() {
     let world = world_after_input(None);
-    assert_eq!(received(&world), [FIRST, ParentMessage::Report(7), SECOND, LAST], "an output stands where it was made");
+    assert_eq!(received(&world), [FIRST, ParentMessage::Report(7), SECOND, LAST], "an output keeps its position");
     assert_eq!(*world.host(n(1)).disk.stable(), [7]);
     assert_eq!(world.node(n(1)).expect("up").timers_fired, 1);
 }
@@ -258,4 +236,12 @@ fn a_pause_between_two_effects_of_a_child_only_delays_the_second() {
     world.apply(Action::Fault(Fault::Resume { node: n(1) }), &mut ()).expect("it was paused");
     run(&mut world);
     assert_eq!(received(&world), [FIRST, ParentMessage::Report(7), SECOND, LAST]);
+}
+
+#[test]
+fn only_the_childs_variant_is_unwrapped() {
+    let as_message = <Parent as Embeds<Child>>::as_message;
+    assert_eq!(as_message(&FIRST), Some(&ChildMessage::First(7)));
+    assert_eq!(as_message(&ParentMessage::Report(7)), None);
+    assert_eq!(<Parent as EmbedsInput<Child>>::as_input(&Number(7)), Some(&Number(7)));
 }

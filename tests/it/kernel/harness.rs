@@ -1,12 +1,12 @@
 //! A test harness for a world of scripted nodes.
 
 use sim::{
-    Action, Completion, CrashKind, Fault, NETWORK_OPTIONS, NoEffect, NodeId, Observer, PacketId, Protocol, QueuedEvent,
-    Settings, Span, Time, TraceEntry, TraceEvent, World,
+    Action, Completion, CrashKind, DisconnectReason, Fault, NoEffect, NodeId, NoteArg, Observer, PacketId, Protocol,
+    QueuedEvent, Settings, Span, Time, TraceEntry, TraceEvent, World,
 };
 use text::Text;
 
-use super::scripted::{Command, Commands, Observed, Scripted};
+use super::scripted::{Command, Commands, Message, Observed, Scripted};
 
 pub struct Harness {
     pub world: World<Scripted>,
@@ -23,58 +23,75 @@ pub struct TraceLine {
     pub cause: u32,
     pub time: Time,
     pub node: u16,
-    pub text: String,
+    pub packet: Option<PacketId>,
+    pub event: Traced,
 }
 
-impl<P: Protocol> Observer<P> for Trace {
+/// An owned [`TraceEvent`]. Peers are numbered from 1.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Traced {
+    Booted,
+    Sent(u16, Message),
+    Unsent(u16, Message),
+    Delivered(u16, Message),
+    Dropped(Message, &'static str),
+    TimerFired(&'static str),
+    Wrote(u8, u32),
+    SyncRequested(u8),
+    Durable(u8, u64),
+    Connected(u16),
+    Disconnected(u16, DisconnectReason),
+    Input,
+    Invoked(u64),
+    Completed(u64, Completion<u64>),
+    Note(Vec<NoteArg>),
+    Crashed(CrashKind),
+    Paused,
+    Resumed,
+    Fault(Fault),
+}
+
+impl Observer<Scripted> for Trace {
     const READS_NOTES: bool = true;
 
-    fn observe(&mut self, entry: TraceEntry<'_, P>) {
-        let text = match entry.event {
-            TraceEvent::Booted => "booted".to_owned(),
-            TraceEvent::Sent { packet_id: packet, to, body } => {
-                format!("sent to {} #{} {body:?}", to.0 + 1, packet.number)
+    fn observe(&mut self, entry: TraceEntry<'_, Scripted>) {
+        let packet = match entry.event {
+            TraceEvent::Sent { packet_id, .. }
+            | TraceEvent::Delivered { packet_id, .. }
+            | TraceEvent::Dropped { packet_id, .. } => Some(packet_id),
+            _ => None,
+        };
+        let event = match entry.event {
+            TraceEvent::Booted => Traced::Booted,
+            TraceEvent::Sent { to, body, .. } => Traced::Sent(to.0 + 1, **body),
+            TraceEvent::Unsent { to, body } => Traced::Unsent(to.0 + 1, **body),
+            TraceEvent::Delivered { from, body, .. } => Traced::Delivered(from.0 + 1, **body),
+            TraceEvent::Dropped { body, reason, .. } => Traced::Dropped(**body, reason),
+            TraceEvent::TimerFired { timer } => Traced::TimerFired(timer),
+            TraceEvent::Wrote { record, .. } => Traced::Wrote(record.0, record.1),
+            TraceEvent::SyncRequested { file } => Traced::SyncRequested(file),
+            TraceEvent::Durable { file, upto } => Traced::Durable(file, upto),
+            TraceEvent::Connected { peer, .. } => Traced::Connected(peer.0 + 1),
+            TraceEvent::Disconnected { peer, reason, .. } => Traced::Disconnected(peer.0 + 1, reason),
+            TraceEvent::Input { .. } => Traced::Input,
+            TraceEvent::Invoked { operation, .. } => Traced::Invoked(operation.number),
+            TraceEvent::Completed { operation, completion } => Traced::Completed(operation.number, completion.clone()),
+            TraceEvent::Note { args, .. } => Traced::Note(args.to_vec()),
+            TraceEvent::Crashed { kind } => Traced::Crashed(kind),
+            TraceEvent::Paused => Traced::Paused,
+            TraceEvent::Resumed => Traced::Resumed,
+            TraceEvent::Fault { fault } => Traced::Fault(fault.clone()),
+            TraceEvent::Output { .. } | TraceEvent::Milestone { .. } | TraceEvent::AssertionFailed { .. } => {
+                unreachable!("no command produces this event")
             }
-            TraceEvent::Unsent { to, body } => format!("unsent to {} {body:?}", to.0 + 1),
-            TraceEvent::Delivered { packet_id: packet, from, body } => {
-                format!("got from {} #{} {body:?}", from.0 + 1, packet.number)
-            }
-            TraceEvent::Dropped { packet_id: packet, body, reason, .. } => {
-                format!("dropped #{} {body:?}: {reason}", packet.number)
-            }
-            TraceEvent::TimerFired { timer } => format!("fired {timer:?}"),
-            TraceEvent::Wrote { record, .. } => format!("wrote {record:?}"),
-            TraceEvent::SyncRequested { file } => format!("synced {file}"),
-            TraceEvent::Durable { file, upto } => format!("durable {file} {upto}"),
-            TraceEvent::Connected { peer, .. } => format!("connected {}", peer.0 + 1),
-            TraceEvent::Disconnected { peer, reason, .. } => format!("lost {} {}", peer.0 + 1, reason.as_str()),
-            TraceEvent::Input { .. } => "offered".to_owned(),
-            TraceEvent::Invoked { operation, .. } => format!("invoked {}", operation.number),
-            TraceEvent::Completed { operation, completion: Completion::Indeterminate(_) } => {
-                format!("unknown {}", operation.number)
-            }
-            TraceEvent::Completed { operation, .. } => format!("completed {}", operation.number),
-            TraceEvent::Output { output } => format!("output {output:?}"),
-            TraceEvent::Milestone { milestone, .. } => format!("marked {milestone}"),
-            TraceEvent::Note { template, args, .. } => format!("{template} {args:?}"),
-            TraceEvent::Crashed { kind } => kind.to_string(),
-            TraceEvent::Paused => "paused".to_owned(),
-            TraceEvent::Resumed => "resumed".to_owned(),
-            TraceEvent::Fault { .. } => "faulted".to_owned(),
-            TraceEvent::AssertionFailed { reason } => format!("broken {reason}"),
         };
         let TraceEntry { number, cause, time, node, .. } = entry;
-        self.0.push(TraceLine { number, cause, time, node: node.0 + 1, text });
+        self.0.push(TraceLine { number, cause, time, node: node.0 + 1, packet, event });
     }
 }
 
 pub fn settings<P: Protocol>(options: &[(&str, &str)]) -> Settings {
-    let mut settings = Settings::defaults(P::options());
-    for (name, value) in options {
-        let spec = NETWORK_OPTIONS.iter().chain(P::options()).find(|spec| spec.name == *name).expect("a known option");
-        settings.set(spec, value).expect("a fitting value");
-    }
-    settings
+    Settings::with_options::<P>(options).expect("valid options")
 }
 
 pub const fn ms(n: u64) -> Span {
@@ -111,7 +128,7 @@ impl Harness {
 
     pub fn command(&mut self, node: u16, commands: impl Into<Vec<Command>>) {
         let input = Commands(commands.into());
-        self.apply(Action::Input { node: n(node), input }).expect("a node that is up hears");
+        self.apply(Action::Input { node: n(node), input }).expect("the node is up");
     }
 
     #[track_caller]
@@ -122,7 +139,7 @@ impl Harness {
     pub fn no_effect_reason(&mut self, fault: Fault) -> Text {
         let before = self.trace.clone();
         let NoEffect(reason) = self.apply(Action::Fault(fault)).expect_err("the fault has no effect");
-        assert_eq!(self.trace, before, "what has no effect leaves no trace");
+        assert_eq!(self.trace, before, "a fault without effect is not traced");
         reason
     }
 
@@ -186,18 +203,24 @@ impl Harness {
     /// Returns the numbers of the messages that a node received.
     pub fn received(&self, node: u16) -> Vec<u32> {
         let number = |observed| match observed {
-            Observed::Word(_, number) | Observed::Freight(_, number) | Observed::Card(_, number) => Some(number),
+            Observed::Small(_, number) | Observed::Large(_, number) | Observed::Datagram(_, number) => Some(number),
             _ => None,
         };
         self.events(node).into_iter().filter_map(number).collect()
     }
 
-    /// Returns the world time of the first matching trace entry.
-    pub fn time_of(&self, node: u16, text: &str) -> Option<Time> {
-        self.find(node, text).map(|trace| trace.time)
+    /// Returns the trace entries of all nodes whose event matches.
+    pub fn entries(&self, is_match: impl Fn(&Traced) -> bool) -> impl DoubleEndedIterator<Item = &TraceLine> {
+        self.trace.0.iter().filter(move |entry| is_match(&entry.event))
     }
 
-    pub fn find(&self, node: u16, text: &str) -> Option<&TraceLine> {
-        self.trace.0.iter().find(|trace| trace.node == node && trace.text.starts_with(text))
+    /// Returns a node's first trace entry with this event.
+    pub fn find(&self, node: u16, event: Traced) -> Option<&TraceLine> {
+        self.trace.0.iter().find(|entry| entry.node == node && entry.event == event)
+    }
+
+    /// Returns the world time of a node's first trace entry with this event.
+    pub fn time_of(&self, node: u16, event: Traced) -> Option<Time> {
+        self.find(node, event).map(|entry| entry.time)
     }
 }

@@ -8,25 +8,25 @@ use super::scripted::{Command::*, Observed};
 #[test]
 fn held_events_run_only_when_applied_manually() {
     let mut harness = Harness::connected(&[]);
-    harness.command(1, [SetTimer("bell", ms(5)), Write(0, 1), Sync(0), SendStream(2, 1), SendStream(2, 2)]);
+    harness.command(1, [SetTimer("a", ms(5)), Write(0, 1), Sync(0), SendStream(2, 1), SendStream(2, 2)]);
     harness.fault(Fault::Hold);
     harness.run_for(ms(1_000));
     assert_eq!((harness.events(1).len(), harness.events(2).len()), (2, 1));
     assert_eq!(harness.world.next_event_time(), None);
 
-    let first = harness.world.network().in_flight(n(1), n(2)).next().expect("two fly").id.number;
+    let first = harness.world.network().in_flight(n(1), n(2)).next().expect("two in flight").id.number;
     let out_of_turn = harness.deliver(1, 2, first + 1).expect_err("a connection keeps its order");
     assert!(out_of_turn.0.contains("order"), "{out_of_turn:?}");
     harness.deliver(1, 2, first).expect("the first");
     assert!(harness.deliver(1, 2, first).is_err());
-    harness.apply(Action::Queued(QueuedEvent::Fire { node: n(1), timer: "bell" })).expect("set");
-    harness.apply(Action::Queued(QueuedEvent::Persist { node: n(1), file: 0 })).expect("under way");
+    harness.apply(Action::Queued(QueuedEvent::Fire { node: n(1), timer: "a" })).expect("set");
+    harness.apply(Action::Queued(QueuedEvent::Persist { node: n(1), file: 0 })).expect("a sync is in progress");
     assert_eq!(harness.received(2), [1]);
-    assert_eq!(harness.events(1)[2..], [Observed::Fired("bell"), Observed::Durable(0, 1)]);
+    assert_eq!(harness.events(1)[2..], [Observed::Fired("a"), Observed::Durable(0, 1)]);
 
     harness.fault(Fault::Release);
     harness.run_for(ms(0));
-    assert_eq!(harness.received(2), [1, 2], "what is overdue happens at once");
+    assert_eq!(harness.received(2), [1, 2], "overdue events run immediately");
     harness.run_for(ms(1_000));
     assert_eq!(harness.events(1).len(), 4, "and nothing twice");
 }
@@ -36,7 +36,7 @@ fn manual_delivery_respects_cuts_and_the_send_window() {
     let mut harness = Harness::connected(&[]);
     harness.command(1, [SendStream(2, 1)]);
     harness.cut(1, 2);
-    let number = harness.world.network().in_flight(n(1), n(2)).next().expect("one flies").id.number;
+    let number = harness.world.network().in_flight(n(1), n(2)).next().expect("one in flight").id.number;
     assert_eq!(harness.deliver(1, 2, number), Err(NoEffect("the link is cut".into())));
     assert_eq!(harness.world.enabled_actions(), []);
 
@@ -45,7 +45,7 @@ fn manual_delivery_respects_cuts_and_the_send_window() {
     harness.command(1, [SendStream(2, 1), SendStream(2, 2)]);
     harness.run_for(ms(5));
     let number = harness.world.network().in_flight(n(1), n(2)).next().expect("one waits").id.number;
-    assert!(harness.deliver(1, 2, number).expect_err("no room").0.contains("send window"));
+    assert!(harness.deliver(1, 2, number).expect_err("the window is full").0.contains("send window"));
     assert_eq!(harness.world.enabled_actions(), []);
 }
 
@@ -56,7 +56,7 @@ fn actions_do_not_depend_on_latencies() {
         let mut harness = Harness::new(&[&[("connections", "given"), ("eager", "yes")], options].concat());
         harness.fault(Fault::Hold);
         harness.command(3, [SendStream(1, 1), SendDatagram(2, 2), SendStream(2, 3), SendStream(2, 4)]);
-        let timers = [SetTimer("bell", ms(50)), SetTimer("alarm", ms(60))];
+        let timers = [SetTimer("a", ms(50)), SetTimer("b", ms(60))];
         harness.command(2, if swapped { vec![timers[1].clone(), timers[0].clone()] } else { timers.to_vec() });
         harness.command(1, [Write(1, 1), Sync(1), Write(0, 1), Sync(0), SendDatagram(2, 5)]);
         harness.world.enabled_actions()
@@ -73,14 +73,14 @@ fn actions_do_not_depend_on_latencies() {
 fn every_listed_action_has_an_effect() {
     let mut harness = Harness::new(&[("eager", "yes")]);
     harness.fault(Fault::Hold);
-    harness.command(1, [SetTimer("bell", ms(5)), Write(0, 1), Sync(0), Sync(0), SendDatagram(2, 1)]);
+    harness.command(1, [SetTimer("a", ms(5)), Write(0, 1), Sync(0), Sync(0), SendDatagram(2, 1)]);
     harness.command(2, [On(Observed::Connected(1), vec![SendStream(1, 1), SendStream(1, 2)])]);
     let mut steps = 0;
     while let Some(action) = harness.world.enabled_actions().pop() {
         harness.apply(action).expect("an effect");
         steps += 1;
     }
-    assert_eq!(steps, 1 + 2 + 1 + 2 * 3 + 2, "a timer, two syncs, a datagram, three handshakes, two words");
+    assert_eq!(steps, 1 + 2 + 1 + 2 * 3 + 2, "a timer, two syncs, a datagram, three handshakes, two messages");
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn commuting_deliveries_give_equal_fingerprints() {
                 .collect::<Vec<_>>()
         };
         for from in [first, second] {
-            let packet = packets(&harness).into_iter().find(|packet| packet.from == n(from)).expect("flying");
+            let packet = packets(&harness).into_iter().find(|packet| packet.from == n(from)).expect("in flight");
             harness.apply(Action::Queued(QueuedEvent::Arrive(packet))).expect("delivered");
         }
         harness.world.fingerprint()
@@ -118,10 +118,10 @@ fn a_fingerprint_ignores_time_randomness_and_counters() {
         let mut harness = Harness::new(&[("latency", latency)]);
         harness.crash(3, CrashKind::PowerLoss);
         for number in 0..datagrams {
-            harness.command(1, [SendDatagram(3, number), SetTimer("bell", ms(1_000)), CancelTimer("bell")]);
+            harness.command(1, [SendDatagram(3, number), SetTimer("a", ms(1_000)), CancelTimer("a")]);
         }
         harness.run_for(ms(100) + later);
-        harness.command(2, [SetTimer("bell", ms(1_000)), SendDatagram(1, 1)]);
+        harness.command(2, [SetTimer("a", ms(1_000)), SendDatagram(1, 1)]);
         harness.world.fingerprint()
     };
     let baseline = world(ms(0), 0, "1ms");
@@ -157,7 +157,7 @@ fn a_fingerprint_ignores_absolute_connection_incarnations() {
 fn a_fingerprint_reflects_every_relevant_change() {
     let base = || {
         let mut harness = Harness::connected(&[]);
-        harness.command(1, [Write(0, 1), Sync(0), SendStream(2, 1), SendDatagram(2, 2), SetTimer("bell", ms(50))]);
+        harness.command(1, [Write(0, 1), Sync(0), SendStream(2, 1), SendDatagram(2, 2), SetTimer("a", ms(50))]);
         harness
     };
     type Change = (&'static str, fn(&mut Harness));
@@ -165,26 +165,26 @@ fn a_fingerprint_reflects_every_relevant_change() {
         ("nothing", |_| ()),
         ("a cut", |s| s.cut(1, 2)),
         ("the other cut", |s| s.cut(2, 1)),
-        ("a held lane", |s| s.fault(Fault::HoldLink { from: n(1), to: n(2) })),
+        ("a held link", |s| s.fault(Fault::HoldLink { from: n(1), to: n(2) })),
         ("a hold", |s| s.fault(Fault::Hold)),
         ("a dropped datagram", |s| {
-            let datagram = s.world.network().in_flight(n(1), n(2)).nth(1).expect("flying").id;
+            let datagram = s.world.network().in_flight(n(1), n(2)).nth(1).expect("in flight").id;
             s.fault(Fault::Drop(datagram));
         }),
-        ("one word more", |s| s.command(1, [SendStream(2, 1)])),
+        ("another message", |s| s.command(1, [SendStream(2, 1)])),
         ("another record", |s| s.command(1, [Write(0, 1)])),
         ("a record in another file", |s| s.command(1, [Write(1, 1)])),
         ("another sync", |s| s.command(1, [Sync(0)])),
-        ("a timer", |s| s.command(1, [SetTimer("gong", ms(50))])),
-        ("a timer elsewhere", |s| s.command(2, [SetTimer("gong", ms(50))])),
+        ("a timer", |s| s.command(1, [SetTimer("b", ms(50))])),
+        ("a timer elsewhere", |s| s.command(2, [SetTimer("b", ms(50))])),
         ("a pause", |s| s.pause(1)),
         ("a crash", |s| s.crash(3, CrashKind::Process)),
         ("a loss of power", |s| s.crash(3, CrashKind::PowerLoss)),
         ("a skewed clock", |s| s.fault(Fault::SkewClock { node: n(3), ppm: 1 })),
-        ("an armed crash", |s| {
+        ("a failpoint", |s| {
             s.fault(Fault::SetFailpoint {
                 node: n(3),
-                before: "Word",
+                before: "Small",
                 nth: 1,
                 interrupt: Interrupt::Crash(CrashKind::Process),
             });
@@ -215,9 +215,9 @@ fn an_unordered_network_delivers_any_message_and_a_set_delivers_it_again() {
         }
         let expected = if again { vec![2, 2, 3, 3, 1, 1] } else { vec![2, 3, 1] };
         assert_eq!(harness.received(2), expected);
-        let (close, name) = harness.world.network().control_packets(n(1), n(2)).next().expect("a close is on its way");
+        let (close, name) = harness.world.network().control_packets(n(1), n(2)).next().expect("a FIN is in flight");
         assert_eq!(name, "FIN");
-        harness.deliver(1, 2, close.number).expect("the close comes after what it follows");
+        harness.deliver(1, 2, close.number).expect("the FIN follows the data");
         assert_eq!(harness.events(2).len(), expected.len() + 2);
     }
 }
@@ -227,7 +227,7 @@ fn a_fin_is_not_reordered_in_an_unordered_network() {
     let mut harness = Harness::connected(&[("delivery", "unordered")]);
     harness.fault(Fault::Hold);
     harness.command(1, [SendStream(2, 1), Close(2)]);
-    let (close, _) = harness.world.network().control_packets(n(1), n(2)).next().expect("a close is on its way");
+    let (close, _) = harness.world.network().control_packets(n(1), n(2)).next().expect("a FIN is in flight");
     assert!(harness.deliver(1, 2, close.number).is_err());
 }
 

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use sim::{
-    Action, BootInfo, Context, Event, Fault, Milestone, NodeId, NodeKind, Observer, OptionSpec, PacketId, Property,
-    Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings, Time, TraceEntry, TraceEvent, World,
+    Action, BootInfo, Context, Event, Fault, NodeId, NodeKind, Observer, PacketId, Protocol, ProtocolTypes, Roster,
+    Route, Settings, Time, TraceEntry, TraceEvent, World,
 };
 use text::{Inspect, Text};
 
@@ -70,7 +70,7 @@ impl ProtocolTypes for PrimaryBackup {
     type Output = ();
     type Operation = Operation;
     type Response = Operation;
-    const MESSAGES: &'static [&'static str] = &["Ask", "Copy", "Copied", "Done", "Beat"];
+    const MESSAGES: &'static [&'static str] = &["Request", "Replicate", "Ack", "Response", "Heartbeat"];
 
     fn message_kind(message: &Message) -> u8 {
         match message {
@@ -101,11 +101,9 @@ impl PrimaryBackup {
 }
 
 impl Protocol for PrimaryBackup {
-    const NAME: &'static str = "courier";
-    const TITLE: &'static str = "Courier";
+    const NAME: &'static str = "primary_backup";
+    const TITLE: &'static str = "Primary-backup";
     const SUMMARY: &'static str = "A primary, backups and clients.";
-    const SAMPLE_INPUT: &'static str = "";
-    const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
 
     type Role = ();
     type Config = ();
@@ -113,18 +111,6 @@ impl Protocol for PrimaryBackup {
     type Stable = u64;
     type Ghost = ();
 
-    fn options() -> &'static [OptionSpec] {
-        &[]
-    }
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &[]
-    }
-    fn milestones() -> &'static [Milestone] {
-        &[]
-    }
-    fn properties() -> &'static [Property<Self>] {
-        &[]
-    }
     fn configure(_: &Settings) {}
 
     fn roster((): &()) -> Roster<()> {
@@ -199,9 +185,6 @@ impl Protocol for PrimaryBackup {
     }
     fn parse_input(_: &str) -> Result<Operation, Text> {
         Err("not from a script".into())
-    }
-    fn workload(_: &str, _: NodeId, _: u64, _: u64) -> Option<Operation> {
-        None
     }
 }
 

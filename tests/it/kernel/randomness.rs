@@ -38,12 +38,11 @@ fn each_purpose_has_its_own_random_stream() {
         harness.command(1, commands);
         harness.events(1)
     };
-    let (baseline, disturbed) =
-        (sampled(vec![Sample("patience")]), sampled(vec![Sample("backoff"), Sample("patience")]));
+    let (baseline, disturbed) = (sampled(vec![Sample("timeout")]), sampled(vec![Sample("backoff"), Sample("timeout")]));
     assert_eq!(baseline[0], disturbed[1]);
     assert_ne!(disturbed[0], disturbed[1]);
     let mut harness = Harness::new(&[("chance", "lowest")]);
-    harness.command(1, [Sample("patience")]);
+    harness.command(1, [Sample("timeout")]);
     assert_eq!(harness.events(1), [Observed::Sampled(0)]);
 }
 
@@ -66,7 +65,7 @@ fn play(options: &[(&str, &str)], seed: u64) -> Harness {
                     SendDatagram(to, turn),
                     Write(0, turn),
                     Sync(0),
-                    SetTimer("bell", ms(9)),
+                    SetTimer("a", ms(9)),
                     Connect(to),
                 ],
             );
@@ -126,7 +125,7 @@ fn unchanged_per_mille(one: &[SentMessage], other: &[SentMessage], is_included: 
     let (one, other) = (count(one), count(other));
     let both: u64 = one.iter().map(|(message, times)| *times.min(other.get(message).unwrap_or(&0))).sum();
     let most = one.values().sum::<u64>().max(other.values().sum());
-    assert!(most > 1_000, "enough to judge by");
+    assert!(most > 1_000, "too few messages");
     both * 1_000 / most
 }
 
@@ -143,7 +142,7 @@ fn an_extra_operation_leaves_later_messages_unchanged() {
         (sent_messages(LOSS_PERCENT, None, &[]), sent_messages(LOSS_PERCENT, Some(at(2_000)), &[]));
     assert!(disturbed.len() > baseline.len());
     let share = unchanged_per_mille(&baseline, &disturbed, |message| message.sent >= at(3_000));
-    assert!(share > 950, "{share} in a thousand");
+    assert!(share > 950, "{share} per mille");
     assert_eq!(unchanged_per_mille(&baseline, &disturbed, |message| message.sent < at(2_000)), 1_000);
 }
 
@@ -161,8 +160,8 @@ fn shifting_a_fault_leaves_unrelated_messages_unchanged() {
     let (baseline, shifted) = (crashed(2_000), crashed(2_030));
     assert_ne!(baseline, shifted);
     let share = unchanged_per_mille(&baseline, &shifted, |message| message.sent >= at(3_000));
-    assert!(share > 950, "{share} in a thousand after 3 s");
+    assert!(share > 950, "{share} per mille after 3 s");
     let elsewhere = |message: &SentMessage| message.from != node && message.to != node;
     let share = unchanged_per_mille(&baseline, &shifted, elsewhere);
-    assert!(share > 950, "{share} in a thousand between others");
+    assert!(share > 950, "{share} per mille between others");
 }

@@ -3,8 +3,8 @@
 use std::fmt;
 
 use sim::{
-    BootInfo, Context, DisconnectReason, Event, Milestone, NodeId, NodeKind, NoteArg, OptionRange, OptionSpec,
-    Property, Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings, Span, Time,
+    BootInfo, Context, DisconnectReason, Event, NodeId, NodeKind, NoteArg, OptionRange, OptionSpec, Protocol,
+    ProtocolTypes, Roster, Route, Settings, Span, Time,
 };
 use text::{Inspect, Text};
 
@@ -39,9 +39,9 @@ pub struct Commands(pub Vec<Command>);
 pub enum Observed {
     Connected(u16),
     Disconnected(u16, DisconnectReason),
-    Word(u16, u32),
-    Freight(u16, u32),
-    Card(u16, u32),
+    Small(u16, u32),
+    Large(u16, u32),
+    Datagram(u16, u32),
     Fired(&'static str),
     Durable(u8, u64),
     Sampled(u64),
@@ -55,11 +55,11 @@ pub struct Node {
     triggers: Vec<(Observed, Vec<Command>)>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Message {
-    Word(u32),
-    Freight(u32, u32),
-    Card(u32),
+    Small(u32),
+    Large(u32, u32),
+    Datagram(u32),
 }
 
 fn node_number(id: NodeId) -> u16 {
@@ -80,28 +80,28 @@ impl ProtocolTypes for Scripted {
     type Output = ();
     type Operation = u64;
     type Response = u64;
-    const MESSAGES: &'static [&'static str] = &["Word", "Freight", "Card"];
+    const MESSAGES: &'static [&'static str] = &["Small", "Large", "Datagram"];
     const FILES: &'static [&'static str] = &["log", "votes"];
 
     fn message_kind(message: &Message) -> u8 {
         match message {
-            Message::Word(_) => 0,
-            Message::Freight(..) => 1,
-            Message::Card(_) => 2,
+            Message::Small(_) => 0,
+            Message::Large(..) => 1,
+            Message::Datagram(_) => 2,
         }
     }
 
     fn route(message: &Message) -> Route {
         match message {
-            Message::Word(_) | Message::Freight(..) => Route::Stream(0),
-            Message::Card(_) => Route::Datagram,
+            Message::Small(_) | Message::Large(..) => Route::Stream(0),
+            Message::Datagram(_) => Route::Datagram,
         }
     }
 
     fn size(message: &Message) -> u32 {
         match message {
-            Message::Freight(_, bytes) => *bytes,
-            Message::Word(_) | Message::Card(_) => 64,
+            Message::Large(_, bytes) => *bytes,
+            Message::Small(_) | Message::Datagram(_) => 64,
         }
     }
 
@@ -122,9 +122,9 @@ impl Node {
                 Command::Connect(to) => ctx.connect(peer(to), 0),
                 Command::Close(to) => ctx.close(peer(to), 0),
                 Command::KeepAlive(to, after) => ctx.keep_alive(peer(to), 0, after),
-                Command::SendStream(to, number) => ctx.send(peer(to), Message::Word(number)),
-                Command::SendLarge(to, number, bytes) => ctx.send(peer(to), Message::Freight(number, bytes)),
-                Command::SendDatagram(to, number) => ctx.send(peer(to), Message::Card(number)),
+                Command::SendStream(to, number) => ctx.send(peer(to), Message::Small(number)),
+                Command::SendLarge(to, number, bytes) => ctx.send(peer(to), Message::Large(number, bytes)),
+                Command::SendDatagram(to, number) => ctx.send(peer(to), Message::Datagram(number)),
                 Command::SetTimer(timer, after) => ctx.set_timer(timer, after),
                 Command::CancelTimer(timer) => ctx.cancel_timer(timer),
                 Command::Write(file, number) => {
@@ -146,11 +146,9 @@ impl Node {
 }
 
 impl Protocol for Scripted {
-    const NAME: &'static str = "puppet";
-    const TITLE: &'static str = "Puppets";
-    const SUMMARY: &'static str = "Nodes that do what they are told.";
-    const SAMPLE_INPUT: &'static str = "";
-    const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
+    const NAME: &'static str = "scripted";
+    const TITLE: &'static str = "Scripted";
+    const SUMMARY: &'static str = "Nodes that execute commands from a test.";
 
     type Role = ();
     type Config = (u16, bool);
@@ -158,36 +156,20 @@ impl Protocol for Scripted {
     type Stable = Vec<(u8, u32)>;
     type Ghost = ();
 
-    fn options() -> &'static [OptionSpec] {
-        const {
-            &[
-                OptionSpec {
-                    name: "nodes",
-                    title: "How many",
-                    default: "3",
-                    range: OptionRange::Number { from: 1, to: 50 },
-                },
-                OptionSpec {
-                    name: "eager",
-                    title: "Whether each node connects to those after it when it boots",
-                    default: "no",
-                    range: OptionRange::Choice(&["yes", "no"]),
-                },
-            ]
-        }
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &[]
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        &[]
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        &[]
-    }
+    const OPTIONS: &'static [OptionSpec] = &[
+        OptionSpec {
+            name: "nodes",
+            title: "Number of nodes",
+            default: "3",
+            range: OptionRange::Number { from: 1, to: 50 },
+        },
+        OptionSpec {
+            name: "eager",
+            title: "Whether each node connects to those after it when it boots",
+            default: "no",
+            range: OptionRange::Choice(&["yes", "no"]),
+        },
+    ];
 
     fn configure(settings: &Settings) -> (u16, bool) {
         (settings.number("nodes") as u16, settings.is("eager", "yes"))
@@ -201,9 +183,9 @@ impl Protocol for Scripted {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, _stable: &Self::Stable, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(info: BootInfo<'_, Self>, _stable: &Self::Stable, ctx: &mut Context<'_, Self>) -> Node {
         let mut node = Node::default();
-        let (nodes, eager) = *setup.config;
+        let (nodes, eager) = *info.config;
         if eager {
             let later = node_number(ctx.me()) + 1..=nodes;
             node.execute(later.map(Command::Connect).collect(), ctx);
@@ -214,15 +196,15 @@ impl Protocol for Scripted {
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
         let observed = match event {
             Event::Input(Commands(commands)) => return node.execute(commands, ctx),
-            Event::Message { from, body: Message::Word(number) } => Observed::Word(node_number(from), number),
-            Event::Message { from, body: Message::Freight(number, _) } => Observed::Freight(node_number(from), number),
-            Event::Message { from, body: Message::Card(number) } => Observed::Card(node_number(from), number),
+            Event::Message { from, body: Message::Small(number) } => Observed::Small(node_number(from), number),
+            Event::Message { from, body: Message::Large(number, _) } => Observed::Large(node_number(from), number),
+            Event::Message { from, body: Message::Datagram(number) } => Observed::Datagram(node_number(from), number),
             Event::Timer(timer) => Observed::Fired(timer),
             Event::Durable { file, upto } => Observed::Durable(file, upto),
             Event::Connected { peer, .. } => Observed::Connected(node_number(peer)),
             Event::Disconnected { peer, reason, .. } => Observed::Disconnected(node_number(peer), reason),
         };
-        ctx.note("perceived {0}", [NoteArg::from(format!("{observed:?}"))]);
+        ctx.note("observed {0}", [NoteArg::from(format!("{observed:?}"))]);
         node.events.push((ctx.monotonic(), observed.clone()));
         let triggers: Vec<_> = node.triggers.iter().filter(|(trigger, _)| *trigger == observed).cloned().collect();
         for (_, commands) in triggers {
@@ -235,10 +217,6 @@ impl Protocol for Scripted {
     }
 
     fn parse_input(text: &str) -> Result<Commands, Text> {
-        Err(format!("a puppet takes no words: {text}").into())
-    }
-
-    fn workload(_kind: &str, _client: NodeId, _ordinal: u64, _bits: u64) -> Option<Commands> {
-        None
+        Err(format!("scripted nodes take no text input: {text}").into())
     }
 }

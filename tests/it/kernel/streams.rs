@@ -2,8 +2,8 @@
 
 use sim::{CrashKind, DisconnectReason, Fault, Span, Time};
 
-use super::harness::{Harness, ms, n};
-use super::scripted::{Command::*, Observed};
+use super::harness::{Harness, Traced, ms, n};
+use super::scripted::{Command::*, Message, Observed};
 
 const NOTHING: [u32; 0] = [];
 
@@ -26,9 +26,9 @@ fn a_cut_stalls_and_nothing_is_lost() {
         }
         harness.command(1, [SendStream(2, 21)]);
         harness.run_for(ms(1));
-        assert_eq!(harness.received(2), Vec::from_iter(1..=21), "one latency after the mending, in order");
+        assert_eq!(harness.received(2), Vec::from_iter(1..=21), "one latency after healing, in order");
         harness.run_for(ms(60_000));
-        assert_eq!((harness.events(1).len(), harness.events(2).len()), (1, 22), "nobody was told of anything");
+        assert_eq!((harness.events(1).len(), harness.events(2).len()), (1, 22), "neither end was notified");
     }
 }
 
@@ -66,7 +66,7 @@ fn a_one_way_cut_blocks_acks_of_the_reverse_direction() {
     assert_eq!(harness.received(1).last(), Some(&31), "it did get through");
     let lost = (Time::ZERO + from + timeout, Observed::Disconnected(1, DisconnectReason::TimedOut));
     assert_eq!(harness.timed_events(2).last(), Some(&lost), "but no acknowledgement came back");
-    assert_eq!(harness.events(1).len(), 32, "and its reader is not told");
+    assert_eq!(harness.events(1).len(), 32, "and the receiver is not notified");
 }
 
 #[test]
@@ -81,7 +81,7 @@ fn stalled_bytes_count_once_against_the_send_window() {
     harness.run_for(ms(50));
     harness.heal(2, 1);
     harness.run_for(ms(200));
-    assert_eq!(harness.received(1), Vec::from_iter(1..=10), "ten words fit, whatever stalled in between");
+    assert_eq!(harness.received(1), Vec::from_iter(1..=10), "ten messages fit, although they stalled");
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn sending_to_a_host_without_power_fills_the_send_window() {
         harness.command(1, [SendStream(2, number)]);
         harness.run_for(ms(10));
     }
-    let vanished = harness.trace.0.iter().filter(|seen| seen.text.ends_with("the receiver is down")).count();
+    let vanished = harness.entries(|event| matches!(event, Traced::Dropped(_, "the receiver is down"))).count();
     assert_eq!(vanished, 10);
 }
 
@@ -154,16 +154,16 @@ fn packet_loss_only_delays_a_stream() {
     }
     harness.run_for(ms(10_000));
     assert_eq!(harness.received(2), Vec::from_iter(1..=200));
-    let at = |number: u32| harness.time_of(2, &format!("got from 1 #{} ", number + 1)).expect("delivered").0;
+    let at = |number: u32| harness.time_of(2, Traced::Delivered(1, Message::Small(number))).expect("delivered").0;
     let late = (1..=200).filter(|&number| at(number) > 10_000 + u64::from(number - 1) * 50_000 + 1_000).count();
-    assert!((60..200).contains(&late), "{late} came late, for lost packets keep back those behind them");
+    assert!((60..200).contains(&late), "{late} arrived late; a lost packet also delays its successors");
 }
 
 #[test]
 fn a_manually_dropped_stream_packet_is_retransmitted() {
     let mut harness = Harness::connected(&[]);
     harness.command(1, [SendStream(2, 1), SendStream(2, 2), SendStream(2, 3)]);
-    let second = harness.world.network().in_flight(n(1), n(2)).nth(1).expect("three fly").id;
+    let second = harness.world.network().in_flight(n(1), n(2)).nth(1).expect("three in flight").id;
     harness.fault(Fault::Drop(second));
     harness.run_for(ms(199));
     assert_eq!(harness.received(2), [1]);
@@ -185,8 +185,8 @@ fn a_held_link_delivers_only_manually_and_never_times_out() {
     assert_eq!((harness.received(2), harness.received(1)), (vec![], vec![5]));
     let numbers: Vec<_> = harness.world.network().in_flight(from, to).map(|packet| packet.id.number).collect();
     assert_eq!(numbers.len(), 4);
-    assert!(harness.deliver(1, 2, numbers[1]).is_err(), "the first word comes first");
-    harness.deliver(1, 2, numbers[0]).expect("by hand");
+    assert!(harness.deliver(1, 2, numbers[1]).is_err(), "the stream is in order");
+    harness.deliver(1, 2, numbers[0]).expect("manual delivery");
     harness.fault(Fault::ReleaseLink { from, to });
     harness.run_for(ms(5));
     assert_eq!(harness.received(2), [1, 2, 3, 4]);
