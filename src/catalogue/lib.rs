@@ -1,7 +1,7 @@
 //! The list of all systems, in menu order.
 //!
-//! This is the only crate that depends on every protocol. The command line, the menu, links, search and the integration tests
-//! all derive from [`SYSTEMS`], so a system is registered by one line here.
+//! This is the only crate that depends on every protocol. The command line, the menu, links, search and the integration
+//! tests all derive from [`SYSTEMS`], so a system is registered by one line here.
 
 use describe::Translation;
 use engine::play::{self, Playback};

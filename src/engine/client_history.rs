@@ -151,7 +151,8 @@ impl Clone for HistoryMonitor {
 }
 
 impl HistoryMonitor {
-    /// Returns the violation of `guarantee`, if a bounded check finds one. `checker` must be that of the guarantee's model.
+    /// Returns the violation of `guarantee`, if a bounded check finds one. `checker` must be that of the guarantee's
+    /// model.
     pub fn check(
         &mut self,
         client_history: &ClientHistory,
@@ -291,16 +292,16 @@ impl ClientHistory {
     }
 
     fn violation_from(&self, history: &History, report: CheckReport) -> Option<HistoryViolation> {
-        let illegal = report.violation.filter(|_| report.verdict == Verdict::Violated)?;
-        let operation = &history.operations[illegal.operation as usize];
-        let processed = self.last_event_of(illegal.prefix)?;
-        let answer = match &operation.outcome {
+        let violation = report.violation.filter(|_| report.verdict == Verdict::Violated)?;
+        let operation = &history.operations[violation.operation as usize];
+        let processed = self.last_event_of(violation.prefix)?;
+        let result = match &operation.outcome {
             history::Outcome::Ok { value, .. } => format!("{} {value}", operation.function),
             _ => operation.function.to_string(),
         };
         Some(HistoryViolation {
             at: processed.at,
-            message: text!("no valid order of the operations explains `{answer}`", answer = Text::verbatim(answer)),
+            message: text!("no valid order of the operations explains `{result}`", result = Text::verbatim(result)),
             client: processed.operation.client,
             process: processed.process.clone(),
         })
@@ -362,7 +363,8 @@ impl ClientHistory {
     }
 }
 
-/// Appends an entry of a recorded or generated history. As in Jepsen, a client that times out continues as a new process.
+/// Appends an entry of a recorded or generated history. As in Jepsen, a client that times out continues as a new
+/// process.
 pub fn record_entry(client_history: &mut ClientHistory, entry: &HistoryEntry, at: u32) {
     let point = TracePoint { at: Position::default(), entry: at };
     let client = NodeId(entry.process.as_int().unwrap_or_default() as u16);
@@ -419,6 +421,6 @@ mod tests {
                 full_checks += u32::from(monitor.backoff_until != before);
             }
         }
-        assert_eq!(full_checks, 1, "half as long again");
+        assert_eq!(full_checks, 1, "the next full check waits for 50% more events");
     }
 }

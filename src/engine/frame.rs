@@ -200,8 +200,8 @@ fn node_actions<P: Describe>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
     actions
 }
 
-/// Adapts the flags of an example in `START_FLAGS` to a node: a list of nodes becomes this node and the running ones of its
-/// kind. Returns `None` if the example is about another kind of node.
+/// Adapts the flags of an example in `START_FLAGS` to a node: a list of nodes becomes this node and the running ones of
+/// its kind. Returns `None` if the example is about another kind of node.
 fn start_flags<P: Describe>(world: &World<P>, id: NodeId, example: &str) -> Option<String> {
     let roster = world.roster();
     let kind = roster.get(id).kind;

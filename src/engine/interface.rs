@@ -76,15 +76,15 @@ pub trait ConditionEvaluation {
 
 /// Reports on invariants, liveness properties and the client history.
 pub trait PropertyChecking {
-    /// The protocol's properties, then the guarantee to clients, then the assertions if one has failed. Checks the client
-    /// history, which can be slow.
+    /// The protocol's properties, then the guarantee to clients, then the assertions if one has failed. Checks the
+    /// client history, which can be slow.
     fn properties(&self) -> Vec<PropertyReport>;
     /// The name of the first invariant that was violated. Does not check the client history.
     fn first_violated(&self) -> Option<&'static str>;
     /// A property's status in the current state, including liveness properties. Returns `None` for an unknown name.
     fn property_status(&self, name: &str) -> Option<PropertyStatus>;
-    /// Checks the client history against the system's guarantee, and returns a violation with the property's name. This can
-    /// be slow.
+    /// Checks the client history against the system's guarantee, and returns a violation with the property's name. This
+    /// can be slow.
     fn check_history(&self) -> Option<(&'static str, Violation)>;
 }
 

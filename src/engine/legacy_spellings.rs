@@ -45,8 +45,8 @@ impl LegacySpellings {
         current.or_else(|| names.find(|name| self.catalog().get(name).is_some_and(is_written)))
     }
 
-    /// Whether the timer that is now called `name` was called `written`. Timer names are plain strings, so the fixed words of
-    /// each pair are substituted.
+    /// Whether the timer that is now called `name` was called `written`. Timer names are plain strings, so the fixed
+    /// words of each pair are substituted.
     pub fn is_timer(&self, name: &str, written: &str) -> bool {
         self.catalog().iter().any(|(current, released)| {
             let pieces = literals(current).zip(literals(released));

@@ -136,7 +136,7 @@ impl<'a> Lexer<'a> {
             Ok(n) if (from..=to).contains(&n) => Ok(n),
             _ => Err(self.error_at(
                 word,
-                text!("expected {what}, found `{word}`", what = Text::from(expected), word = word.text),
+                text!("expected {expected}, found `{word}`", expected = Text::from(expected), word = word.text),
                 text!("use an integer from {from} to {to}"),
             )),
         }

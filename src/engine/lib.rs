@@ -1,13 +1,13 @@
 //! Runs any protocol behind one object-safe interface, so that the crates above are compiled once and name no protocol.
 //!
-//! A [`system::System`] starts an [`Engine`], which is one run at one position. A run is determined by its settings and its
-//! [`schedule::Schedule`]; recording and viewing never change it.
+//! A [`system::System`] starts an [`Engine`], which is one run at one position. A run is determined by its settings and
+//! its [`schedule::Schedule`]; recording and viewing never change it.
 //!
 //! - Input: [`script`] parses scripts into [`command`]s and conditions, using [`lexer`].
 //! - Execution: `run` implements [`Engine`] for a protocol, [`play`] plays a script to its end, and [`model_check`]
 //!   searches all orders of events.
-//! - Recording: `recorder` observes the type-erased trace (`erased`), and builds the timeline, the compact [`trace`], the
-//!   [`client_history`] and the playback [`pacing`].
+//! - Recording: `recorder` observes the type-erased trace (`erased`), and builds the timeline, the compact [`trace`],
+//!   the [`client_history`] and the playback [`pacing`].
 //! - Text: `trace_text` formats trace entries, and [`action_text`] describes commands.
 
 pub mod action_text;

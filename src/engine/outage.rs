@@ -1,4 +1,5 @@
-//! Derives outages from node health, reachability and the system's requirements, regardless of which faults caused them.
+//! Derives outages from node health, reachability and the system's requirements, regardless of which faults caused
+//! them.
 
 use std::collections::BTreeSet;
 
@@ -51,7 +52,7 @@ impl<P: Describe> Connectivity<'_, P> {
         };
         let missing = need.description.clone();
         let description = match need.reachable_from {
-            Some(waiter) => text!("{who} is waiting for {missing}: {reason}", who = self.name(waiter)),
+            Some(waiter) => text!("{waiter} is waiting for {missing}: {reason}", waiter = self.name(waiter)),
             None => text!("No {missing}: {reason}"),
         };
         Some(Outage { missing, waiter: need.reachable_from, reason, description })
@@ -66,8 +67,9 @@ impl<P: Describe> Connectivity<'_, P> {
         }
         let unreachable = need.weights.iter().map(|(id, _)| *id).filter(|id| self.is_up(*id) && !reaches(*id));
         let unreachable: Vec<NodeId> = unreachable.collect();
-        let cut = (!unreachable.is_empty())
-            .then(|| text!("{who} cannot reach {nodes}", who = self.name(waiter), nodes = self.names(&unreachable)));
+        let cut = (!unreachable.is_empty()).then(|| {
+            text!("{waiter} cannot reach {nodes}", waiter = self.name(waiter), nodes = self.names(&unreachable))
+        });
         Some(self.with_stopped(cut, need))
     }
 

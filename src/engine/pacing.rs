@@ -72,7 +72,8 @@ impl OpenBurst {
 }
 
 impl Pacing {
-    /// For systems with service calls: the calls matter most, so the registry's own messages play faster from the start.
+    /// For systems with service calls: the calls matter most, so the registry's own messages play faster from the
+    /// start.
     pub fn for_service_calls() -> Pacing {
         Pacing { initial_repeats: 4, ..Pacing::default() }
     }
@@ -204,15 +205,16 @@ impl Pacing {
         }
     }
 
-    /// The pace at `now`, given that the run is recorded up to `known`. Returns `None` if that does not determine it yet.
+    /// The pace at `now`, given that the run is recorded up to `known`. Returns `None` if that does not determine it
+    /// yet.
     pub fn pace_at(&self, now: Time, known: Time) -> Option<Pace> {
         // Binary search for the last burst that started by `now`.
         let (mut low, mut high) = (0, self.bursts.len());
         let first = self.bursts.first_index();
         while low < high {
             let middle = (low + high) / 2;
-            let began = self.bursts.get(first + middle).is_some_and(|burst| burst.from <= now);
-            if began { low = middle + 1 } else { high = middle }
+            let has_started = self.bursts.get(first + middle).is_some_and(|burst| burst.from <= now);
+            if has_started { low = middle + 1 } else { high = middle }
         }
         let closed = low.checked_sub(1).and_then(|index| self.bursts.get(first + index).copied());
         let open = self.current_burst().filter(|burst| low == self.bursts.len() && burst.from <= now);
@@ -310,7 +312,7 @@ mod tests {
         for second in 0..4 {
             pacing.record_message(at(second * 1_000), 1, LATENCY);
         }
-        let pace = pacing.pace_at(at(3_000), at(4_000)).expect("the beat is over");
+        let pace = pacing.pace_at(at(3_000), at(4_000)).expect("the burst has ended");
         assert_eq!((pace.initial_rate, pace.rate), (LATENCY.0 * 1_000 / 700, LATENCY.0 * 1_000 / 247));
         let idle = pacing.pace_at(at(1_500), at(4_000)).expect("its end is known");
         assert_eq!(idle.initial_rate, idle.rate);
@@ -333,10 +335,10 @@ mod tests {
         let mut pacing = Pacing::default();
         pacing.record_message(at(1_000), 1, LATENCY);
         assert!(pacing.pace_at(at(0), at(1_000)).is_some_and(|pace| pace.is_idle && pace.until == at(1_000)));
-        assert_eq!(pacing.pace_at(at(1_000), at(1_000)), None, "the beat may go on");
-        let burst = pacing.pace_at(at(1_000), at(1_001)).expect("the beat is over");
+        assert_eq!(pacing.pace_at(at(1_000), at(1_000)), None, "the burst may continue");
+        let burst = pacing.pace_at(at(1_000), at(1_001)).expect("the burst has ended");
         assert_eq!((burst.rate, burst.until), (500_000 / 700, Time(1_000_500)));
-        assert_eq!(pacing.pace_at(at(1_001), at(2_000)), None, "nobody knows how long the silence lasts");
+        assert_eq!(pacing.pace_at(at(1_001), at(2_000)), None, "the length of the idle gap is unknown");
         pacing.record_message(at(9_000), 1, LATENCY);
         assert_eq!(pacing.pace_at(at(1_001), at(9_000)).map(|pace| pace.until), Some(at(9_000)));
     }
@@ -352,7 +354,7 @@ mod tests {
         let bulk_pace =
             |now, known| pacing.pace_at(at(now), at(known)).map(|pace| (pace.rate, pace.until, pace.is_idle));
         assert_eq!(bulk_pace(5_000, 12_000), Some((2_000_000, at(12_000), false)));
-        assert_eq!(bulk_pace(13_000, 13_100), None, "too little is known");
+        assert_eq!(bulk_pace(13_000, 13_100), None, "too little has been computed");
         assert_eq!(bulk_pace(13_000, 13_400), Some((2_000_000, at(13_400), false)));
         let idle_ends: Vec<u64> = pacing
             .segments(at(40_000))

@@ -222,8 +222,8 @@ impl Player {
         self.step_while(|engine| {
             let here = engine.position();
             engine.next_event_time().is_some_and(|next| {
-                let k = if next > here.time { 0 } else { here.seq };
-                Position { time: next, seq: k + 1 } <= position
+                let seq = if next > here.time { 0 } else { here.seq };
+                Position { time: next, seq: seq + 1 } <= position
             })
         });
         self.engine.advance(position.time);
@@ -332,10 +332,10 @@ impl Player {
                 self.fail(
                     0,
                     text!(
-                        "{name} is violated at {time} s: {why}",
+                        "{name} is violated at {time} s: {reason}",
                         name = Text::verbatim(name),
                         time = violation.at.time,
-                        why = violation.message
+                        reason = violation.message
                     ),
                 );
             }
@@ -370,7 +370,7 @@ fn format_condition(condition: &Condition) -> String {
                 ExpectedOutcome::Pending => "pending",
                 ExpectedOutcome::Idle => "idle",
             };
-            result.as_ref().map_or(format!("{client} {outcome}"), |answer| format!("{client} {outcome} {answer}"))
+            result.as_ref().map_or(format!("{client} {outcome}"), |result| format!("{client} {outcome} {result}"))
         }
         Condition::Leader { node } => format!("leader {node}"),
         Condition::NoLeader => "no leader".to_owned(),

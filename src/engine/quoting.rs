@@ -1,14 +1,14 @@
 //! Quoted values in client commands: `c1 put x "hello world"`.
 //!
-//! Systems split their input at whitespace and store values as single words. The engine therefore replaces whitespace inside
-//! quotes by a placeholder before a system parses the input, and restores it for display.
+//! Systems split their input at whitespace and store values as single words. The engine therefore replaces whitespace
+//! inside quotes by a placeholder before a system parses the input, and restores it for display.
 
 const PLACEHOLDER: char = '␣';
 
 /// Turns each quoted value into one word without quotes.
 ///
-/// A value opens with a quote at the start of a word and closes with a quote at the end of a word. Other quotes, and an empty
-/// pair, are ordinary characters, so JSON needs no escaping.
+/// A value opens with a quote at the start of a word and closes with a quote at the end of a word. Other quotes, and an
+/// empty pair, are ordinary characters, so JSON needs no escaping.
 pub fn unquote(input: &str) -> String {
     let mut words = Vec::new();
     let mut rest = input.trim_start();

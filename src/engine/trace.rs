@@ -1,5 +1,5 @@
-//! The compact trace: 24 bytes per entry, each with its cause. Only the entries since the last checkpoint are kept; earlier ones
-//! are recomputed on demand.
+//! The compact trace: 24 bytes per entry, each with its cause. Only the entries since the last checkpoint are kept;
+//! earlier ones are recomputed on demand.
 
 use sim::ChunkedLog;
 use sim::{Completion, NodeId, Time};

@@ -65,12 +65,12 @@ fn entry_text(entry: &ErasedEntry, names: &NameTable) -> Text {
             )
         }
         ErasedEvent::Dropped { packet_id, to, body, reason } => text!(
-            "from {from} to {to} #{number} {message}: {why}",
+            "from {from} to {to} #{number} {message}: {reason}",
             from = name(packet_id.from),
             to = name(*to),
             number = packet_id.number,
             message = names.render(*body),
-            why = Text::from(*reason)
+            reason = Text::from(*reason)
         ),
         ErasedEvent::TimerFired { name, .. } => Text::verbatim(name()),
         ErasedEvent::Wrote { file: number, record } => labelled(file(*number), names.render(*record)),
@@ -78,7 +78,7 @@ fn entry_text(entry: &ErasedEntry, names: &NameTable) -> Text {
         ErasedEvent::Durable { file: number, upto } => text!("{file} up to record {upto}", file = file(*number)),
         ErasedEvent::Connected { peer, channel } => text!("{peer} on channel {channel}", peer = name(*peer)),
         ErasedEvent::Disconnected { peer, channel, reason } => {
-            text!("{peer} on channel {channel}: {why}", peer = name(*peer), why = Text::from(reason.as_str()))
+            text!("{peer} on channel {channel}: {reason}", peer = name(*peer), reason = Text::from(reason.as_str()))
         }
         ErasedEvent::Input { input } => Text::verbatim(requote(input.to_string())),
         ErasedEvent::Invoked { operation, process, request, .. } => {
@@ -88,8 +88,10 @@ fn entry_text(entry: &ErasedEntry, names: &NameTable) -> Text {
             let number = operation.number;
             match completion {
                 Completion::Ok(result) => text!("#{number} ok: {result}"),
-                Completion::Failed(reason) => text!("#{number} failed: {why}", why = Text::from(*reason)),
-                Completion::Indeterminate(reason) => text!("#{number} indeterminate: {why}", why = Text::from(*reason)),
+                Completion::Failed(reason) => text!("#{number} failed: {reason}", reason = Text::from(*reason)),
+                Completion::Indeterminate(reason) => {
+                    text!("#{number} indeterminate: {reason}", reason = Text::from(*reason))
+                }
             }
         }
         ErasedEvent::Output { text: Some(description), .. } => description.clone(),

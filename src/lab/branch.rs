@@ -144,7 +144,8 @@ impl Branch {
         self.liveness_violations.retain(|(_, violation)| violation.at <= at);
     }
 
-    /// Exports the original script plus the commands added after its end. Falls back to a timed script after any other edit.
+    /// Exports the original script plus the commands added after its end. Falls back to a timed script after any other
+    /// edit.
     pub fn to_source_script(&self, system: &dyn System) -> String {
         let appended = self.source_script.as_ref().and_then(|source_script| {
             let appended = self.schedule.strip_prefix(&source_script.schedule)?;

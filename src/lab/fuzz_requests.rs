@@ -59,7 +59,8 @@ pub fn shrink_seed(
     Ok(Reply::Shrunk(failing.map(|failing| Box::new(counterexample(&fuzzer, &failing)))))
 }
 
-fn counterexample(fuzzer: &Fuzzer, failing: &FailingRun) -> Counterexample {
+/// Formats a failing run for display: its script, with the playhead shortly before the violation.
+pub fn counterexample(fuzzer: &Fuzzer, failing: &FailingRun) -> Counterexample {
     let property = failing.violation.property;
     let mut script = failing.script(fuzzer);
     if let Some(before) = playhead_before_violation(fuzzer, failing, &script) {

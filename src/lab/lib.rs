@@ -1,7 +1,7 @@
 //! The tools that work on runs: interactive sessions, the fuzzer, "Why?" and comparisons.
 //!
-//! Everything here sees a system only through [`engine::system::System`], and relies on determinism: the same settings and
-//! schedule always give the same run, so any state can be recomputed instead of stored.
+//! Everything here sees a system only through [`engine::system::System`], and relies on determinism: the same settings
+//! and schedule always give the same run, so any state can be recomputed instead of stored.
 //!
 //! - [`timeline`] seeks in a run, and [`pace`] sets the playback speed.
 //! - [`session`] holds a user's branches and handles the page's interactive requests.
@@ -26,3 +26,5 @@ mod trace_reader;
 mod what_if;
 pub mod why;
 pub mod worker;
+
+pub use fuzz_requests::counterexample;

@@ -1,7 +1,7 @@
 //! The automatic playback speed: slow during bursts of activity, fast across idle gaps.
 //!
-//! The speed depends only on the run (see [`engine::pacing`]). At the end of the computed part, a temporary copy of the run
-//! executes ahead until the current segment is complete.
+//! The speed depends only on the run (see [`engine::pacing`]). At the end of the computed part, a temporary copy of the
+//! run executes ahead until the current segment is complete.
 
 use engine::pacing::Pacing;
 use sim::{Span, Time};

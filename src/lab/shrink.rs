@@ -1,7 +1,7 @@
 //! Shrinks a failing plan: fewer steps and nodes, a shorter run, default options, simpler commands and rounder times.
 //!
-//! A change is kept if the plan still violates the same property. Steps are removed in chunks, as in Zeller and Hildebrandt,
-//! "Simplifying and Isolating Failure-Inducing Input" (2002).
+//! A change is kept if the plan still violates the same property. Steps are removed in chunks, as in Zeller and
+//! Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002).
 
 use engine::command::{Command, NodeSelector};
 use engine::lexer::Lexer;
@@ -137,7 +137,8 @@ impl Shrinker<'_> {
         }
     }
 
-    /// Like `try_plan`, but also with other seeds: a violation that depends on timing may recur with different randomness.
+    /// Like `try_plan`, but also with other seeds: a violation that depends on timing may recur with different
+    /// randomness.
     fn try_plan_with_other_seeds(&mut self, plan: Plan) -> bool {
         let with_seed = |seed: u64| {
             let mut plan = plan.clone();
@@ -183,8 +184,8 @@ impl Shrinker<'_> {
         self.truncate_at_violation();
     }
 
-    /// Tries each option that sets a number of nodes from its minimum upwards. Remaining nodes replace removed ones in the
-    /// commands.
+    /// Tries each option that sets a number of nodes from its minimum upwards. Remaining nodes replace removed ones in
+    /// the commands.
     fn reduce_node_counts(&mut self) {
         let system = self.system;
         for spec in system.options() {

@@ -26,8 +26,9 @@ use crate::shrink::shrink;
 
 /// Defines the standard tests of a system, given the path of its type: `lab::system_tests!(raft::Raft);`.
 ///
-/// The tests play the files in the crate's `scenarios` folder and fuzz a few seeds. With `UPDATE_EXPECT=1`, they rewrite
-/// the scenarios' transcripts. The macro also defines the constant `SYSTEM`, for further tests in the same module.
+/// The tests play the files in the crate's `scenarios` folder and fuzz a few seeds. With `UPDATE_EXPECT=1`, they
+/// rewrite the scenarios' transcripts. The macro also defines the constant `SYSTEM`, for further tests in the same
+/// module.
 #[macro_export]
 macro_rules! system_tests {
     ($system:ty) => {

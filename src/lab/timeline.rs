@@ -114,7 +114,8 @@ impl Timeline {
         self.ineffective.get(&entry)
     }
 
-    /// Moves to `to`: all steps up to it are executed, and none after it. Returns false if `budget` steps were not enough.
+    /// Moves to `to`: all steps up to it are executed, and none after it. Returns false if `budget` steps were not
+    /// enough.
     pub fn seek(&mut self, to: Position, budget: u64) -> bool {
         if to < self.position() {
             self.rewind(|snapshot| snapshot.engine.position() <= to);

@@ -21,7 +21,8 @@ pub struct TraceReader {
 }
 
 impl TraceReader {
-    /// Starts after entry `after`. `start` boots a new run, which is needed for the entries before the first checkpoint.
+    /// Starts after entry `after`. `start` boots a new run, which is needed for the entries before the first
+    /// checkpoint.
     pub fn new(timeline: &Timeline, after: u32, start: impl FnOnce() -> Box<dyn Engine>) -> TraceReader {
         let mut replay = timeline.replay_before_entry(after + 1).unwrap_or_else(|| timeline.replay_from_start(start()));
         replay.engine_mut().enable_trace();

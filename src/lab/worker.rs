@@ -1,5 +1,5 @@
-//! Dispatches the page's requests. Fuzzing and "Why?" are stateless, so several workers can run them in parallel; only the
-//! interactive session keeps state between requests.
+//! Dispatches the page's requests. Fuzzing and "Why?" are stateless, so several workers can run them in parallel; only
+//! the interactive session keeps state between requests.
 
 use engine::play;
 use engine::script::Script;

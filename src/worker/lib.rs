@@ -51,8 +51,8 @@ pub fn serve_recordings() {
     });
 }
 
-/// Returns the checker of `P`'s own model only. All checkers together are a third of a worker's code, so the choice is made
-/// at compile time and the linker drops the others.
+/// Returns the checker of `P`'s own model only. All checkers together are a third of a worker's code, so the choice is
+/// made at compile time and the linker drops the others.
 fn own_checker<P: Describe>(kind: ModelKind) -> Option<Checker> {
     let own = const {
         match P::CHECKER_MODEL {

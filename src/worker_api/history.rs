@@ -61,8 +61,8 @@ pub struct CheckView {
     pub verdict: Verdict,
     /// The number of configurations that the checker explored.
     pub explored: u64,
-    /// Orders of operations, by index: first the longest partial orders of the part that fails, then a complete order for
-    /// each part that passes.
+    /// Orders of operations, by index: first the longest partial orders of the part that fails, then a complete order
+    /// for each part that passes.
     pub orders: Vec<Vec<u32>>,
     /// How many of `orders` are partial.
     pub partial_orders: u32,
@@ -91,16 +91,16 @@ impl CheckView {
         prefix_end: impl Fn(EventNumber) -> Option<Position>,
         operation_index: impl Fn(u32) -> u32,
     ) -> CheckView {
-        let illegal = report.violation.as_ref();
-        let failure = illegal.and_then(|illegal| {
-            Some(CheckFailure { operation: operation_index(illegal.operation), at: prefix_end(illegal.prefix)? })
+        let violation = report.violation.as_ref();
+        let failure = violation.and_then(|violation| {
+            Some(CheckFailure { operation: operation_index(violation.operation), at: prefix_end(violation.prefix)? })
         });
-        let mut anomaly = illegal.and_then(|illegal| illegal.anomaly.clone());
+        let mut anomaly = violation.and_then(|violation| violation.anomaly.clone());
         anomaly
             .iter_mut()
             .flat_map(|anomaly| &mut anomaly.steps)
             .for_each(|step| step.operation = operation_index(step.operation));
-        let mut orders = report.violation.map(|illegal| illegal.partial_orders).unwrap_or_default();
+        let mut orders = report.violation.map(|violation| violation.partial_orders).unwrap_or_default();
         orders.retain(|order| !order.is_empty());
         let partial_orders = orders.len() as u32;
         orders.extend(report.orders);

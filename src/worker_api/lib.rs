@@ -1,9 +1,9 @@
 //! The protocol between the page and its workers.
 //!
 //! The page sends a [`Request`] and receives exactly one final [`Reply`], possibly after progress replies
-//! ([`Reply::is_final`]). It has at most one request outstanding and one queued; a newer request replaces the queued one.
-//! Most replies are a complete [`View`], so there are no deltas and no shared state. Script lines are the only way to act
-//! on a run, so a click, a typed command and a scenario file mean the same.
+//! ([`Reply::is_final`]). It has at most one request outstanding and one queued; a newer request replaces the queued
+//! one. Most replies are a complete [`View`], so there are no deltas and no shared state. Script lines are the only way
+//! to act on a run, so a click, a typed command and a scenario file mean the same.
 //!
 //! Messages are encoded with postcard, which depends on the order of fields and variants.
 //!

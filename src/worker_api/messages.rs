@@ -27,13 +27,13 @@ pub enum Request {
     StepMark { forward: bool },
     /// Moves to the start of the next or previous burst of activity.
     StepBurst { forward: bool },
-    /// Executes one or more script lines at the position that the user saw. Later schedule entries are kept. A position in
-    /// the past creates a branch.
+    /// Executes one or more script lines at the position that the user saw. Later schedule entries are kept. A position
+    /// in the past creates a branch.
     Execute { at: Position, line: String },
     /// Edits the schedule on a new branch, which is re-run as far as the old one had been computed.
     Edit { changes: Vec<ScheduleEdit> },
-    /// Changes options, the seed or seeded bugs (`flaw NAME on`), one per line, on a new branch with the same schedule. With
-    /// `amend`, changes the branch that the previous such request created.
+    /// Changes options, the seed or seeded bugs (`flaw NAME on`), one per line, on a new branch with the same schedule.
+    /// With `amend`, changes the branch that the previous such request created.
     Configure { line: String, amend: bool },
     /// Switches to another branch, at the same position or the nearest one.
     SwitchBranch { branch: u32 },
@@ -68,7 +68,8 @@ pub enum Request {
     Why { request: WhyRequest },
     /// Checks a recorded history against a model. Replies with [`Reply::CheckedRecording`].
     CheckRecording { recording: Recording },
-    /// An encoded [`ComparisonRequest`](crate::comparison::ComparisonRequest). It is opaque so that the small workers need no decoder for it.
+    /// An encoded [`ComparisonRequest`](crate::comparison::ComparisonRequest). It is opaque so that the small workers
+    /// need no decoder for it.
     CompareRuns { request: Vec<u8> },
     /// Reads a generated file of the site, such as the menu or a page of the manual. Replies with [`Reply::File`].
     File { path: String },

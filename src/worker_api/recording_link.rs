@@ -80,7 +80,7 @@ mod tests {
     fn a_recording_round_trips() {
         for bytes in [&b"{:process 0}\n\n{:process 1}\n"[..], b"", &[0x1f, 0x8b, 0, 10, 255]] {
             let fragment = pack(&named(bytes)).expect("it is short");
-            assert!(is_recording_link(&fragment) && share::unpack(&fragment).is_err(), "it is no run");
+            assert!(is_recording_link(&fragment) && share::unpack(&fragment).is_err(), "it is not a link to a run");
             assert_eq!(unpack(&fragment), Ok(named(bytes)));
         }
     }

@@ -7,8 +7,8 @@ const MAX_WHOLE_WORD_LETTERS: usize = 3;
 
 /// Returns the scenarios that contain every word of `query`, best match first and otherwise in menu order.
 ///
-/// Case and punctuation are ignored. A Latin word matches the start of a word, and Chinese matches anywhere. An empty query
-/// returns all scenarios.
+/// Case and punctuation are ignored. A Latin word matches the start of a word, and Chinese matches anywhere. An empty
+/// query returns all scenarios.
 pub fn search<'c>(systems: &'c [SystemInfo], query: &str) -> Vec<(&'c SystemInfo, &'c ScenarioInfo)> {
     let all = systems.iter().flat_map(|system| system.scenarios.iter().map(move |scenario| (system, scenario)));
     let query = normalize(query);
@@ -65,8 +65,8 @@ fn contains(text: &str, phrase: &str) -> bool {
     })
 }
 
-/// Returns the words of `text` in lower case, with one space before, between and after them. Punctuation and a change between
-/// Chinese and Latin both end a word.
+/// Returns the words of `text` in lower case, with one space before, between and after them. Punctuation and a change
+/// between Chinese and Latin both end a word.
 fn normalize(text: &str) -> String {
     let mut words = String::from(" ");
     for char in text.chars().chain([' ']) {

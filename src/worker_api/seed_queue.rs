@@ -1,5 +1,5 @@
-//! Distributes fuzzing seeds to parallel workers. Results are merged in seed order, so the outcome (the smallest failing
-//! seed and the statistics up to it) does not depend on the number or speed of the workers.
+//! Distributes fuzzing seeds to parallel workers. Results are merged in seed order, so the outcome (the smallest
+//! failing seed and the statistics up to it) does not depend on the number or speed of the workers.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -135,7 +135,11 @@ mod tests {
                 for salt in 0..40 {
                     let seeds = simulate_workers(failing, workers, 1 + salt % 7, salt);
                     assert_eq!(seeds.failing_seed(), expected, "{workers} {salt}");
-                    assert_eq!(seeds.stats().runs, expected.unwrap_or(199), "each seed up to the answer counts once");
+                    assert_eq!(
+                        seeds.stats().runs,
+                        expected.unwrap_or(199),
+                        "each seed up to the failing one counts once"
+                    );
                 }
             }
         }

@@ -1,5 +1,5 @@
-//! Links to runs: a script, deflated and base64-encoded in a URL fragment. A link never contains simulator state and never
-//! refers to stored data.
+//! Links to runs: a script, deflated and base64-encoded in a URL fragment. A link never contains simulator state and
+//! never refers to stored data.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

@@ -140,7 +140,8 @@ pub struct Blocker {
 pub struct Counterfactual {
     /// One cause, or several that are decisive only together.
     pub without: Vec<Cause>,
-    /// The whole counterfactual, without a full stop: `If n3 had not been isolated at 4s, n1 would still be the leader`.
+    /// The whole counterfactual, without a full stop:
+    /// `If n3 had not been isolated at 4s, n1 would still be the leader`.
     pub description: Text,
     /// The main clause alone: `n1 would still be the leader`.
     pub outcome: Text,

@@ -1,7 +1,8 @@
-//! Commands: the script lines that act on a run. A click, a typed line and a scenario file all produce the same [`Command`].
+//! Commands: the script lines that act on a run. A click, a typed line and a scenario file all produce the same
+//! [`Command`].
 //!
-//! Commands select nodes and messages by name, never by an internal id. They are total: a command that no longer applies
-//! after an edit stays in the schedule and reports why it had no effect.
+//! Commands select nodes and messages by name, never by an internal id. They are total: a command that no longer
+//! applies after an edit stays in the schedule and reports why it had no effect.
 
 mod format;
 mod parse;
@@ -128,8 +129,8 @@ pub enum Command {
         node: NodeSelector,
         file: Option<String>,
     },
-    /// Crashes or pauses a node just before its `nth` next effect of one kind. `before` is a message's short name, `write`,
-    /// `sync` or `answer`.
+    /// Crashes or pauses a node just before its `nth` next effect of one kind. `before` is a message's short name,
+    /// `write`, `sync` or `answer`.
     SetFailpoint {
         node: NodeSelector,
         pause: bool,
@@ -187,7 +188,8 @@ pub const VERBS: &[(&str, &str)] = &[
 ];
 
 impl Command {
-    /// The name under which the fuzzer counts this command. It is the verb of the first release, because saved tallies use it.
+    /// The name under which the fuzzer counts this command. It is the verb of the first release, because saved
+    /// statistics use it.
     pub fn fault_name(&self) -> String {
         match self {
             Command::HealLink(_) | Command::HealPartition(_) => "mend".to_owned(),

@@ -19,8 +19,8 @@ use crate::run::properties::consistency_property;
 use crate::system::RecordOptions;
 
 impl<P: Describe> Worker<'_, P> {
-    /// Returns the script and the violation's message. The path is retraced over interned states, and replayed in a separate
-    /// world to name the delivered messages.
+    /// Returns the script and the violation's message. The path is retraced over interned states, and replayed in a
+    /// separate world to name the delivered messages.
     pub fn counterexample_script(&mut self, property: usize, violation: ViolationSite) -> (String, String) {
         let property = P::PROPERTIES.get(property);
         let mut path = self.checker.visited.path_to(violation.state);

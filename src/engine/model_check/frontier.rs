@@ -212,8 +212,8 @@ impl Visited {
 
     /// Records a transition from `parent` to a state, and returns where to queue the state if it must be expanded.
     ///
-    /// `is_next_depth` is called only if its result matters. Among equally short paths, the one from the smallest parent key
-    /// wins, regardless of the order of discovery.
+    /// `is_next_depth` is called only if its result matters. Among equally short paths, the one from the smallest
+    /// parent key wins, regardless of the order of discovery.
     pub fn visit(
         &self,
         (key, state): (u64, &State),

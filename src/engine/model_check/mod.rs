@@ -3,8 +3,8 @@
 //! Clocks are stopped, any pending timer may fire, and every random choice returns its lowest value. The shortest
 //! counterexample to each invariant is reported as a playable script.
 //!
-//! Threads share the frontier and the intern tables. Thread timing affects only the ids in those tables. The report depends on
-//! state keys alone, so it is the same for any number of threads.
+//! Threads share the frontier and the intern tables. Thread timing affects only the ids in those tables. The report
+//! depends on state keys alone, so it is the same for any number of threads.
 
 mod tables;
 mod pieces;

@@ -1,5 +1,5 @@
-//! Represents a state as the ids of its interned pieces. A million worlds consist of a few thousand distinct hosts, links and
-//! ghost states, so each piece is stored and hashed only once.
+//! Represents a state as the ids of its interned pieces. A million worlds consist of a few thousand distinct hosts,
+//! links and ghost states, so each piece is stored and hashed only once.
 
 use std::sync::Arc;
 

@@ -3,9 +3,10 @@
 //! A node's step is determined by its host, its outgoing links and the event. It is therefore computed once by
 //! [`World::apply`], and reused in every state with the same three.
 //!
-//! A step is memoized only if no other host changed, no other node's links changed (except that a packet's sender loses that
-//! packet), and no connection was attempted, since an attempt reads the peer's state. Apart from these, a step reads only link
-//! cuts and power losses, which the search never injects. The effect on the ghost state is memoized per ghost state.
+//! A step is memoized only if no other host changed, no other node's links changed (except that a packet's sender loses
+//! that packet), and no connection was attempted, since an attempt reads the peer's state. Apart from these, a step
+//! reads only link cuts and power losses, which the search never injects. The effect on the ghost state is memoized per
+//! ghost state.
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
-//! Concurrent tables for the model checker. Entries never change once inserted, so threads can cache them and do most reads
-//! without a lock.
+//! Concurrent tables for the model checker. Entries never change once inserted, so threads can cache them and do most
+//! reads without a lock.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher, BuildHasherDefault, Hash, Hasher};
@@ -118,13 +118,13 @@ impl<T> AppendOnlyVec<T> {
         let (chunk, offset) = Self::locate(id);
         let size = 1_usize << (FIRST_CHUNK_LOG2 + chunk as u32);
         let chunk = self.chunks[chunk].get_or_init(|| repeat_with(OnceLock::new).take(size).collect());
-        assert!(chunk[offset].set(item).is_ok(), "a number is given once");
+        assert!(chunk[offset].set(item).is_ok(), "each index is assigned once");
         id
     }
 
     pub fn get(&self, id: u32) -> &T {
         let (chunk, offset) = Self::locate(id);
-        self.chunks[chunk].get().and_then(|chunk| chunk[offset].get()).expect("a number that was given")
+        self.chunks[chunk].get().and_then(|chunk| chunk[offset].get()).expect("the index was returned by `push`")
     }
 
     fn locate(id: u32) -> (usize, usize) {

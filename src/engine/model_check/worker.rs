@@ -261,7 +261,7 @@ impl<'a, P: Describe> Worker<'a, P> {
         if let (Action::Queued(QueuedEvent::Arrive(packet_id)), None) = (&action, after) {
             assert!(world.would_ignore(*packet_id), "{action:?}");
         } else if let Some(after) = after {
-            world.apply(action.clone(), &mut ()).expect("a step");
+            world.apply(action.clone(), &mut ()).expect("the transition is enabled");
             assert!(self.pieces.intern_world(&world) == *after, "{action:?}");
         } else {
             assert!(world.apply(action.clone(), &mut ()).is_err(), "{action:?}");

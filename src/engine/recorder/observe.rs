@@ -234,7 +234,8 @@ fn may_change_leader(event: &ErasedEvent) -> bool {
     )
 }
 
-/// Whether an event cannot by itself change a node's visible state. A handler that does change it emits other events too.
+/// Whether an event cannot by itself change a node's visible state. A handler that does change it emits other events
+/// too.
 fn is_traffic(event: &ErasedEvent) -> bool {
     matches!(
         event,

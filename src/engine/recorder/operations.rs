@@ -13,7 +13,8 @@ use worker_api::frame::{OperationFrame, Outcome};
 pub struct OperationLog {
     pending: Vec<OperationFrame>,
     recent: LiteMap<NodeId, VecDeque<OperationFrame>>,
-    /// Outcomes since the last network change, by the server that the client last sent to, or else by the client itself.
+    /// Outcomes since the last network change, by the server that the client last sent to, or else by the client
+    /// itself.
     pub counts: LiteMap<NodeId, OutcomeCounts>,
     sent_to: LiteMap<NodeId, NodeId>,
     /// Outcomes over the whole run.
@@ -65,7 +66,8 @@ impl OperationLog {
         }
     }
 
-    /// A client's latest operation, pending or completed. Among concurrent processes, the one with the latest event wins.
+    /// A client's latest operation, pending or completed. Among concurrent processes, the one with the latest event
+    /// wins.
     pub fn last(&self, client: NodeId) -> Option<&OperationFrame> {
         let pending = self.pending.iter().rev().find(|frame| frame.id.client == client);
         let completed = self.recent.get(&client).and_then(VecDeque::back);

@@ -39,8 +39,8 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             }
             Condition::Leader { node } => self.validate_selector(node).map_err(|error| {
                 // If the word is a milestone, as in `until leader elected`, suggest waiting for that.
-                let meant = self.legacy.milestone(P::MILESTONES, &node.0);
-                let hint = meant.map_or(error.hint, |name| example(&format!("until {name}")));
+                let milestone = self.legacy.milestone(P::MILESTONES, &node.0);
+                let hint = milestone.map_or(error.hint, |name| example(&format!("until {name}")));
                 Diagnostic { hint, ..error }
             }),
             Condition::State { node, .. } | Condition::LastOperation { client: node, .. } => {
@@ -167,7 +167,8 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
 }
 
 impl<P: Describe> Run<P> {
-    /// The milestone that a condition names, and how often it must be reached. `leader elected` parses like `leader n1`.
+    /// The milestone that a condition names, and how often it must be reached. `leader elected` parses like
+    /// `leader n1`.
     fn milestone(&self, condition: &Condition) -> Option<(&'static str, u32)> {
         let find = |name: &str| self.legacy.milestone(P::MILESTONES, name);
         match condition {

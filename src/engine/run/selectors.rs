@@ -101,7 +101,8 @@ impl<P: Describe> Run<P> {
         index.map(|file| file as u8).ok_or_else(|| NoEffect(unknown_name("file", name)))
     }
 
-    /// Parses a command with its quotes removed, or else as written: earlier releases treated quotes as ordinary characters.
+    /// Parses a command with its quotes removed, or else as written: earlier releases treated quotes as ordinary
+    /// characters.
     pub(super) fn parse_input(text: &str) -> Result<P::Input, Text> {
         if !text.contains('"') {
             return P::parse_input(text);

@@ -1,12 +1,86 @@
 //! Examples and property tests of the script parser.
 
 use proptest::prelude::*;
-use proptest::sample::select;
+use proptest::sample::{Index, select};
 use proptest::test_runner::RngSeed;
 
-use super::{Condition, KEYWORDS, Script};
-use crate::command::{Command, VERBS};
+use super::{Condition, Script};
+use crate::command::Command;
 use crate::lexer::Lexer;
+
+/// Every form of every command, in canonical spelling.
+const COMMANDS: &[&str] = &[
+    "crash n2",
+    "crash n2 power",
+    "crash primary torn",
+    "crash n2 before Commit",
+    "crash n2 power before write",
+    "pause n2",
+    "pause n2 before Append",
+    "crash n2 torn before Append #3",
+    "stop n2",
+    "restart n2",
+    "restart n4 --peers n4 n5",
+    "resume n2",
+    "isolate n3",
+    "rejoin n3",
+    "cut n1 n3",
+    "cut n1 -> n3",
+    "heal n1 -> n3",
+    "partition n1 n2 | n3 | c1",
+    "heal n1 n2 | n3 | c1",
+    "heal",
+    "slow n1 n2 20ms",
+    "slow n1 -> n2 1.5s",
+    "lose n1 n2 30%",
+    "duplicate n1 -> n2 100%",
+    "bandwidth n1 n2 5000",
+    "bandwidth n1 -> n2 off",
+    "reset n1 n2",
+    "forget n1 n2",
+    "drop n1 -> n3 Ack",
+    "duplicate n1 -> n3 Ack #2",
+    "hold",
+    "hold n1 -> n3",
+    "release",
+    "release n1 n3",
+    "deliver n1 -> n3 Ack #2",
+    "fire n2 election",
+    "persist n2 log",
+    "clock n2 +500ms",
+    "clock n2 -2s",
+    "clock n2 rate -200ppm",
+    "slow-disk n2 200ms",
+    "disk-error n2",
+    "disk-error n2 off",
+    "wipe n2",
+    "wipe n2 log",
+    "c1 put x 1",
+    "n2 promote",
+    "workload c1 writes every 2s",
+    "workload c1 writes every 2s until 30s",
+    "workload c1 off",
+    "say \"the primary is cut off\"",
+];
+
+const OTHER_LINES: &[&str] = &[
+    "seed 7",
+    "option voters 3",
+    "flaw no_sync on",
+    "run 2s",
+    "at 2.5s #3",
+    "settle within 5s",
+    "show notes times",
+    "until leader n1 within 5s",
+    "until elected x2",
+    "expect c1 ok 1",
+    "expect n1 is not leader",
+    "expect n2 has applied 8",
+    "expect one_leader holds",
+    "expect lost 0",
+    "playhead 1s",
+    "digest 0f0f",
+];
 
 fn assert_round_trip(line: &str) -> Command {
     let command = Command::parse(&mut Lexer::new(line)).unwrap_or_else(|error| panic!("{line}: {error:?}"));
@@ -16,59 +90,7 @@ fn assert_round_trip(line: &str) -> Command {
 
 #[test]
 fn commands_round_trip() {
-    for line in [
-        "crash n2",
-        "crash n2 power",
-        "crash primary torn",
-        "crash n2 before Commit",
-        "crash n2 power before write",
-        "pause n2",
-        "pause n2 before Append",
-        "crash n2 torn before Append #3",
-        "stop n2",
-        "restart n2",
-        "restart n4 --peers n4 n5",
-        "resume n2",
-        "isolate n3",
-        "rejoin n3",
-        "cut n1 n3",
-        "cut n1 -> n3",
-        "heal n1 -> n3",
-        "partition n1 n2 | n3 | c1",
-        "heal n1 n2 | n3 | c1",
-        "heal",
-        "slow n1 n2 20ms",
-        "slow n1 -> n2 1.5s",
-        "lose n1 n2 30%",
-        "duplicate n1 -> n2 100%",
-        "bandwidth n1 n2 5000",
-        "bandwidth n1 -> n2 off",
-        "reset n1 n2",
-        "forget n1 n2",
-        "drop n1 -> n3 Ack",
-        "duplicate n1 -> n3 Ack #2",
-        "hold",
-        "hold n1 -> n3",
-        "release",
-        "release n1 n3",
-        "deliver n1 -> n3 Ack #2",
-        "fire n2 election",
-        "persist n2 log",
-        "clock n2 +500ms",
-        "clock n2 -2s",
-        "clock n2 rate -200ppm",
-        "slow-disk n2 200ms",
-        "disk-error n2",
-        "disk-error n2 off",
-        "wipe n2",
-        "wipe n2 log",
-        "c1 put x 1",
-        "n2 promote",
-        "workload c1 writes every 2s",
-        "workload c1 writes every 2s until 30s",
-        "workload c1 off",
-        "say \"the primary is cut off\"",
-    ] {
+    for line in COMMANDS {
         assert_round_trip(line);
     }
 }
@@ -133,13 +155,20 @@ fn a_script_keeps_its_source_and_its_transcript() {
     assert_eq!(format!("{}---\n{}", script.source, script.transcript), text);
 }
 
-/// A verb or keyword followed by plausible arguments, so that a fair share of the lines is valid.
+/// A valid line with up to two words replaced, so that both valid and nearly valid lines are common.
 fn line() -> impl Strategy<Value = String> {
-    const ARGUMENTS: &str = "n1 n2 c1 n1 n2 leader all -> | 20ms 1.5s +1s -2s 30% 7 #2 x3 off every until within before \
-                             power rate -200ppm is has not holds ok Ack \"a\" \" é 中 99999999999999999999s";
-    let verbs: Vec<&str> = VERBS.iter().map(|(verb, _)| *verb).chain(KEYWORDS.iter().copied()).chain(["c1"]).collect();
-    let arguments = prop::collection::vec(select(ARGUMENTS.split(' ').collect::<Vec<_>>()), 0..4);
-    (select(verbs), arguments).prop_map(|(verb, arguments)| format!("{verb} {}", arguments.join(" ")))
+    const WORDS: &str = "n1 c1 leader all -> | 20ms 1.5s +1s -2s 30% 7 #2 x3 off every until within before power rate \
+                         -200ppm is has not holds ok Ack \"a\" \" é 中 99999999999999999999s";
+    let replacement = (any::<Index>(), select(WORDS.split(' ').chain([""]).collect::<Vec<_>>()));
+    (select([COMMANDS, OTHER_LINES].concat()), prop::collection::vec(replacement, 0..3)).prop_map(
+        |(line, replacements)| {
+            let mut words: Vec<&str> = line.split(' ').collect();
+            for (index, word) in replacements {
+                *index.get_mut(&mut words) = word;
+            }
+            words.join(" ")
+        },
+    )
 }
 
 fn lines() -> impl Strategy<Value = Vec<String>> {

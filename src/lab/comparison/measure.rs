@@ -136,10 +136,10 @@ fn check_linearizability(
         should_continue,
     );
     let Ok(report) = report else { return Default::default() };
-    let illegal = report.violation.as_ref();
-    let at = illegal.and_then(|illegal| times.get(illegal.prefix.saturating_sub(1) as usize)).copied();
+    let violation = report.violation.as_ref();
+    let at = violation.and_then(|violation| times.get(violation.prefix.saturating_sub(1) as usize)).copied();
     let failing_operation =
-        illegal.map(|illegal| describe_operation(&history.operations[illegal.operation as usize], &name));
+        violation.map(|violation| describe_operation(&history.operations[violation.operation as usize], &name));
     (LinearizabilityResult { verdict: report.verdict, failing_operation }, at.unwrap_or(Position::at(HEAL_AT)))
 }
 

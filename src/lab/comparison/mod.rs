@@ -1,8 +1,8 @@
 //! Comparisons of runs.
 //!
-//! Two runs are compared by their summaries and by their first divergence. For two branches of a session, that is the first
-//! trace entry that differs. For any two scripts ([`diff_runs`]), it is the first difference that a client can see.
-//! [`measure_store`] runs the same partition experiment on every store.
+//! Two runs are compared by their summaries and by their first divergence. For two branches of a session, that is the
+//! first trace entry that differs. For any two scripts ([`diff_runs`]), it is the first difference that a client can
+//! see. [`measure_store`] runs the same partition experiment on every store.
 
 mod branches;
 mod diff;

@@ -1,5 +1,5 @@
-//! Generates the script of the partition experiment: five servers split 3/2 with the leader in the minority, and two clients on
-//! each side that keep sending requests.
+//! Generates the script of the partition experiment: five servers split 3/2 with the leader in the minority, and two
+//! clients on each side that keep sending requests.
 
 use std::fmt::Write as _;
 
@@ -8,7 +8,8 @@ use engine::Engine;
 use engine::system::{self, RecordOptions, Settings, System};
 use worker_api::Diagnostic;
 
-/// By then even servers with a 10 s election timeout have a leader. The first write connects a client; the next is timed.
+/// By then even servers with a 10 s election timeout have a leader. The first write connects a client; the next is
+/// timed.
 const CONNECT_AT_MS: u64 = 11_000;
 pub const LATENCY_PROBE_AT_MS: u64 = 12_000;
 /// Not a round time, so that it does not coincide with the servers' periodic tasks.

@@ -55,7 +55,8 @@ fn sides(engine: &dyn Engine, frame: &Frame) -> Option<Vec<SideSummary>> {
     (sides.len() > 1).then(|| summaries.collect())
 }
 
-/// The sides of the last healed partition. Counts reset on a network change, so this replays to just before each fault's end.
+/// The sides of the last healed partition. Counts reset on a network change, so this replays to just before each
+/// fault's end.
 fn healed_sides(run: &RunInputs, engine: &dyn Engine) -> Option<Vec<SideSummary>> {
     let mut ends: Vec<Time> = engine.timeline_data().faults.iter().filter_map(|fault| fault.to).collect();
     ends.sort_unstable();

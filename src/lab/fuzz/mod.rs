@@ -1,7 +1,9 @@
-//! The fuzzer: swarm testing as in Groce et al., "Swarm Testing" (ISSTA 2012), and as used by FoundationDB and TigerBeetle.
+//! The fuzzer: swarm testing as in Groce et al., "Swarm Testing" (ISSTA 2012), and as used by FoundationDB and
+//! TigerBeetle.
 //!
-//! A seed determines a whole run, on every machine. From it the fuzzer samples the enabled fault kinds, the cluster size, the
-//! options, the workload and the latencies, and writes a [`Plan`] before the run starts. A run has three phases:
+//! A seed determines a whole run, on every machine. From it the fuzzer samples the enabled fault kinds, the cluster
+//! size, the options, the workload and the latencies, and writes a [`Plan`] before the run starts. A run has three
+//! phases:
 //!
 //! 1. Faults and requests, during which no invariant may be violated.
 //! 2. Healing, in which all faults end and all nodes restart.
@@ -9,8 +11,8 @@
 //!
 //! The fuzzer knows no protocol: it reads options, workloads, messages and operator commands from the [`System`].
 //!
-//! A run is *meaningful* if it has a successful operation, then a fault, then a successful operation after healing. For a
-//! system without workloads, a fault is enough.
+//! A run is *meaningful* if it has a successful operation, then a fault, then a successful operation after healing. For
+//! a system without workloads, a fault is enough.
 
 mod nemesis;
 mod options;

@@ -34,8 +34,8 @@ const FAULT_KINDS: &[(u64, FaultSampler)] = &[
     (4, operator_command),
 ];
 
-/// The kinds of fault that the fuzzer injects into a system, with their weights. A seed enables them by position, so the optional
-/// ones come last.
+/// The kinds of fault that the fuzzer injects into a system, with their weights. A seed enables them by position, so
+/// the optional ones come last.
 pub fn fault_kinds(system: &dyn System) -> Vec<(u64, FaultSampler)> {
     let mut kinds = FAULT_KINDS.to_vec();
     if system.fuzzes_stop() {
@@ -127,8 +127,8 @@ fn crash_all(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
     sequence
 }
 
-/// Restarts the servers one by one, as in an upgrade, usually with overlapping downtimes. A restarted server, or the leader
-/// that it catches up from, may crash again during the catch-up.
+/// Restarts the servers one by one, as in an upgrade, usually with overlapping downtimes. A restarted server, or the
+/// leader that it catches up from, may crash again during the catch-up.
 fn rolling_restart(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
     let kind = sample_crash_kind(rng);
     let downtime = rng.span(Span::millis(100), Span::seconds(8));

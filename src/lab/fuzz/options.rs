@@ -14,14 +14,16 @@ const NETWORK_VALUES: &[(&str, &[&str])] = &[
     ("bandwidth", &["125000000", "125000000", "125000000", "20000"]),
 ];
 
-/// An option with at most this maximum, or with a default of 0, is a count (usually of nodes) and may exceed its default by two.
-/// A larger one is a size or a limit, and is sampled log-uniformly up to its default.
+/// An option with at most this maximum, or with a default of 0, is a count (usually of nodes) and may exceed its
+/// default by two. A larger one is a size or a limit, and is sampled log-uniformly up to its default.
 const MAX_COUNT: u64 = 16;
 
-/// All timeouts of a run are divided by the same one of these, which keeps their order. Some are also scaled individually.
+/// All timeouts of a run are divided by the same one of these, which keeps their order. Some are also scaled
+/// individually.
 const TIMEOUT_DIVISORS: &[u64] = &[1, 1, 2, 4];
 
-/// The share of runs in which all sizes and limits are near their minimum, to reach bugs that need several limits at once.
+/// The share of runs in which all sizes and limits are near their minimum, to reach bugs that need several limits at
+/// once.
 const TIGHT_LIMITS_PERCENT: u64 = 25;
 
 /// How often to resample settings that are not fuzzable or that the product rejects.

@@ -94,8 +94,8 @@ impl OpenRun {
         Ok(())
     }
 
-    /// Re-runs the schedule with other settings on a new branch. With `amend`, reuses the branch of the previous change if its
-    /// schedule is still unedited.
+    /// Re-runs the schedule with other settings on a new branch. With `amend`, reuses the branch of the previous change
+    /// if its schedule is still unedited.
     pub(super) fn configure(&mut self, lines: &str, amend: bool) -> Result<(), Diagnostic> {
         let mut settings = self.branch().settings.clone();
         for line in lines.lines() {

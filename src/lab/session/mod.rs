@@ -31,6 +31,7 @@ const SEEK_BUDGET: u64 = 200_000;
 const NEW_BRANCH_NOTICE: &str = "Opened as a new branch; the previous one is kept";
 const BEFORE_VIOLATION_NOTICE: &str = "Paused just before the violation: play or step to see it";
 
+/// The state of one page's interactive run. [`Session::handle`] answers its requests.
 pub struct Session {
     systems: Systems,
     open: Option<OpenRun>,
@@ -44,7 +45,6 @@ struct OpenRun {
     scenario: String,
     branches: Vec<Branch>,
     current: u32,
-    /// The branch, schedule and position before each edit.
     undo: Vec<UndoEntry>,
     timeline: Timeline,
     pace: Option<Pace>,
@@ -54,6 +54,7 @@ struct OpenRun {
     /// Increases whenever the run is rewritten. The previous revision is the same up to `unchanged_until`.
     revision: u32,
     unchanged_until: Position,
+    /// The trace reader and the seed sampler of the previous request, each with the revision that it belongs to.
     reader: Option<(u32, TraceReader)>,
     sampler: Option<(u32, Time, SeedSampler)>,
     /// An unfinished `RunUntil`.

@@ -78,7 +78,7 @@ impl Observation {
 
     /// For a sentence from the engine, which has no conditional form.
     fn quoting(key: impl Into<String>, description: Text) -> Observation {
-        let conditional = text!("the result would be: {says}", says = description.lowercased());
+        let conditional = text!("the result would be: {description}", description = description.lowercased());
         Observation::new(key, description, conditional)
     }
 
@@ -153,7 +153,7 @@ fn observe_node(engine: &dyn Engine, id: NodeId) -> Observation {
     }
     let wait = frame.waits.iter().find(|wait| wait.waiter.node == Some(id)).filter(|_| node.kind == NodeKind::Client);
     if let Some(wait) = wait {
-        let conditional = text!("{name} would be waiting for {what}", what = wait.description);
+        let conditional = text!("{name} would be waiting for {missing}", missing = wait.description);
         return Observation::new(&*wait.description, waiting_for(name, &wait.description), conditional);
     }
     let state = &node.view.label;

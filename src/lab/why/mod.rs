@@ -1,6 +1,8 @@
-//! "Why?": explains a fact by re-running without each candidate cause. A cause is decisive if its removal changes the fact.
+//! "Why?": explains a fact by re-running without each candidate cause. A cause is decisive if its removal changes the
+//! fact.
 //!
-//! All re-runs use the same seed, so they differ only in the removed causes. The result is a test on that seed, not a proof.
+//! All re-runs use the same seed, so they differ only in the removed causes. The result is a test on that seed, not a
+//! proof.
 
 mod counterfactual;
 mod fact;
@@ -38,7 +40,8 @@ const MIN_NOTABLE_WAIT: Span = Span::seconds(1);
 /// The limit on the causes named in the summary.
 const MAX_NAMED_CAUSES: usize = 2;
 
-/// Explains a fact about a run at `at`, or at its end. `on_progress` receives each partial result, and returns false to stop.
+/// Explains a fact about a run at `at`, or at its end. `on_progress` receives each partial result, and returns false to
+/// stop.
 ///
 /// # Errors
 /// The operation, property or event in the question does not exist.
@@ -261,9 +264,9 @@ impl Analysis {
                 (Some(node), []) => waiting_for(&engine.node_name(node), &wait.description),
                 (Some(node), from) => {
                     text!(
-                        "{who} is waiting for {what} from {from}",
-                        who = engine.node_name(node),
-                        what = wait.description,
+                        "{waiter} is waiting for {missing} from {from}",
+                        waiter = engine.node_name(node),
+                        missing = wait.description,
                         from = Text::list(from.iter().cloned())
                     )
                 }

@@ -1,4 +1,5 @@
-//! The narrative of an explanation: the decisive commands, and the protocol's notes on the causal path from them to the fact.
+//! The narrative of an explanation: the decisive commands, and the protocol's notes on the causal path from them to the
+//! fact.
 
 use std::collections::BTreeSet;
 
