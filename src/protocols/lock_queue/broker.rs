@@ -192,7 +192,7 @@ impl Broker {
 
     /// A process that exits closes its connections, which the broker notices at once. It detects any other failure
     /// only by missed heartbeats, since TCP itself would take about 15 minutes.
-    fn on_lost(&mut self, peer: NodeId, why: DisconnectReason, ctx: &mut Ctx<'_>) {
+    fn on_lost(&mut self, peer: NodeId, reason: DisconnectReason, ctx: &mut Ctx<'_>) {
         let Some(Consumer { last_heard, unacked: unacked_count, .. }) =
             self.consumer.take_if(|consumer| consumer.node == peer)
         else {
@@ -201,7 +201,7 @@ impl Broker {
         self.cancel_consumer_timers(ctx);
         let count = unacked_count.len() as u64;
         let unacked_count = unacked_count.into_iter().map(|(number, _)| number).collect();
-        if why == DisconnectReason::Closed {
+        if reason == DisconnectReason::Closed {
             ctx.note(
                 "{0} lost its consumer {1} (unacknowledged messages: {2})",
                 [ctx.me().into(), peer.into(), count.into()],
@@ -212,7 +212,7 @@ impl Broker {
             return;
         }
         let half_open = HalfOpenConnection { expires_at: last_heard + self.limits.heartbeat, unacked: unacked_count };
-        if why == DisconnectReason::Reset {
+        if reason == DisconnectReason::Reset {
             self.reset_connection = Some(half_open);
         } else {
             self.add_half_open(half_open, ctx);

@@ -441,10 +441,10 @@ impl Client {
     }
 
     /// Enters `Releasing` or `Cancelling` and sends the corresponding command.
-    fn enter_final_state(&mut self, resource: &Word, stage: AcquisitionState, ctx: &mut Ctx<'_>) {
+    fn enter_final_state(&mut self, resource: &Word, state: AcquisitionState, ctx: &mut Ctx<'_>) {
         self.cancel_timers(resource, ctx);
         if let Some(acquisition) = self.acquisitions.get_mut(resource) {
-            acquisition.state = stage;
+            acquisition.state = state;
             acquisition.is_publish_confirmed = false;
         }
         self.send_command(resource, ctx);

@@ -1,7 +1,6 @@
 //! Options, seeded bugs and milestones.
 
 use machines::lock_table::Rules;
-use sim::concat;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
 use super::delivery::{self, BrokerLimits};
@@ -70,7 +69,7 @@ pub const LOCK_OPTIONS: &[OptionSpec] = &[
     },
 ];
 
-pub const OPTIONS: [OptionSpec; LOCK_OPTIONS.len() + delivery::OPTIONS.len()] = concat(LOCK_OPTIONS, delivery::OPTIONS);
+pub const OPTIONS: &[OptionSpec] = sim::concat_slices![LOCK_OPTIONS, delivery::OPTIONS];
 
 pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {

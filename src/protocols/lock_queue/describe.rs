@@ -8,8 +8,9 @@ pub mod messages;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, FailpointPreset, Guarantee, LegendLine,
-    MessageView, Metric, NodeAction, NodeView, Requirement, TrackValue, WaitsFor, deadlines, scenario,
+    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, FailpointPreset,
+    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView,
+    Panels, Requirement, TrackValue, Translation, WaitsFor, deadlines, scenarios,
 };
 use sim::{NodeId, World};
 use text::Text;
@@ -42,47 +43,98 @@ pub fn checker_op(operation: &Operation, response: Option<&Response>) -> Option<
     Some(CheckerOp { function, value })
 }
 
-impl Describe for LockQueue {
-    const TTL_OPTION: &'static str = "lease";
+impl ClusterView for LockQueue {
     const ROLES: &'static [&'static str] = &["broker", "server", "holder", "believer", "waiter", "client", "resource"];
-    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
-    const SCENARIOS: &'static [(&'static str, &'static str)] = &[
-        ("four_steps", scenario!("scenarios/four_steps.txt")),
-        ("contention", scenario!("scenarios/contention.txt")),
-        ("waiter_times_out", scenario!("scenarios/waiter_times_out.txt")),
-        ("holder_crashes", scenario!("scenarios/holder_crashes.txt")),
-        ("paused_holder", scenario!("scenarios/paused_holder.txt")),
-        ("paused_holder_no_fencing", scenario!("scenarios/paused_holder_no_fencing.txt")),
-        ("lease_ignored", scenario!("scenarios/lease_ignored.txt")),
-        ("lease_ignored_no_fencing", scenario!("scenarios/lease_ignored_no_fencing.txt")),
-        ("two_believe", scenario!("scenarios/two_believe.txt")),
-        ("late_release", scenario!("scenarios/late_release.txt")),
-        ("late_release_unchecked", scenario!("scenarios/late_release_unchecked.txt")),
-        ("lost_grant", scenario!("scenarios/lost_grant.txt")),
-        ("dead_head_blocks_all", scenario!("scenarios/dead_head_blocks_all.txt")),
-        ("duplicated_request", scenario!("scenarios/duplicated_request.txt")),
-        ("request_queued_twice", scenario!("scenarios/request_queued_twice.txt")),
-        ("timed_out_is_granted", scenario!("scenarios/timed_out_is_granted.txt")),
-        ("server_restarts", scenario!("scenarios/server_restarts.txt")),
-        ("volatile_tokens", scenario!("scenarios/volatile_tokens.txt")),
-        ("cut_from_the_server", scenario!("scenarios/cut_from_the_server.txt")),
-        ("broker_crashes", scenario!("scenarios/broker_crashes.txt")),
-        ("broker_redelivers", scenario!("scenarios/broker_redelivers.txt")),
-        ("consumer_dies_in_silence", scenario!("scenarios/consumer_dies_in_silence.txt")),
-        ("acknowledgement_times_out", scenario!("scenarios/acknowledgement_times_out.txt")),
-        ("message_kills_its_consumer", scenario!("scenarios/message_kills_its_consumer.txt")),
-        ("order_is_confirmed", scenario!("scenarios/order_is_confirmed.txt")),
-        ("redelivery_is_the_lock", scenario!("scenarios/redelivery_is_the_lock.txt")),
-        ("clock_stepped", scenario!("scenarios/clock_stepped.txt")),
-        ("wall_clock_stepped", scenario!("scenarios/wall_clock_stepped.txt")),
-        ("ten_drain", scenario!("scenarios/ten_drain.txt")),
-        ("all_are_woken", scenario!("scenarios/all_are_woken.txt")),
-        ("deadlock", scenario!("scenarios/deadlock.txt")),
-        ("crashes_and_pauses", scenario!("scenarios/crashes_and_pauses.txt")),
-    ];
 
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
+        nodes::view(world, id)
+    }
+
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
+        messages::message_view(body)
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        messages::legend()
+    }
+
+    /// The lock server counts as the leader while it is connected to the broker.
+    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        let id = world.config().server();
+        match world.node(id) {
+            Some(Node::Server(server)) if server.is_consuming => Some((id, None)),
+            _ => None,
+        }
+    }
+}
+
+impl Panels for LockQueue {
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        ownership::tracks(world)
+    }
+
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
+        ownership::metrics(world)
+    }
+
+    fn response_text(response: &Response) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for LockQueue {
+    const TTL_OPTION: &'static str = "lease";
+
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        common::waits(world)
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        let is_met = Self::leader(world).is_some();
+        vec![Requirement::one_of("lock server", [world.config().server()], is_met)]
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, common::timer_purpose)
+    }
+}
+
+impl Controls for LockQueue {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "four_steps",
+        "contention",
+        "waiter_times_out",
+        "holder_crashes",
+        "paused_holder",
+        "paused_holder_no_fencing",
+        "lease_ignored",
+        "lease_ignored_no_fencing",
+        "two_believe",
+        "late_release",
+        "late_release_unchecked",
+        "lost_grant",
+        "dead_head_blocks_all",
+        "duplicated_request",
+        "request_queued_twice",
+        "timed_out_is_granted",
+        "server_restarts",
+        "volatile_tokens",
+        "cut_from_the_server",
+        "broker_crashes",
+        "broker_redelivers",
+        "consumer_dies_in_silence",
+        "acknowledgement_times_out",
+        "message_kills_its_consumer",
+        "order_is_confirmed",
+        "redelivery_is_the_lock",
+        "clock_stepped",
+        "wall_clock_stepped",
+        "ten_drain",
+        "all_are_woken",
+        "deadlock",
+        "crashes_and_pauses"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("lease", "How long a lock stays held without renewal; it starts when the client acknowledges the offer"),
         (
@@ -105,52 +157,27 @@ impl Describe for LockQueue {
         ("deduplication", "The server remembers each request until its client confirms the final response"),
         ("deadlock", "Clients wait for each other's locks in a cycle"),
     ];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
 
-    fn response_text(response: &Response) -> Text {
-        response.text()
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        common::node_actions(world, id)
     }
 
-    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::view(world, id)
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
+        common::failpoints(world, id)
     }
+}
 
-    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        messages::message_view(body)
-    }
+impl Translation for LockQueue {
+    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+}
 
-    fn legend() -> Vec<LegendLine> {
-        messages::legend()
-    }
+impl FuzzHints for LockQueue {}
 
-    /// The lock server counts as the leader while it is connected to the broker.
-    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        let id = world.config().server();
-        match world.node(id) {
-            Some(Node::Server(server)) if server.is_consuming => Some((id, None)),
-            _ => None,
-        }
-    }
+impl ModelCheckHints for LockQueue {}
 
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        let is_met = Self::leader(world).is_some();
-        vec![Requirement::one_of("lock server", [world.config().server()], is_met)]
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, common::timer_purpose)
-    }
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        common::waits(world)
-    }
-
-    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        ownership::tracks(world)
-    }
-
-    fn metrics(world: &World<Self>) -> Vec<Metric> {
-        ownership::metrics(world)
-    }
+impl HistoryChecking for LockQueue {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::FencedLock);
 
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(guarantee())
@@ -158,13 +185,5 @@ impl Describe for LockQueue {
 
     fn checker_op(operation: &Operation, response: Option<&Response>) -> Option<CheckerOp> {
         checker_op(operation, response)
-    }
-
-    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
-        common::failpoints(world, id)
-    }
-
-    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        common::node_actions(world, id)
     }
 }

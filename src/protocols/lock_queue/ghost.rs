@@ -16,7 +16,8 @@ use super::LockQueue;
 pub struct RecoveredLock {
     pub resource: Word,
     pub grant: Option<(RequestId, u64)>,
-    pub line: Vec<RequestId>,
+    #[inspect(name = "line")]
+    pub waiters: Vec<RequestId>,
 }
 
 /// Events that nodes report to the ghost state. The server reports a change only once it is durable and visible.
@@ -171,18 +172,18 @@ impl Ghost {
     }
 
     fn dequeue(&mut self, request: RequestId) {
-        for (_, line) in self.wait_queues.iter_mut() {
-            if let Some(index) = line.iter().position(|other| *other == request) {
-                line.remove(index);
+        for (_, waiters) in self.wait_queues.iter_mut() {
+            if let Some(index) = waiters.iter().position(|other| *other == request) {
+                waiters.remove(index);
             }
         }
     }
 
     fn on_recovered(&mut self, locks: &[RecoveredLock]) {
-        for RecoveredLock { resource, grant, line } in locks {
-            self.wait_queues.insert(resource.clone(), line.iter().copied().collect());
+        for RecoveredLock { resource, grant, waiters } in locks {
+            self.wait_queues.insert(resource.clone(), waiters.iter().copied().collect());
             self.active_grants.remove(resource);
-            for request in line {
+            for request in waiters {
                 self.requests(*request).was_queued = true;
             }
             if let Some((request, token)) = *grant {

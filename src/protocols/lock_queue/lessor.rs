@@ -55,7 +55,7 @@ impl Lessor {
         let recovered = |(resource, lock): (&Word, &Lock)| RecoveredLock {
             resource: resource.clone(),
             grant: lock.grant.map(|grant| (grant.request, grant.token)),
-            line: lock.queue.iter().map(|waiter| waiter.request).collect(),
+            waiters: lock.queue.iter().map(|waiter| waiter.request).collect(),
         };
         ctx.output(Output::Recovered { locks: table.locks().map(recovered).collect() });
         if table.locks().any(|(_, lock)| lock.grant.is_some() || !lock.queue.is_empty()) {

@@ -1,9 +1,9 @@
 //! A distributed lock with leases and fencing tokens, served by one lock server behind a message broker.
 //! `docs/systems/lock_queue.md` lists the simplifications and common misconceptions.
 //!
-//! [`LockQueue`] implements the protocol. A [`Node`] is a client, the broker, the lock server, or a resource that clients
-//! write to while they hold its lock. The server combines a [lock table](machines::lock_table) with a [`Lessor`].
-//! `lock_service` reuses everything but the broker and the server, through [`leased::LeasedLocks`].
+//! [`LockQueue`] implements the protocol. A [`Node`] is a client, the broker, the lock server, or a resource that
+//! clients write to while they hold its lock. The server combines a [lock table](machines::lock_table) with a
+//! [`Lessor`]. `lock_service` reuses everything but the broker and the server, through [`leased::LeasedLocks`].
 //!
 //! # Protocol
 //! 1. **Request.** A client publishes `ACQUIRE` with the resource, a wait timeout, a lease duration and a request id.
@@ -18,12 +18,13 @@
 //! # Invariants
 //! A lock over a network cannot provide mutual exclusion by itself. A client times its lease on its *own* clock, from
 //! when it *sent* the message that started the lease, minus a safety margin. But a process that is paused between that
-//! check and its write writes late regardless of any clock. Two clients may therefore both believe that they hold a lock.
+//! check and its write writes late regardless of any clock. Two clients may therefore both believe that they hold a
+//! lock.
 //!
 //! Safety comes from three invariants together: the table has at most one grant per resource, tokens only increase, and
 //! the resource rejects a token lower than the highest that it has accepted. These are Chubby's sequencers (Burrows,
-//! *The Chubby lock service for loosely-coupled distributed systems*, OSDI 2006, section 2.4). [`shared_properties`] has
-//! the full list, and `properties` adds the one specific to this protocol.
+//! *The Chubby lock service for loosely-coupled distributed systems*, OSDI 2006, section 2.4). [`shared_properties`]
+//! has the full list, and `properties` adds the one specific to this protocol.
 //!
 //! # Crash recovery
 //! The broker's queue, the lock table and each resource's highest token are durable before any message depends on them.
@@ -33,9 +34,9 @@
 //! # The broker
 //! The broker follows RabbitMQ, with its limits and defaults ([`delivery`]). When the server's process exits, its host
 //! closes the connection, and unacknowledged messages go to the next consumer. After a power loss or a link failure the
-//! broker notices only after the `heartbeat` timeout of one minute. Meanwhile the server may reconnect and receive newer
-//! commands first. A live consumer that does not acknowledge is disconnected after `consumer_timeout`, and a message
-//! that exceeds `delivery_limit` is dropped. None of this loses a lock, because clients retry.
+//! broker notices only after the `heartbeat` timeout of one minute. Meanwhile the server may reconnect and receive
+//! newer commands first. A live consumer that does not acknowledge is disconnected after `consumer_timeout`, and a
+//! message that exceeds `delivery_limit` is dropped. None of this loses a lock, because clients retry.
 //!
 //! # Thundering herd
 //! `notify = next` grants a freed lock to the first waiter, which takes a constant number of messages per handover plus
@@ -65,8 +66,6 @@ mod server;
 mod deadlines;
 #[cfg(test)]
 mod tests;
-/// Random client commands and a liveness check, for the tests of any system with these clients.
-pub mod trial;
 
 use machines::key_value::Word;
 use machines::lock_table::RequestId;
@@ -200,21 +199,10 @@ impl Protocol for LockQueue {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        &config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn configure(settings: &Settings) -> Config {
         Config { delivery: BrokerLimits::new(settings), ..Config::new(settings) }
@@ -233,8 +221,8 @@ impl Protocol for LockQueue {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
-        Node::boot(setup.role, *setup.config, stable, ctx)
+    fn boot(info: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(info.role, *info.config, stable, ctx)
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {

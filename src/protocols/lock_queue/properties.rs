@@ -1,6 +1,6 @@
 //! The properties of this protocol: the shared lock properties, and that offers time out.
 
-use sim::{Expectation, NodeId, Property, PropertyResult, Span, World};
+use sim::{NodeId, Property, PropertyResult, Span, World};
 use text::{Text, text};
 
 use super::leased::find_timer;
@@ -8,12 +8,11 @@ use super::node::Node;
 use super::shared_properties;
 use super::{LockQueue, Timer};
 
-pub const PROPERTIES: &[Property<LockQueue>] = &shared_properties::all_with(Property {
-    name: "offers_are_passed_on",
-    description: "An unacknowledged offer goes to the next waiter after the grant timeout",
-    expectation: Expectation::Always,
-    check: offers_are_passed_on,
-});
+pub const PROPERTIES: &[Property<LockQueue>] = &shared_properties::all_with(Property::always(
+    "offers_are_passed_on",
+    "An unacknowledged offer goes to the next waiter after the grant timeout",
+    offers_are_passed_on,
+));
 
 /// The tolerance on the grant timeout, for rounding in clock conversions.
 const CLOCK_ROUNDING: Span = Span::millis(1);

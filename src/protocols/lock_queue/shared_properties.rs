@@ -1,6 +1,6 @@
 //! The properties shared by all systems with leased locks. They are checked on the ghost state and on the clients.
 
-use sim::{Expectation, NodeId, NodeKind, Property, PropertyResult, World};
+use sim::{NodeId, NodeKind, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::client::AcquisitionState;
@@ -18,14 +18,14 @@ struct GhostInvariant {
 
 impl GhostInvariant {
     const fn property<S: LeasedLocks>(&self, check: fn(&World<S>) -> PropertyResult) -> Property<S> {
-        Property { name: self.name, description: self.description, expectation: Expectation::Always, check }
+        Property::always(self.name, self.description, check)
     }
 
     fn check<S: LeasedLocks>(&self, world: &World<S>) -> PropertyResult {
         let ghost = S::lock_ghost(world.ghost());
         match (self.violation)(ghost) {
-            Some(description) => PropertyResult::Violated {
-                message: description.clone(),
+            Some(message) => PropertyResult::Violated {
+                message: message.clone(),
                 nodes: world.roster().of_kind(NodeKind::Server).collect(),
             },
             None if (self.exercised)(ghost) == 0 => PropertyResult::Vacuous,
@@ -37,12 +37,11 @@ impl GhostInvariant {
 /// Returns the shared properties, followed by one that is specific to the system.
 pub const fn all_with<S: LeasedLocks>(extra: Property<S>) -> [Property<S>; 12] {
     [
-        Property {
-            name: "accepted_tokens_never_decrease",
-            description: "Fencing: a resource never accepts a write with a lower token than one it has already accepted",
-            expectation: Expectation::Always,
-            check: accepted_tokens_never_decrease,
-        },
+        Property::always(
+            "accepted_tokens_never_decrease",
+            "Fencing: a resource never accepts a write with a lower token than one it has already accepted",
+            accepted_tokens_never_decrease,
+        ),
         ONE_GRANT.property(|world| ONE_GRANT.check(world)),
         TOKENS_GROW.property(|world| TOKENS_GROW.check(world)),
         STALE_RELEASES.property(|world| STALE_RELEASES.check(world)),
@@ -52,24 +51,21 @@ pub const fn all_with<S: LeasedLocks>(extra: Property<S>) -> [Property<S>; 12] {
         // Clocks are meaningless while timers are fired manually or by the model checker.
         NO_EARLY_EXPIRY
             .property(|world| if world.is_held() { PropertyResult::Vacuous } else { NO_EARLY_EXPIRY.check(world) }),
-        Property {
-            name: "nobody_writes_past_its_lease",
-            description: "A client writes only while its lease is valid on its own clock",
-            expectation: Expectation::Always,
-            check: no_write_after_lease_expiry,
-        },
-        Property {
-            name: "two_may_believe",
-            description: "Two clients believe they hold the same lock at once; this is expected, and safe if fencing tokens are checked",
-            expectation: Expectation::Sometimes,
-            check: two_clients_believe_they_hold_a_lock,
-        },
-        Property {
-            name: "every_waiter_is_served",
-            description: "After faults heal, no client waits for a free lock",
-            expectation: Expectation::Eventually,
-            check: every_waiter_is_served,
-        },
+        Property::always(
+            "nobody_writes_past_its_lease",
+            "A client writes only while its lease is valid on its own clock",
+            no_write_after_lease_expiry,
+        ),
+        Property::sometimes(
+            "two_may_believe",
+            "Two clients believe they hold the same lock at once; this is expected, and safe if fencing tokens are checked",
+            two_clients_believe_they_hold_a_lock,
+        ),
+        Property::eventually(
+            "every_waiter_is_served",
+            "After faults heal, no client waits for a free lock",
+            every_waiter_is_served,
+        ),
         extra,
     ]
 }

@@ -5,9 +5,9 @@ mod ownership;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, Fill, Guarantee, LegendLine, MessageView,
-    Metric, NodeAction, NodeView, Party, Row, Shape, ThreadView, TimerPurpose, TrackValue, WaitsFor, deadlines,
-    scenario,
+    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, Fill, FuzzHints,
+    Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Party,
+    Row, Shape, ThreadView, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, scenarios,
 };
 use sim::{NodeId, Settings, Time, World};
 use text::{Text, text};
@@ -20,58 +20,9 @@ use super::properties::stuck_reason;
 use super::thread::{Thread, ThreadState};
 use super::{Mutex, Node, Operation, Response, Timer};
 
-impl Describe for Mutex {
+impl ClusterView for Mutex {
     const ROLES: &'static [&'static str] = &["machine"];
-    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const HAS_LEADER: bool = false;
-    const SCENARIOS: &'static [(&'static str, &'static str)] = &[
-        ("a_mutex", scenario!("scenarios/a_mutex.txt")),
-        ("lock_off", scenario!("scenarios/lock_off.txt")),
-        ("by_hand", scenario!("scenarios/by_hand.txt")),
-        ("test_then_set", scenario!("scenarios/test_then_set.txt")),
-        ("unlock_by_anyone", scenario!("scenarios/unlock_by_anyone.txt")),
-        ("first_come", scenario!("scenarios/first_come.txt")),
-        ("last_come_first_served", scenario!("scenarios/last_come_first_served.txt")),
-        ("barging_starves", scenario!("scenarios/barging_starves.txt")),
-        ("times_out", scenario!("scenarios/times_out.txt")),
-        ("given_up_stays", scenario!("scenarios/given_up_stays.txt")),
-        ("wakeup_lost", scenario!("scenarios/wakeup_lost.txt")),
-        ("try_instead", scenario!("scenarios/try_instead.txt")),
-        ("reentrant", scenario!("scenarios/reentrant.txt")),
-        ("waits_for_itself", scenario!("scenarios/waits_for_itself.txt")),
-        ("opposite_orders", scenario!("scenarios/opposite_orders.txt")),
-        ("circle_refused", scenario!("scenarios/circle_refused.txt")),
-        ("owner_dies", scenario!("scenarios/owner_dies.txt")),
-        ("owner_dies_not_robust", scenario!("scenarios/owner_dies_not_robust.txt")),
-        ("not_recoverable", scenario!("scenarios/not_recoverable.txt")),
-        ("the_process_dies", scenario!("scenarios/the_process_dies.txt")),
-        ("another_machine", scenario!("scenarios/another_machine.txt")),
-        ("asked_over_the_network", scenario!("scenarios/asked_over_the_network.txt")),
-        ("dead_or_slow", scenario!("scenarios/dead_or_slow.txt")),
-        ("slow_is_not_dead", scenario!("scenarios/slow_is_not_dead.txt")),
-    ];
-
-    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
-        ("mutex", "An in-memory lock: free, or owned by one thread while others block in its wait queue"),
-        ("atomic", "Done in one indivisible step, so no other thread sees an intermediate state"),
-        ("lost update", "Two threads read the same value, and the second write overwrites the first"),
-        ("barging", "A running thread takes a just-released lock before the woken waiter can"),
-        ("reentrant", "The owner may lock again and must unlock as many times"),
-        ("deadlock", "Threads wait for each other's locks in a cycle"),
-        ("robust", "If the owner's process dies, the next thread acquires the lock with EOWNERDEAD"),
-        ("consistent", "The state that a dead owner left has been repaired (pthread_mutex_consistent)"),
-    ];
-
-    const PROJECTIONS: &'static [&'static str] = &["threads"];
-
-    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
-        &[("program", "counter"), ("threads", "2"), ("connections", "given")];
-
-    fn response_text(response: &Response) -> Text {
-        response.text()
-    }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         match world.node(id) {
@@ -85,18 +36,19 @@ impl Describe for Mutex {
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
         vec![
-            line(Shape::Proposal, Fill::Request, "lock or unlock"),
-            line(Shape::Decision, Fill::Reply { positive: true }, "success"),
-            line(Shape::Bulk, Fill::Request, "load or store of x"),
+            LegendLine::new(Shape::Proposal, Fill::Request, "lock or unlock"),
+            LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "success"),
+            LegendLine::new(Shape::Bulk, Fill::Request, "load or store of x"),
         ]
     }
 
     fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         None
     }
+}
 
+impl Panels for Mutex {
     fn failed_components(world: &World<Self>) -> Vec<Text> {
         let machines = super::properties::machines(world);
         let all = machines
@@ -105,20 +57,20 @@ impl Describe for Mutex {
         dead.map(|(id, _)| text!("{who} dead", who = id.text())).collect()
     }
 
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, |timer| match timer {
-            Timer::LockTimeout(thread) => Some(TimerPurpose::fixed(text!(
-                "the lock wait of {thread} times out",
-                thread = format!("t{}", thread + 1)
-            ))),
-            Timer::RemoteOwnerTimeout(name) => {
-                let limit = TimerPurpose::new(text!("the remote owner of lock {name} is presumed dead"), "silence");
-                Some(limit.releasing(text!("lock {name}")))
-            }
-            Timer::Step(_) => None,
-        })
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        ownership::tracks(world)
     }
 
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
+        ownership::metrics(world)
+    }
+
+    fn response_text(response: &Response) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Mutex {
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         super::properties::locks(world)
             .flat_map(|(machine, name, lock)| {
@@ -136,21 +88,71 @@ impl Describe for Mutex {
             .collect()
     }
 
-    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        ownership::tracks(world)
-    }
-
-    fn metrics(world: &World<Self>) -> Vec<Metric> {
-        ownership::metrics(world)
-    }
-
-    fn projection(name: &str) -> Option<fn(&World<Self>) -> u64> {
-        (name == "threads").then_some(|world| {
-            let threads = super::properties::machines(world).map(|machine| &machine.threads);
-            sim::fingerprint::hash_of(&threads.collect::<Vec<_>>())
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, |timer| match timer {
+            Timer::LockTimeout(thread) => Some(TimerPurpose::fixed(text!(
+                "the lock wait of {thread} times out",
+                thread = format!("t{}", thread + 1)
+            ))),
+            Timer::RemoteOwnerTimeout(name) => {
+                let limit = TimerPurpose::new(text!("the remote owner of lock {name} is presumed dead"), "silence");
+                Some(limit.releasing(text!("lock {name}")))
+            }
+            Timer::Step(_) => None,
         })
     }
+}
 
+impl Controls for Mutex {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "a_mutex",
+        "lock_off",
+        "by_hand",
+        "test_then_set",
+        "unlock_by_anyone",
+        "first_come",
+        "last_come_first_served",
+        "barging_starves",
+        "times_out",
+        "given_up_stays",
+        "wakeup_lost",
+        "try_instead",
+        "reentrant",
+        "waits_for_itself",
+        "opposite_orders",
+        "circle_refused",
+        "owner_dies",
+        "owner_dies_not_robust",
+        "not_recoverable",
+        "the_process_dies",
+        "another_machine",
+        "asked_over_the_network",
+        "dead_or_slow",
+        "slow_is_not_dead"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
+        ("mutex", "An in-memory lock: free, or owned by one thread while others block in its wait queue"),
+        ("atomic", "Done in one indivisible step, so no other thread sees an intermediate state"),
+        ("lost update", "Two threads read the same value, and the second write overwrites the first"),
+        ("barging", "A running thread takes a just-released lock before the woken waiter can"),
+        ("reentrant", "The owner may lock again and must unlock as many times"),
+        ("deadlock", "Threads wait for each other's locks in a cycle"),
+        ("robust", "If the owner's process dies, the next thread acquires the lock with EOWNERDEAD"),
+        ("consistent", "The state that a dead owner left has been repaired (pthread_mutex_consistent)"),
+    ];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
+
+    fn node_actions(_world: &World<Self>, _id: NodeId) -> Vec<NodeAction> {
+        NodeAction::list(&[("Lock, add, unlock", "any lock a; add; unlock a")])
+    }
+}
+
+impl Translation for Mutex {
+    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+}
+
+impl FuzzHints for Mutex {
     /// Excludes settings that violate properties by design: unlocked increments lose updates, opposite lock orders
     /// deadlock, and a second machine can crash with a lock unnoticed. `silence_is_death` needs a remote lock to show.
     fn is_fuzzable(settings: &Settings) -> bool {
@@ -158,6 +160,23 @@ impl Describe for Mutex {
         let is_shared = settings.number("machines") > 1 && settings.is("locks", "first");
         in_order && if settings.has_bug("silence_is_death") { is_shared } else { settings.number("machines") == 1 }
     }
+}
+
+impl ModelCheckHints for Mutex {
+    const PROJECTIONS: &'static [&'static str] = &["threads"];
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
+        &[("program", "counter"), ("threads", "2"), ("connections", "given")];
+
+    fn projection(name: &str) -> Option<fn(&World<Self>) -> u64> {
+        (name == "threads").then_some(|world| {
+            let threads = super::properties::machines(world).map(|machine| &machine.threads);
+            sim::fingerprint::hash_of(&threads.collect::<Vec<_>>())
+        })
+    }
+}
+
+impl HistoryChecking for Mutex {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::Mutex);
 
     /// There is no guarantee for remote locks: the locks of a disconnected machine are in an unknown state, and a
     /// restarted machine is mistaken for its previous incarnation.
@@ -173,7 +192,7 @@ impl Describe for Mutex {
     }
 
     fn checker_op(operation: &Operation, response: Option<&Response>) -> Option<CheckerOp> {
-        let (function, lock) = match (operation.line, response) {
+        let (function, lock) = match (operation.instruction, response) {
             (Instruction::Lock { lock, .. } | Instruction::Try { lock }, Some(Response::OwnerDied)) => {
                 ("inherit", lock)
             }
@@ -190,13 +209,6 @@ impl Describe for Mutex {
         // The invocation names the lock; the response only has to be observed.
         let value = if response.is_none() { Value::list([lock, Value::Nil]) } else { lock };
         Some(CheckerOp { function, value })
-    }
-
-    fn node_actions(_world: &World<Self>, _id: NodeId) -> Vec<NodeAction> {
-        [("Lock, add, unlock", "any lock a; add; unlock a")]
-            .into_iter()
-            .map(|(label, input)| NodeAction { label, input: input.to_owned(), disabled_reason: None })
-            .collect()
     }
 }
 
@@ -324,10 +336,10 @@ fn message_view(body: &Message) -> MessageView {
     };
     let mut rows = vec![Row::new("thread", format!("t{thread}"))];
     let (label, shape, fill) = match body {
-        Message::Request { line, register, .. } => {
-            let is_data = matches!(line, Instruction::Load | Instruction::Store);
-            rows.push(Row::new("instruction", Text::verbatim(line.to_string())));
-            if *line == Instruction::Store {
+        Message::Request { instruction, register, .. } => {
+            let is_data = matches!(instruction, Instruction::Load | Instruction::Store);
+            rows.push(Row::new("instruction", Text::verbatim(instruction.to_string())));
+            if *instruction == Instruction::Store {
                 rows.push(Row::new(Text::verbatim("r"), *register));
             }
             (format!("{name} t{thread}"), if is_data { Shape::Bulk } else { Shape::Proposal }, Fill::Request)

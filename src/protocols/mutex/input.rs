@@ -11,7 +11,7 @@ use super::program::{Instruction, parse_program, write_program};
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     /// Appends instructions to a thread's program; `None` picks any idle thread.
-    Run { thread: Option<u8>, lines: Vec<Instruction> },
+    Run { thread: Option<u8>, instructions: Vec<Instruction> },
     /// Interrupts the thread's wait for a lock.
     Interrupt { thread: u8 },
     /// Kills the thread's process.
@@ -22,7 +22,7 @@ pub enum Input {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Operation {
     pub thread: u8,
-    pub line: Instruction,
+    pub instruction: Instruction,
     /// The thread's machine and its boot time. A restarted machine has new locks.
     pub machine: u16,
     pub boot_time: Time,
@@ -54,7 +54,7 @@ impl Input {
             ));
         }
         if first == "any" {
-            return Ok(Input::Run { thread: None, lines: parse_program(rest)? });
+            return Ok(Input::Run { thread: None, instructions: parse_program(rest)? });
         }
         let number = first.strip_prefix('t').and_then(|number| number.parse::<u8>().ok());
         let Some(thread) = number.and_then(|number| number.checked_sub(1)).filter(|index| *index < 6) else {
@@ -65,7 +65,7 @@ impl Input {
         match rest {
             "interrupt" => Ok(Input::Interrupt { thread }),
             "kill" => Ok(Input::Kill { thread }),
-            program => Ok(Input::Run { thread: Some(thread), lines: parse_program(program)? }),
+            program => Ok(Input::Run { thread: Some(thread), instructions: parse_program(program)? }),
         }
     }
 }
@@ -73,12 +73,12 @@ impl Input {
 impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Input::Run { thread, lines } => {
+            Input::Run { thread, instructions } => {
                 match thread {
                     Some(thread) => write!(f, "t{} ", thread + 1)?,
                     None => f.write_str("any ")?,
                 }
-                write_program(lines, f)
+                write_program(instructions, f)
             }
             Input::Interrupt { thread } => write!(f, "t{} interrupt", thread + 1),
             Input::Kill { thread } => write!(f, "t{} kill", thread + 1),
@@ -88,7 +88,7 @@ impl fmt::Display for Input {
 
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.line.fmt(f)
+        self.instruction.fmt(f)
     }
 }
 
@@ -142,7 +142,7 @@ pub fn workload(kind: &str, _machine: NodeId, _ordinal: u64, bits: u64) -> Optio
         "careless" => "unlock a".to_owned(),
         _ => return None,
     };
-    Some(Input::Run { thread: None, lines: parse_program(&program).ok()? })
+    Some(Input::Run { thread: None, instructions: parse_program(&program).ok()? })
 }
 
 #[cfg(test)]

@@ -14,26 +14,28 @@ impl Machine {
     /// Executes the thread's next instruction, or finishes the one that it was woken for.
     pub fn on_step(&mut self, thread: u8, ctx: &mut Ctx<'_>) {
         let state = self.thread_mut(thread);
-        let (status, Some(line)) = (state.state, state.instruction()) else { return };
-        if status == ThreadState::Running && self.is_recorded(line) {
-            self.invoke(thread, line, ctx);
+        let (status, Some(instruction)) = (state.state, state.instruction()) else { return };
+        if status == ThreadState::Running && self.is_recorded(instruction) {
+            self.invoke(thread, instruction, ctx);
         }
-        match (status, line) {
+        match (status, instruction) {
             (ThreadState::HandedOver { owner_died }, Instruction::Lock { lock, .. }) => {
                 self.on_locked(thread, lock, owner_died, ctx)
             }
-            (ThreadState::Running | ThreadState::SawLockFree | ThreadState::Woken, line) if self.is_remote(line) => {
-                self.send_remote_request(thread, line, ctx);
+            (ThreadState::Running | ThreadState::SawLockFree | ThreadState::Woken, instruction)
+                if self.is_remote(instruction) =>
+            {
+                self.send_remote_request(thread, instruction, ctx);
             }
-            (ThreadState::Running | ThreadState::SawLockFree | ThreadState::Woken, line) => {
-                self.execute(thread, line, ctx)
+            (ThreadState::Running | ThreadState::SawLockFree | ThreadState::Woken, instruction) => {
+                self.execute(thread, instruction, ctx)
             }
             _ => {}
         }
     }
 
-    fn execute(&mut self, thread: u8, line: Instruction, ctx: &mut Ctx<'_>) {
-        match line {
+    fn execute(&mut self, thread: u8, instruction: Instruction, ctx: &mut Ctx<'_>) {
+        match instruction {
             Instruction::Lock { .. } | Instruction::Try { .. } | Instruction::Unlock { .. }
                 if self.config.bugs.no_lock =>
             {
@@ -199,18 +201,18 @@ impl Machine {
     }
 
     /// Whether the instruction is recorded as an operation in the history. Local no-ops are not.
-    fn is_recorded(&self, line: Instruction) -> bool {
-        let is_no_op = match line {
+    fn is_recorded(&self, instruction: Instruction) -> bool {
+        let is_no_op = match instruction {
             Instruction::Work(_) => true,
             Instruction::Lock { .. } | Instruction::Try { .. } | Instruction::Unlock { .. } => self.config.bugs.no_lock,
             Instruction::Load | Instruction::Store | Instruction::Consistent { .. } => false,
         };
-        !is_no_op || self.is_remote(line)
+        !is_no_op || self.is_remote(instruction)
     }
 
     /// Whether the instruction accesses another machine's memory.
-    fn is_remote(&self, line: Instruction) -> bool {
-        let is_shared = match line {
+    fn is_remote(&self, instruction: Instruction) -> bool {
+        let is_shared = match instruction {
             Instruction::Load | Instruction::Store => true,
             Instruction::Work(_) => false,
             _ => self.config.shares_locks,

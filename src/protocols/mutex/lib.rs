@@ -5,8 +5,8 @@
 //! every executed instruction is an [`Operation`] in the history. [`Config`] holds the options.
 //!
 //! # Threads
-//! A thread is a timer, and each firing executes one atomic instruction: a load, a store or a lock attempt. The order of
-//! firings is the schedule, so every interleaving is a possible run, and a user who holds the clock can step threads
+//! A thread is a timer, and each firing executes one atomic instruction: a load, a store or a lock attempt. The order
+//! of firings is the schedule, so every interleaving is a possible run, and under `hold` a user can step threads
 //! manually. `x = x + 1` is two instructions, `r = x` and `x = r + 1`, so it needs the lock.
 //!
 //! # The lock
@@ -40,10 +40,10 @@
 //! # State and interleaving counts
 //! With `program=counter`, each of n threads runs four instructions: lock, load, store, unlock. Assume a fair lock.
 //!
-//! *States.* A finished thread has no state, so only the set of d finished threads matters: C(n, d) choices. A free lock
-//! has no waiters, which gives 2^n states. Otherwise one of the other n−d threads owns it, and is before its load, its
-//! store or its unlock, or is waking up after a handoff (only if d > 0). Of the remaining n−d−1 threads, w are queued
-//! in some order. So S(2) = 24 and S(3) = 113, by
+//! *States.* A finished thread has no state, so only the set of d finished threads matters: C(n, d) choices. A free
+//! lock has no waiters, which gives 2^n states. Otherwise one of the other n−d threads owns it, and is before its load,
+//! its store or its unlock, or is waking up after a handoff (only if d > 0). Of the remaining n−d−1 threads, w are
+//! queued in some order. So S(2) = 24 and S(3) = 113, by
 //!
 //! ```text
 //! S(n) = 2^n + Σ_{d<n} C(n,d) · (n−d) · (3 + [d>0]) · Σ_{w≤n−d−1} (n−d−1)!/(n−d−1−w)!
@@ -170,21 +170,10 @@ impl Protocol for Mutex {
     type Stable = ();
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)
@@ -198,8 +187,8 @@ impl Protocol for Mutex {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, _stable: &(), ctx: &mut Context<'_, Self>) -> Node {
-        Node(Box::new(Machine::boot(*setup.config, ctx)))
+    fn boot(info: BootInfo<'_, Self>, _stable: &(), ctx: &mut Context<'_, Self>) -> Node {
+        Node(Box::new(Machine::boot(*info.config, ctx)))
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {

@@ -42,9 +42,9 @@ impl Machine {
             is_connected: false,
         };
         for thread_mut in 0..config.threads {
-            let lines = config.program(thread_mut);
-            if !lines.is_empty() {
-                machine.load_program(thread_mut, &lines, ctx);
+            let instructions = config.program(thread_mut);
+            if !instructions.is_empty() {
+                machine.load_program(thread_mut, &instructions, ctx);
             }
         }
         machine
@@ -56,8 +56,8 @@ impl Machine {
             Event::Timer(Timer::LockTimeout(thread_mut)) => self.stop_waiting(thread_mut, Errno::TimedOut, ctx),
             Event::Timer(Timer::RemoteOwnerTimeout(lock)) => self.on_remote_owner_timeout(lock, ctx),
             Event::Input(input) => self.on_input(&input, ctx),
-            Event::Message { from, body: Message::Request { thread: thread_mut, line, register } } => {
-                self.on_remote_request(ThreadId { machine: from.0, thread: thread_mut }, line, register, ctx);
+            Event::Message { from, body: Message::Request { thread: thread_mut, instruction, register } } => {
+                self.on_remote_request(ThreadId { machine: from.0, thread: thread_mut }, instruction, register, ctx);
             }
             Event::Message { from, body: Message::Cancel { thread: thread_mut, lock } } => {
                 self.on_remote_cancel(ThreadId { machine: from.0, thread: thread_mut }, lock, ctx);
@@ -82,10 +82,10 @@ impl Machine {
     fn on_input(&mut self, input: &Input, ctx: &mut Ctx<'_>) {
         let idle = || self.threads.iter().position(|thread_mut| !thread_mut.is_busy()).map(|index| index as u8);
         match input {
-            Input::Run { thread: thread_mut, lines } => match thread_mut.or_else(idle) {
+            Input::Run { thread: thread_mut, instructions } => match thread_mut.or_else(idle) {
                 None => ctx.note("All threads of {0} are busy", [self.me.into()]),
                 Some(thread_mut) if thread_mut >= self.config.threads => self.note_unknown_thread(thread_mut, ctx),
-                Some(thread_mut) => self.load_program(thread_mut, lines, ctx),
+                Some(thread_mut) => self.load_program(thread_mut, instructions, ctx),
             },
             Input::Interrupt { thread: thread_mut } | Input::Kill { thread: thread_mut }
                 if *thread_mut >= self.config.threads =>
@@ -101,9 +101,9 @@ impl Machine {
         ctx.note("{0} has no thread t{1}", [self.me.into(), (u64::from(thread_mut) + 1).into()]);
     }
 
-    fn load_program(&mut self, thread_mut: u8, lines: &[Instruction], ctx: &mut Ctx<'_>) {
+    fn load_program(&mut self, thread_mut: u8, instructions: &[Instruction], ctx: &mut Ctx<'_>) {
         let was_busy = self.thread_mut(thread_mut).is_busy();
-        self.thread_mut(thread_mut).load(lines);
+        self.thread_mut(thread_mut).load(instructions);
         if !was_busy {
             self.schedule(thread_mut, Span::ZERO, ctx);
         }
@@ -145,14 +145,14 @@ impl Machine {
     /// which threads ran, so equivalent states stay equal for the model checker.
     fn operation_id(&self, thread_mut: u8) -> OperationId {
         let state = &self.threads[usize::from(thread_mut)];
-        let lines = u64::from(state.previous_instructions) + u64::from(state.program_counter);
-        let number = self.operation_base + lines * u64::from(self.config.threads) + u64::from(thread_mut) + 1;
+        let executed = u64::from(state.previous_instructions) + u64::from(state.program_counter);
+        let number = self.operation_base + executed * u64::from(self.config.threads) + u64::from(thread_mut) + 1;
         OperationId { client: self.me, number }
     }
 
     /// Records the invocation of the thread's current instruction in the history.
-    pub fn invoke(&self, thread_mut: u8, line: Instruction, ctx: &mut Ctx<'_>) {
-        let body = Operation { thread: thread_mut, line, machine: self.me.0, boot_time: self.boot_time };
+    pub fn invoke(&self, thread_mut: u8, instruction: Instruction, ctx: &mut Ctx<'_>) {
+        let body = Operation { thread: thread_mut, instruction, machine: self.me.0, boot_time: self.boot_time };
         ctx.invoke_as(self.operation_id(thread_mut).number, body);
     }
 
@@ -163,14 +163,14 @@ impl Machine {
 
     /// Fails the current instruction. A failed lock call skips its critical section.
     pub fn fail(&mut self, thread_mut: u8, errno: Errno, ctx: &mut Ctx<'_>) {
-        let Some(line) = self.thread_mut(thread_mut).instruction() else { return };
+        let Some(instruction) = self.thread_mut(thread_mut).instruction() else { return };
         self.complete(thread_mut, Completion::Failed(errno.reason()), ctx);
         let caller = self.thread_id(thread_mut);
         ctx.note(
             "`{1}` fails in {0}: {2}",
-            [caller.into(), Text::verbatim(line.to_string()).into(), Text::from(errno.reason()).into()],
+            [caller.into(), Text::verbatim(instruction.to_string()).into(), Text::from(errno.reason()).into()],
         );
-        match line.acquires() {
+        match instruction.acquires() {
             Some(lock) => self.thread_mut(thread_mut).skip_critical_section(lock),
             None => self.thread_mut(thread_mut).program_counter += 1,
         }

@@ -12,7 +12,8 @@ pub enum Message {
     /// A thread's instruction and the value of its register.
     Request {
         thread: u8,
-        line: Instruction,
+        #[inspect(name = "line")]
+        instruction: Instruction,
         register: u64,
     },
     /// The thread has timed out or been interrupted.
@@ -90,7 +91,7 @@ pub const MESSAGES: &[&str] =
 impl Message {
     pub fn kind(&self) -> u8 {
         match self {
-            Message::Request { line, .. } => match line {
+            Message::Request { instruction, .. } => match instruction {
                 Instruction::Lock { .. } => 0,
                 Instruction::Try { .. } => 1,
                 Instruction::Unlock { .. } => 2,

@@ -1,7 +1,7 @@
 //! Properties: M1 to M5, no lost update, no deadlock, and liveness for waiters.
 
 use litemap::LiteMap;
-use sim::{Expectation, NodeId, Property, PropertyResult, World};
+use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::ghost::Ghost;
@@ -13,54 +13,36 @@ use super::{Mutex, Node};
 
 /// The properties of the mutex.
 pub const PROPERTIES: &[Property<Mutex>] = &[
-    Property {
-        name: "one_holder",
-        description: "Mutual exclusion: at most one thread believes it holds a lock",
-        expectation: Expectation::Always,
-        check: one_holder,
-    },
-    Property {
-        name: "only_the_owner_unlocks",
-        description: "Only the owner releases a lock",
-        expectation: Expectation::Always,
-        check: |world| check_ghost(world.ghost().has_released, world.ghost(), |ghost| ghost.foreign_release.as_ref()),
-    },
-    Property {
-        name: "first_come_first_served",
-        description: "FIFO fairness: waiters are served in arrival order (a thread that never waited may still barge)",
-        expectation: Expectation::Always,
-        check: |world| check_ghost(has_waiters(world), world.ghost(), |ghost| ghost.fifo_violation.as_ref()),
-    },
-    Property {
-        name: "no_wakeup_is_lost",
-        description: "No lost wakeup: if a lock is free and has waiters, one of them has been woken",
-        expectation: Expectation::Always,
-        check: no_wakeup_is_lost,
-    },
-    Property {
-        name: "given_up_is_never_granted",
-        description: "A waiter that timed out or was interrupted never gets the lock afterwards",
-        expectation: Expectation::Always,
-        check: given_up_is_never_granted,
-    },
-    Property {
-        name: "no_update_is_lost",
-        description: "No lost update: no thread overwrites a value that was stored after its own load",
-        expectation: Expectation::Always,
-        check: |world| check_ghost(world.ghost().has_stored, world.ghost(), |ghost| ghost.lost_update.as_ref()),
-    },
-    Property {
-        name: "no_circle_of_waits",
-        description: "No deadlock: threads never wait for each other in a cycle",
-        expectation: Expectation::Always,
-        check: no_deadlock,
-    },
-    Property {
-        name: "every_waiter_is_served",
-        description: "Eventually, no thread waits for a lock that will never be released",
-        expectation: Expectation::Eventually,
-        check: every_waiter_is_served,
-    },
+    Property::always("one_holder", "Mutual exclusion: at most one thread believes it holds a lock", one_holder),
+    Property::always("only_the_owner_unlocks", "Only the owner releases a lock", |world| {
+        check_ghost(world.ghost().has_released, world.ghost(), |ghost| ghost.foreign_release.as_ref())
+    }),
+    Property::always(
+        "first_come_first_served",
+        "FIFO fairness: waiters are served in arrival order (a thread that never waited may still barge)",
+        |world| check_ghost(has_waiters(world), world.ghost(), |ghost| ghost.fifo_violation.as_ref()),
+    ),
+    Property::always(
+        "no_wakeup_is_lost",
+        "No lost wakeup: if a lock is free and has waiters, one of them has been woken",
+        no_wakeup_is_lost,
+    ),
+    Property::always(
+        "given_up_is_never_granted",
+        "A waiter that timed out or was interrupted never gets the lock afterwards",
+        given_up_is_never_granted,
+    ),
+    Property::always(
+        "no_update_is_lost",
+        "No lost update: no thread overwrites a value that was stored after its own load",
+        |world| check_ghost(world.ghost().has_stored, world.ghost(), |ghost| ghost.lost_update.as_ref()),
+    ),
+    Property::always("no_circle_of_waits", "No deadlock: threads never wait for each other in a cycle", no_deadlock),
+    Property::eventually(
+        "every_waiter_is_served",
+        "Eventually, no thread waits for a lock that will never be released",
+        every_waiter_is_served,
+    ),
 ];
 
 fn violated(message: Text, nodes: Vec<NodeId>) -> PropertyResult {
@@ -148,7 +130,7 @@ fn given_up_is_never_granted(world: &World<Mutex>) -> PropertyResult {
         verdict = PropertyResult::Holds;
         let thread: &Thread = &machine.threads[usize::from(owner.thread)];
         let is_waking_up = matches!(thread.state, ThreadState::HandedOver { .. })
-            && thread.instruction().and_then(|line| line.acquires()) == Some(name);
+            && thread.instruction().and_then(|instruction| instruction.acquires()) == Some(name);
         let is_dead =
             thread.state == ThreadState::Dead || machine.config.process_per_thread && !machine.config.rules.is_robust;
         if !thread.held_locks.contains_key(&name) && !is_waking_up && !is_dead && !machine.config.rules.unlock_by_anyone

@@ -14,15 +14,15 @@ use super::{Ctx, Timer, config};
 
 impl Machine {
     /// Asks the first machine to execute an instruction, connecting first if necessary.
-    pub fn send_remote_request(&mut self, thread: u8, line: Instruction, ctx: &mut Ctx<'_>) {
+    pub fn send_remote_request(&mut self, thread: u8, instruction: Instruction, ctx: &mut Ctx<'_>) {
         let state = self.thread_mut(thread);
         state.state = ThreadState::AwaitingRemote;
         let register = state.register;
-        if let Instruction::Lock { timeout: Some(span), .. } = line {
+        if let Instruction::Lock { timeout: Some(span), .. } = instruction {
             ctx.set_timer(Timer::LockTimeout(thread), span);
         }
         if self.is_connected {
-            ctx.send(FIRST_MACHINE, Message::Request { thread, line, register });
+            ctx.send(FIRST_MACHINE, Message::Request { thread, instruction, register });
         } else {
             ctx.connect(FIRST_MACHINE, 0);
         }
@@ -31,16 +31,19 @@ impl Machine {
     pub fn on_connected(&mut self, ctx: &mut Ctx<'_>) {
         self.is_connected = true;
         for (index, state) in self.threads.iter().enumerate() {
-            if let (ThreadState::AwaitingRemote, Some(line)) = (state.state, state.instruction()) {
-                ctx.send(FIRST_MACHINE, Message::Request { thread: index as u8, line, register: state.register });
+            if let (ThreadState::AwaitingRemote, Some(instruction)) = (state.state, state.instruction()) {
+                ctx.send(
+                    FIRST_MACHINE,
+                    Message::Request { thread: index as u8, instruction, register: state.register },
+                );
             }
         }
     }
 
     /// First machine: executes an instruction for a remote thread.
-    pub fn on_remote_request(&mut self, caller: ThreadId, line: Instruction, register: u64, ctx: &mut Ctx<'_>) {
+    pub fn on_remote_request(&mut self, caller: ThreadId, instruction: Instruction, register: u64, ctx: &mut Ctx<'_>) {
         self.reset_remote_owner_timers(caller.machine, ctx);
-        let reply = match line {
+        let reply = match instruction {
             Instruction::Lock { .. } | Instruction::Try { .. } if self.config.bugs.no_lock => {
                 Reply::Locked { owner_died: false, boot_time: self.boot_time }
             }
@@ -126,12 +129,12 @@ impl Machine {
 
     pub fn on_remote_response(&mut self, thread: u8, reply: Reply, ctx: &mut Ctx<'_>) {
         let state = self.thread_mut(thread);
-        let (ThreadState::AwaitingRemote, Some(line)) = (state.state, state.instruction()) else {
+        let (ThreadState::AwaitingRemote, Some(instruction)) = (state.state, state.instruction()) else {
             ctx.note("{0} ignores a reply that no thread is waiting for", [self.me.into()]);
             return;
         };
         ctx.cancel_timer(Timer::LockTimeout(thread));
-        let response = match (reply, line) {
+        let response = match (reply, instruction) {
             (Reply::Locked { owner_died, boot_time }, Instruction::Lock { lock, .. } | Instruction::Try { lock }) => {
                 if !self.config.bugs.no_lock {
                     self.thread_mut(thread).record_acquire(lock, boot_time);
@@ -153,7 +156,7 @@ impl Machine {
                 Response::Value(value)
             }
             (Reply::Refused(errno), _) => {
-                if let Instruction::Unlock { lock } = line {
+                if let Instruction::Unlock { lock } = instruction {
                     state.record_release(lock);
                 }
                 return self.fail(thread, errno, ctx);

@@ -78,14 +78,14 @@ impl Thread {
     }
 
     /// Starts a program, or appends to the running one.
-    pub fn load(&mut self, lines: &[Instruction]) {
+    pub fn load(&mut self, instructions: &[Instruction]) {
         if !self.is_busy() {
             self.previous_instructions += self.program.len() as u32;
             self.program.clear();
             self.program_counter = 0;
             self.state = ThreadState::Running;
         }
-        self.program.extend_from_slice(lines);
+        self.program.extend_from_slice(instructions);
     }
 
     /// Moves the program counter past the next unlock of `lock`, or to the end of the program.

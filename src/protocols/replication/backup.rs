@@ -39,13 +39,13 @@ impl Server {
 
     /// Whether a snapshot received from the primary is being written to disk.
     pub fn is_installing(&self) -> bool {
-        self.unsynced_snapshot.as_ref().is_some_and(|saving| saving.is_from_primary)
+        self.unsynced_snapshot.as_ref().is_some_and(|unsynced| unsynced.is_from_primary)
     }
 
     /// Returns the index below which the log cannot be truncated: that of the newest snapshot, durable or not.
     pub fn truncation_floor(&self) -> u64 {
-        let saving = self.unsynced_snapshot.as_ref().map_or(0, |saving| saving.snapshot.index());
-        self.snapshot.index().max(saving)
+        let unsynced = self.unsynced_snapshot.as_ref().map_or(0, |unsynced| unsynced.snapshot.index());
+        self.snapshot.index().max(unsynced)
     }
 
     /// Restarts the failure timer if another server is the primary; cancels it otherwise.
@@ -80,7 +80,7 @@ impl Server {
     }
 
     /// Becomes a backup in a higher epoch, stepping down if necessary. `Join` is sent only once the epoch is durable.
-    pub fn follow(&mut self, promotion: Promotion, ctx: &mut Ctx<'_>) {
+    pub fn become_backup(&mut self, promotion: Promotion, ctx: &mut Ctx<'_>) {
         if matches!(self.role, ServerRole::Primary(_)) {
             ctx.mark(config::SUPERSEDED);
             ctx.note("{0} learns of epoch {1} and steps down", [self.me.into(), promotion.number.into()]);
@@ -95,7 +95,7 @@ impl Server {
     pub fn on_lead(&mut self, from: NodeId, promotion: u64, ctx: &mut Ctx<'_>) {
         let offered = Promotion { number: promotion, primary: Some(from) };
         if promotion > self.promotion.number {
-            self.follow(offered, ctx);
+            self.become_backup(offered, ctx);
         } else if !self.check_primary(from, promotion, ctx) {
             return;
         }

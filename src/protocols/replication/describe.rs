@@ -8,8 +8,9 @@ mod messages;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    AckedWrite, AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, EpochKind, Guarantee,
-    LegendLine, MessageView, NodeAction, NodeGroup, NodeView, Requirement, StoreMode, WaitsFor, deadlines, scenario,
+    AckedWrite, AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline,
+    Epoch, EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction,
+    NodeGroup, NodeView, Panels, Requirement, StoreMode, Translation, WaitsFor, deadlines, scenarios,
 };
 use machines::key_value::{Op, Response};
 use sim::{NodeId, World};
@@ -22,81 +23,9 @@ use super::{Message, Mode, ReadRouting, Replication};
 /// The number of most recent acknowledged writes that a frame lists individually.
 const MAX_LEDGER_ENTRIES: u64 = 400;
 
-const SCENARIOS: &[(&str, &str)] = &[
-    ("opening", scenario!("scenarios/opening.txt")),
-    ("asynchronous_loses_on_failover", scenario!("scenarios/asynchronous_loses_on_failover.txt")),
-    ("semi_synchronous_survives_failover", scenario!("scenarios/semi_synchronous_survives_failover.txt")),
-    ("semi_synchronous_wrong_backup", scenario!("scenarios/semi_synchronous_wrong_backup.txt")),
-    ("semi_synchronous_falls_back", scenario!("scenarios/semi_synchronous_falls_back.txt")),
-    ("cancelled_wait", scenario!("scenarios/cancelled_wait.txt")),
-    ("shown_before_confirmed", scenario!("scenarios/shown_before_confirmed.txt")),
-    ("synchronous_refuses_under_partition", scenario!("scenarios/synchronous_refuses_under_partition.txt")),
-    ("two_primaries", scenario!("scenarios/two_primaries.txt")),
-    ("available_under_partition", scenario!("scenarios/available_under_partition.txt")),
-    ("consistent_under_partition", scenario!("scenarios/consistent_under_partition.txt")),
-    ("stale_read", scenario!("scenarios/stale_read.txt")),
-    ("session_waits", scenario!("scenarios/session_waits.txt")),
-    ("planned_handover", scenario!("scenarios/planned_handover.txt")),
-    ("restarted_primary", scenario!("scenarios/restarted_primary.txt")),
-    ("join_by_log", scenario!("scenarios/join_by_log.txt")),
-    ("join_by_snapshot", scenario!("scenarios/join_by_snapshot.txt")),
-    ("half_a_snapshot", scenario!("scenarios/half_a_snapshot.txt")),
-    ("lag", scenario!("scenarios/lag.txt")),
-    ("slow_disk", scenario!("scenarios/slow_disk.txt")),
-    ("ack_before_sync", scenario!("scenarios/ack_before_sync.txt")),
-    ("apply_out_of_order", scenario!("scenarios/apply_out_of_order.txt")),
-    ("torn_snapshot_accepted", scenario!("scenarios/torn_snapshot_accepted.txt")),
-];
-
-impl Describe for Replication {
-    const ELECTION_RULE: &'static str = "the operator promotes a backup; there is no election";
+impl ClusterView for Replication {
     const ROLES: &'static [&'static str] = &["primary", "backup", "client"];
-    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
-    const NOTES_COVER_OPERATIONS: bool = false;
-    const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
-
-    const STORES: &'static [StoreMode] = &[
-        store("asynchronous", &[("mode", "asynchronous"), ("backups", "4"), ("clients", "4")]),
-        store(
-            "semi-synchronous",
-            &[("mode", "semi_synchronous"), ("acknowledgements", "2"), ("backups", "4"), ("clients", "4")],
-        ),
-        store("synchronous", &[("mode", "synchronous"), ("backups", "4"), ("clients", "4")]),
-    ];
-
-    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
-        ("primary", "The server that orders and acknowledges writes"),
-        ("backup", "A server that replicates the primary's log; also called replica or standby"),
-        ("epoch", "The number of a promotion; the higher epoch wins. Also called term or timeline"),
-        ("flushed", "Written to disk with fsync"),
-        ("promotion", "The operator makes a backup the primary, in a new epoch such as p2"),
-        ("superseded", "An old primary that has not yet learned of a newer promotion"),
-        ("committed", "Ready to apply: replicated as the mode requires, or no longer waiting for backups"),
-        ("semi-sync", "Whether writes currently wait for backups; turns off after a timeout"),
-        ("applied", "Executed by the server's key-value state machine"),
-        ("durable", "Flushed to disk, so it survives a crash"),
-        ("position", "Epoch and index of a log entry: 2:7 is entry 7, written in epoch 2"),
-        ("asynchronous", "A write is acknowledged once the primary has flushed it"),
-        ("semi-synchronous", "A write is acknowledged once the primary and some backups have flushed it"),
-        ("synchronous", "A write is acknowledged once every server has flushed it"),
-        ("join", "A backup reports its log and receives the missing entries or a snapshot"),
-        ("snapshot", "The full state at one log position; it replaces the earlier entries"),
-        ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
-    ];
-
-    fn response_text(answer: &Response) -> Text {
-        answer.text()
-    }
-
-    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
-        let servers = world.roster().ids().filter_map(|id| match world.node(id) {
-            Some(Node::Server(server)) => Some(server.machine.digest()),
-            _ => None,
-        });
-        servers.collect()
-    }
+    const ELECTION_RULE: &'static str = "the operator promotes a backup; there is no election";
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
@@ -116,6 +45,14 @@ impl Describe for Replication {
             .is_some_and(|server| server.promotion.number == newest.promotion && is_primary(server));
         is_current_primary.then(|| (newest.primary, Some(epoch(newest.promotion))))
     }
+
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
+        availability::node_groups(world)
+    }
+}
+
+impl Panels for Replication {
+    const NOTES_COVER_OPERATIONS: bool = false;
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         let ghost = world.ghost();
@@ -138,8 +75,14 @@ impl Describe for Replication {
         AckedWrites { entries, kept: kept as u32, lost: lost as u32, voters: u32::from(world.config().server_count()) }
     }
 
-    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        availability::node_groups(world)
+    fn response_text(response: &Response) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Replication {
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        availability::waits(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
@@ -149,10 +92,101 @@ impl Describe for Replication {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, availability::timer_purpose)
     }
+}
 
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        availability::waits(world)
+impl Controls for Replication {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "asynchronous_loses_on_failover",
+        "semi_synchronous_survives_failover",
+        "semi_synchronous_wrong_backup",
+        "semi_synchronous_falls_back",
+        "cancelled_wait",
+        "shown_before_confirmed",
+        "synchronous_refuses_under_partition",
+        "two_primaries",
+        "available_under_partition",
+        "consistent_under_partition",
+        "stale_read",
+        "session_waits",
+        "planned_handover",
+        "restarted_primary",
+        "join_by_log",
+        "join_by_snapshot",
+        "half_a_snapshot",
+        "lag",
+        "slow_disk",
+        "ack_before_sync",
+        "apply_out_of_order",
+        "torn_snapshot_accepted"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
+        ("primary", "The server that orders and acknowledges writes"),
+        ("backup", "A server that replicates the primary's log; also called replica or standby"),
+        ("epoch", "The number of a promotion; the higher epoch wins. Also called term or timeline"),
+        ("flushed", "Written to disk with fsync"),
+        ("promotion", "The operator makes a backup the primary, in a new epoch such as p2"),
+        ("superseded", "An old primary that has not yet learned of a newer promotion"),
+        ("committed", "Ready to apply: replicated as the mode requires, or no longer waiting for backups"),
+        ("semi-sync", "Whether writes currently wait for backups; turns off after a timeout"),
+        ("applied", "Executed by the server's key-value state machine"),
+        ("durable", "Flushed to disk, so it survives a crash"),
+        ("position", "Epoch and index of a log entry: 2:7 is entry 7, written in epoch 2"),
+        ("asynchronous", "A write is acknowledged once the primary has flushed it"),
+        ("semi-synchronous", "A write is acknowledged once the primary and some backups have flushed it"),
+        ("synchronous", "A write is acknowledged once every server has flushed it"),
+        ("join", "A backup reports its log and receives the missing entries or a snapshot"),
+        ("snapshot", "The full state at one log position; it replaces the earlier entries"),
+        ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
+    ];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
+    const STORES: &'static [StoreMode] = &[
+        store("asynchronous", &[("mode", "asynchronous"), ("backups", "4"), ("clients", "4")]),
+        store(
+            "semi-synchronous",
+            &[("mode", "semi_synchronous"), ("acknowledgements", "2"), ("backups", "4"), ("clients", "4")],
+        ),
+        store("synchronous", &[("mode", "synchronous"), ("backups", "4"), ("clients", "4")]),
+    ];
+
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
+        let servers = world.roster().ids().filter_map(|id| match world.node(id) {
+            Some(Node::Server(server)) => Some(server.machine.digest()),
+            _ => None,
+        });
+        servers.collect()
     }
+
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        match world.node(id) {
+            Some(Node::Server(server)) => server_actions(world, server),
+            Some(Node::Client(client)) => {
+                let idle = client.pending.is_none().then(|| text!("no request is pending"));
+                [("Put", "put x 1", None), ("Get", "get x", None), ("Cancel", "cancel", idle)]
+                    .into_iter()
+                    .map(|(label, input, disabled_reason)| NodeAction {
+                        label,
+                        input: input.to_owned(),
+                        disabled_reason,
+                    })
+                    .collect()
+            }
+            None => Vec::new(),
+        }
+    }
+}
+
+impl Translation for Replication {
+    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+}
+
+impl FuzzHints for Replication {}
+
+impl ModelCheckHints for Replication {}
+
+impl HistoryChecking for Replication {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::KeyValue);
 
     /// The guarantee ends at the first failover that can lose writes that clients have seen.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
@@ -173,27 +207,9 @@ impl Describe for Replication {
         may_have_lost_writes(world).then_some("the promoted backup may be missing acknowledged writes")
     }
 
-    fn checker_op(op: &Op, answer: Option<&Response>) -> Option<CheckerOp> {
-        let (function, value) = key_value_operation(op, answer);
+    fn checker_op(op: &Op, response: Option<&Response>) -> Option<CheckerOp> {
+        let (function, value) = key_value_operation(op, response);
         Some(CheckerOp { function, value })
-    }
-
-    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        match world.node(id) {
-            Some(Node::Server(server)) => server_actions(world, server),
-            Some(Node::Client(client)) => {
-                let idle = client.pending.is_none().then(|| text!("no request is pending"));
-                [("Put", "put x 1", None), ("Get", "get x", None), ("Cancel", "cancel", idle)]
-                    .into_iter()
-                    .map(|(label, input, disabled_reason)| NodeAction {
-                        label,
-                        input: input.to_owned(),
-                        disabled_reason,
-                    })
-                    .collect()
-            }
-            None => Vec::new(),
-        }
     }
 }
 

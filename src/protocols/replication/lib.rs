@@ -226,21 +226,10 @@ impl Protocol for Replication {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)
@@ -257,8 +246,8 @@ impl Protocol for Replication {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
-        Node::boot(setup.role, *setup.config, stable, ctx)
+    fn boot(info: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(info.role, *info.config, stable, ctx)
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {

@@ -197,7 +197,7 @@ mod tests {
         log.compact_upto(2);
         assert_eq!((log.compacted_index(), log.len(), log.contains(Position { promotion: 1, index: 1 })), (2, 1, true));
         log.truncate_after(0);
-        assert_eq!((log.len(), log.last().index), (0, 2), "what a snapshot covers is not cut");
+        assert_eq!((log.len(), log.last().index), (0, 2), "truncation stops at the compacted index");
     }
 
     #[test]

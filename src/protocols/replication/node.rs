@@ -226,7 +226,7 @@ impl Server {
             ctx.note("{0} reports epoch {1}, which is not newer than the current one", [from.into(), by.into()]);
             return;
         }
-        self.follow(Promotion { number: by, primary }, ctx);
+        self.become_backup(Promotion { number: by, primary }, ctx);
     }
 
     fn on_connected(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
@@ -323,11 +323,11 @@ impl Server {
     }
 
     fn on_snapshot_durable(&mut self, upto: u64, ctx: &mut Ctx<'_>) {
-        let Some(saved) = self.unsynced_snapshot.take_if(|unsynced_snapshot| unsynced_snapshot.record <= upto) else {
+        let Some(synced) = self.unsynced_snapshot.take_if(|unsynced| unsynced.record <= upto) else {
             return;
         };
-        self.snapshot = saved.snapshot;
-        if saved.is_from_primary {
+        self.snapshot = synced.snapshot;
+        if synced.is_from_primary {
             self.install_snapshot(ctx);
             return;
         }

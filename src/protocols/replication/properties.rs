@@ -1,6 +1,6 @@
 //! Properties. Each is vacuous until the run has exercised it.
 
-use sim::{Expectation, NodeId, Property, PropertyResult, World};
+use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Replication;
@@ -9,43 +9,29 @@ use super::log::Position;
 use super::node::{Node, ServerRole};
 
 pub const PROPERTIES: &[Property<Replication>] = &[
-    Property {
-        name: "acknowledged_writes_survive",
-        description: "An acknowledged write is on the primary and on as many backups as the mode requires (none if its wait \
+    Property::always(
+        "acknowledged_writes_survive",
+        "An acknowledged write is on the primary and on as many backups as the mode requires (none if its wait \
                was cut short). Except in synchronous mode, this ends when a server without the write is promoted",
-        expectation: Expectation::Always,
-        check: acknowledged_writes_survive,
-    },
-    Property {
-        name: "prefixes_agree",
-        description: "Servers that have applied the log up to the same position have the same state",
-        expectation: Expectation::Always,
-        check: prefixes_agree,
-    },
-    Property {
-        name: "reads_are_monotonic",
-        description: "Monotonic reads: within a session, a client never sees an older state than before",
-        expectation: Expectation::Always,
-        check: reads_are_monotonic,
-    },
-    Property {
-        name: "one_primary_per_promotion",
-        description: "There is at most one primary per epoch",
-        expectation: Expectation::Always,
-        check: one_primary_per_promotion,
-    },
-    Property {
-        name: "a_write_is_acknowledged",
-        description: "At least one write is acknowledged",
-        expectation: Expectation::Sometimes,
-        check: a_write_is_acknowledged,
-    },
-    Property {
-        name: "backups_catch_up",
-        description: "After faults heal, every server catches up with the newest primary",
-        expectation: Expectation::Eventually,
-        check: backups_catch_up,
-    },
+        acknowledged_writes_survive,
+    ),
+    Property::always(
+        "prefixes_agree",
+        "Servers that have applied the log up to the same position have the same state",
+        prefixes_agree,
+    ),
+    Property::always(
+        "reads_are_monotonic",
+        "Monotonic reads: within a session, a client never sees an older state than before",
+        reads_are_monotonic,
+    ),
+    Property::always("one_primary_per_promotion", "There is at most one primary per epoch", one_primary_per_promotion),
+    Property::sometimes("a_write_is_acknowledged", "At least one write is acknowledged", a_write_is_acknowledged),
+    Property::eventually(
+        "backups_catch_up",
+        "After faults heal, every server catches up with the newest primary",
+        backups_catch_up,
+    ),
 ];
 
 fn violated(message: Text, nodes: Vec<NodeId>) -> PropertyResult {

@@ -1,4 +1,5 @@
-//! Heuristic decisions, as in XA: an operator commits or rolls back an in-doubt participant without knowing the outcome.
+//! Heuristic decisions, as in XA: an operator commits or rolls back an in-doubt participant without knowing the
+//! outcome.
 //!
 //! The participant releases its locks, but keeps asking its coordinator for the outcome, so that a mixed outcome is
 //! always reported.

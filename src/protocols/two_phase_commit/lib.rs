@@ -4,19 +4,21 @@
 //! coordinator and participant. They exchange [`Message`]s about a [`TxId`], and log [`Record`]s.
 //!
 //! # Protocol
-//! A transaction changes rows on several servers and must change all or none. The *coordinator* sends each *participant*
-//! its part of the work, and the participant locks the rows and computes the changes. In phase one the coordinator sends
-//! `PREPARE`. A participant that can commit forces a prepare record and votes *yes*. It is then *in doubt*: it keeps its
-//! locks and cannot decide alone. In phase two, if *every* vote is yes, the coordinator forces a commit record and sends
-//! the *decision*; otherwise it aborts. A majority is not enough, because participants hold different rows, not replicas.
+//! A transaction changes rows on several servers and must change all or none. The *coordinator* sends each
+//! *participant* its part of the work, and the participant locks the rows and computes the changes. In phase one the
+//! coordinator sends `PREPARE`. A participant that can commit forces a prepare record and votes *yes*. It is then *in
+//! doubt*: it keeps its locks and cannot decide alone. In phase two, if *every* vote is yes, the coordinator forces a
+//! commit record and sends the *decision*; otherwise it aborts. A majority is not enough, because participants hold
+//! different rows, not replicas.
 //!
 //! *Presumed abort*: an abort is neither forced nor acknowledged, because a coordinator answers an inquiry about an
 //! unknown transaction with abort. A commit is forced on every node, resent until all have acknowledged it, and then
 //! forgotten. A read-only participant leaves the protocol when it votes.
 //!
-//! *Cooperative termination*: an in-doubt participant that gets no decision also asks its peers. A peer can answer if it
-//! has ended the transaction, or has not voted yes and now never will. If all have voted yes, they block until the
-//! coordinator returns, and so do transactions that need their locks. No protocol avoids blocking if messages can be lost.
+//! *Cooperative termination*: an in-doubt participant that gets no decision also asks its peers. A peer can answer if
+//! it has ended the transaction, or has not voted yes and now never will. If all have voted yes, they block until the
+//! coordinator returns, and so do transactions that need their locks. No protocol avoids blocking if messages can be
+//! lost.
 //!
 //! Any server can coordinate: `t1` stores no accounts, and `transfer a b 30 via n2` uses n2. All messages travel over
 //! connections, and losing one aborts the unprepared work that depends on it. Each server has one log.
@@ -36,8 +38,8 @@
 //! # Sources
 //! - Presumed abort and read-only votes: Mohan, Lindsay and Obermarck, *Transaction Management in the R\* Distributed
 //!   Database Management System*, 1986.
-//! - Cooperative termination: Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems*,
-//!   chapter 7.
+//! - Cooperative termination: Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database
+//!   Systems*, chapter 7.
 //! - The `TwoPhase` specification: Gray and Lamport, *Consensus on Transaction Commit*.
 //!
 //! | Here | Gray and Lamport | Databases |
@@ -158,21 +160,10 @@ impl Protocol for TwoPhaseCommit {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)
@@ -190,8 +181,8 @@ impl Protocol for TwoPhaseCommit {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
-        Node::boot(setup.role, *setup.config, stable, ctx)
+    fn boot(info: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(info.role, *info.config, stable, ctx)
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {

@@ -36,8 +36,8 @@ pub enum Message {
         order: Transaction,
         goal: Goal,
     },
-    /// Coordinator to participant: lock these accounts and compute the changes. If `is_open`, the participant then waits
-    /// for `Prepare` without a timeout.
+    /// Coordinator to participant: lock these accounts and compute the changes. If `is_open`, the participant then
+    /// waits for `Prepare` without a timeout.
     Work {
         tx: TxId,
         steps: Arc<[(Account, Step)]>,

@@ -236,7 +236,8 @@ impl Server {
             (false, Some(_)) => {}
             (true, Some(Outcome::Committed | Outcome::ReadOnly)) => self.acknowledge_commit(from, tx, true, ctx),
             (true, Some(Outcome::Heuristic { commit })) => self.acknowledge_commit(from, tx, commit, ctx),
-            // A prepare record stays until the commit, so this one was committed and its outcome has been dropped since.
+            // A prepare record stays until the commit, so this one was committed and its outcome has been dropped
+            // since.
             (true, None) if !self.outcomes.covers(tx) => self.acknowledge_commit(from, tx, true, ctx),
             (true, Some(Outcome::Aborted) | None) => {
                 self.note("{0} receives the commit decision for {1} but has no prepared changes", tx, ctx);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use machines::bank::{Account, INITIAL_BALANCE};
-use sim::{Expectation, Health, NodeId, Property, PropertyResult, World};
+use sim::{Health, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::TwoPhaseCommit;
@@ -14,65 +14,51 @@ use super::node::Node;
 
 type TwoPhaseWorld = World<TwoPhaseCommit>;
 
-const fn always(
-    name: &'static str,
-    description: &'static str,
-    check: fn(&TwoPhaseWorld) -> PropertyResult,
-) -> Property<TwoPhaseCommit> {
-    Property { name, description, expectation: Expectation::Always, check }
-}
-
 pub const PROPERTIES: &[Property<TwoPhaseCommit>] = &[
-    always(
+    Property::always(
         "all_or_nothing",
         "Atomicity: no participant aborts or loses a transaction that another commits",
         all_or_nothing,
     ),
-    always(
+    Property::always(
         "commit_needs_every_yes",
         "A coordinator commits only if every participant voted yes or read-only",
         commit_needs_every_yes,
     ),
-    always("a_no_means_abort", "A transaction with a no vote is never committed", a_no_means_abort),
-    always("decisions_are_final", "A decision is never reversed, even after a crash", decisions_are_final),
-    always(
+    Property::always("a_no_means_abort", "A transaction with a no vote is never committed", a_no_means_abort),
+    Property::always("decisions_are_final", "A decision is never reversed, even after a crash", decisions_are_final),
+    Property::always(
         "commits_are_obeyed",
         "No participant aborts a transaction that its coordinator decided to commit",
         commits_are_obeyed,
     ),
-    always(
+    Property::always(
         "all_yes_commits",
         "A coordinator does not abort after receiving yes votes from all participants",
         all_yes_commits,
     ),
-    always(
+    Property::always(
         "prepared_is_durable_before_yes_leaves",
         "A participant votes yes only after its prepare record is durable",
         prepared_is_durable_before_yes_leaves,
     ),
-    always(
+    Property::always(
         "commit_is_durable_before_it_leaves",
         "A coordinator sends a commit decision only after it is durable",
         commit_is_durable_before_it_leaves,
     ),
-    always("the_sum_is_kept", "Transfers preserve the total balance", the_sum_is_kept),
-    always(
+    Property::always("the_sum_is_kept", "Transfers preserve the total balance", the_sum_is_kept),
+    Property::always(
         "no_half_transfer_is_read",
         "Isolation: a read sees all of a transaction's writes or none",
         no_half_transfer_is_read,
     ),
-    Property {
-        name: "a_transaction_commits",
-        description: "At least one transaction commits",
-        expectation: Expectation::Sometimes,
-        check: a_transaction_commits,
-    },
-    Property {
-        name: "every_transaction_ends",
-        description: "After faults heal, every transaction finishes on every node",
-        expectation: Expectation::Eventually,
-        check: every_transaction_ends,
-    },
+    Property::sometimes("a_transaction_commits", "At least one transaction commits", a_transaction_commits),
+    Property::eventually(
+        "every_transaction_ends",
+        "After faults heal, every transaction finishes on every node",
+        every_transaction_ends,
+    ),
 ];
 
 /// Checks the transactions selected by `applies` and returns the first violation; vacuous if none is selected.

@@ -1,6 +1,6 @@
-//! Shared and exclusive locks with a FIFO queue per key. An owner releases all of its locks at once, as strict two-phase
-//! locking requires (Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database Systems*, chapter
-//! 3). For a lock server's table with leases and tokens, see `machines::lock_table`.
+//! Shared and exclusive locks with a FIFO queue per key. An owner releases all of its locks at once, as strict
+//! two-phase locking requires (Bernstein, Hadzilacos and Goodman, *Concurrency Control and Recovery in Database
+//! Systems*, chapter 3). For a lock server's table with leases and tokens, see `machines::lock_table`.
 
 use litemap::LiteMap;
 

@@ -1,13 +1,12 @@
 //! Options, seeded bugs and milestones: those of `lock_queue` without the broker, and some of Zab's.
 
 use lock_queue::config::LOCK_OPTIONS;
-use sim::concat;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
 use zab::{self, Zab};
 
 const HOUR: Span = Span::seconds(3_600);
 
-const SERVER_OPTIONS: [OptionSpec; 5] = [
+const SERVER_OPTIONS: &[OptionSpec] = &[
     OptionSpec {
         name: "servers",
         title: "Number of servers that replicate the lock table",
@@ -41,7 +40,7 @@ const SERVER_OPTIONS: [OptionSpec; 5] = [
 ];
 
 /// The lock options, then the server options.
-pub const OPTIONS: [OptionSpec; LOCK_OPTIONS.len() + SERVER_OPTIONS.len()] = concat(LOCK_OPTIONS, &SERVER_OPTIONS);
+pub const OPTIONS: &[OptionSpec] = sim::concat_slices![LOCK_OPTIONS, SERVER_OPTIONS];
 
 pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
@@ -139,7 +138,7 @@ impl Config {
     pub fn new(settings: &Settings) -> Config {
         let mut locks = lock_queue::Config::new(settings);
         let inner = settings.for_child(
-            <Zab as Protocol>::options(),
+            <Zab as Protocol>::OPTIONS,
             &[
                 ("voters", "servers"),
                 ("tick_time", "tick_time"),

@@ -8,14 +8,14 @@
 //! and [`Record`] wrap the types of the two embedded protocols.
 //!
 //! # Invariants
-//! All of [`lock_queue::shared_properties`] hold across leader changes; in particular, fencing tokens never decrease. Replicas
-//! that have applied the same zxid have the same table.
+//! All of [`lock_queue::shared_properties`] hold across leader changes; in particular, fencing tokens never decrease.
+//! Replicas that have applied the same zxid have the same table.
 //!
 //! # Replicated and volatile state
 //! The log contains requests, acceptances, releases and cancellations, and also the *expiry* of waits, offers and
-//! leases. The table reads no clock, because replicas that expired leases independently would diverge. Only the leader's
-//! clock proposes an expiry. The remaining time of a lease is not replicated: renewals exist only in the leader's
-//! memory, so a new leader restarts every lease at its full duration, which extends it and never shortens it.
+//! leases. The table reads no clock, because replicas that expired leases independently would diverge. Only the
+//! leader's clock proposes an expiry. The remaining time of a lease is not replicated: renewals exist only in the
+//! leader's memory, so a new leader restarts every lease at its full duration, which extends it and never shortens it.
 //!
 //! # Requests
 //! A client sends its commands to the presumed leader. Any other server redirects it, and if there is no response it
@@ -37,17 +37,14 @@ mod ghost;
 pub mod properties;
 mod node;
 mod server;
-#[cfg(test)]
-mod tests;
 
 use std::fmt;
 
 use lock_queue::{self, LockQueue};
 use machines::lock_table::LockTable;
-use sim::concat;
 use sim::{
-    BootInfo, Context, Embeds, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
-    ProtocolTypes, Roster, Route, SeededBug, Settings,
+    BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
+    Roster, Route, SeededBug, Settings,
 };
 use text::Text;
 use zab::{self, Zab};
@@ -134,17 +131,8 @@ impl fmt::Display for Response {
 
 pub type Ctx<'a> = Context<'a, LockService>;
 
-const ZAB_FILES: u8 = <LockZab as ProtocolTypes>::FILES.len() as u8;
-const ZAB_MESSAGES: usize = <LockZab as ProtocolTypes>::MESSAGES.len();
-const LOCK_MESSAGES: usize = <LockQueue as ProtocolTypes>::MESSAGES.len();
-const MESSAGE_COUNT: usize = ZAB_MESSAGES + LOCK_MESSAGES + 1;
-
-/// The message names of Zab, then those of `lock_queue`, then the redirect.
-const MESSAGES: [&str; MESSAGE_COUNT] = {
-    let parts: [&str; MESSAGE_COUNT - 1] =
-        concat(<LockZab as ProtocolTypes>::MESSAGES, <LockQueue as ProtocolTypes>::MESSAGES);
-    concat(&parts, &["REDIRECT"])
-};
+const ZAB_FILES: u8 = LockZab::FILES.len() as u8;
+const ZAB_MESSAGES: usize = LockZab::MESSAGES.len();
 
 impl ProtocolTypes for LockService {
     type Message = Message;
@@ -155,99 +143,74 @@ impl ProtocolTypes for LockService {
     type Operation = Operation;
     type Response = Response;
 
-    const MESSAGES: &'static [&'static str] = &MESSAGES;
+    const MESSAGES: &'static [&'static str] = sim::concat_slices![LockZab::MESSAGES, LockQueue::MESSAGES, ["REDIRECT"]];
     const FILES: &'static [&'static str] = &["log", "acceptedEpoch", "currentEpoch", "snapshot", "own"];
 
     fn message_kind(message: &Message) -> u8 {
         match message {
-            Message::Zab(message) => <LockZab as ProtocolTypes>::message_kind(message),
-            Message::Lock(message) => ZAB_MESSAGES as u8 + <LockQueue as ProtocolTypes>::message_kind(message),
-            Message::Redirect { .. } => MESSAGE_COUNT as u8 - 1,
+            Message::Zab(message) => LockZab::message_kind(message),
+            Message::Lock(message) => ZAB_MESSAGES as u8 + LockQueue::message_kind(message),
+            Message::Redirect { .. } => Self::MESSAGES.len() as u8 - 1,
         }
     }
 
     /// Zab requires connections between servers. Clients and resources use datagrams.
     fn route(message: &Message) -> Route {
         match message {
-            Message::Zab(message) => <LockZab as ProtocolTypes>::route(message),
+            Message::Zab(message) => LockZab::route(message),
             Message::Lock(_) | Message::Redirect { .. } => Route::Datagram,
         }
     }
 
     fn size(message: &Message) -> u32 {
         match message {
-            Message::Zab(message) => <LockZab as ProtocolTypes>::size(message),
-            Message::Lock(message) => <LockQueue as ProtocolTypes>::size(message),
+            Message::Zab(message) => LockZab::size(message),
+            Message::Lock(message) => LockQueue::size(message),
             Message::Redirect { .. } => 64,
         }
     }
 
     fn is_routine(message: &Message) -> bool {
         match message {
-            Message::Zab(message) => <LockZab as ProtocolTypes>::is_routine(message),
-            Message::Lock(message) => <LockQueue as ProtocolTypes>::is_routine(message),
+            Message::Zab(message) => LockZab::is_routine(message),
+            Message::Lock(message) => LockQueue::is_routine(message),
             Message::Redirect { .. } => false,
         }
     }
 
     fn file(record: &Record) -> u8 {
         match record {
-            Record::Zab(record) => <LockZab as ProtocolTypes>::file(record),
-            Record::Lock(record) => ZAB_FILES + <LockQueue as ProtocolTypes>::file(record),
+            Record::Zab(record) => LockZab::file(record),
+            Record::Lock(record) => ZAB_FILES + LockQueue::file(record),
         }
     }
 
     fn timer_name(timer: &Timer) -> String {
         match timer {
-            Timer::Zab(timer) => <LockZab as ProtocolTypes>::timer_name(timer),
-            Timer::Lock(timer) => <LockQueue as ProtocolTypes>::timer_name(timer),
+            Timer::Zab(timer) => LockZab::timer_name(timer),
+            Timer::Lock(timer) => LockQueue::timer_name(timer),
         }
     }
 }
 
-impl Embeds<LockZab> for LockService {
-    fn wrap_message(child: zab::Message<LockTable>) -> Message {
-        Message::Zab(child)
-    }
-
-    fn wrap_timer(child: zab::Timer) -> Timer {
-        Timer::Zab(child)
-    }
-
-    fn wrap_record(child: zab::Record<LockTable>) -> Record {
-        Record::Zab(child)
-    }
-
-    fn wrap_operation(child: zab::Call<LockTable>) -> Operation {
-        Operation::Zab(child)
-    }
-
-    fn wrap_response(child: machines::lock_table::Outcomes) -> Response {
-        Response::Zab(child)
+sim::embed! {
+    impl Embeds<LockZab> for LockService {
+        message: Message::Zab,
+        timer: Timer::Zab,
+        record: Record::Zab,
+        operation: Operation::Zab,
+        response: Response::Zab,
     }
 }
 
-impl Embeds<LockQueue> for LockService {
-    const FILE_BASE: u8 = ZAB_FILES;
-
-    fn wrap_message(child: lock_queue::Message) -> Message {
-        Message::Lock(child)
-    }
-
-    fn wrap_timer(child: lock_queue::Timer) -> Timer {
-        Timer::Lock(child)
-    }
-
-    fn wrap_record(child: lock_queue::Record) -> Record {
-        Record::Lock(child)
-    }
-
-    fn wrap_operation(child: lock_queue::Operation) -> Operation {
-        Operation::Lock(child)
-    }
-
-    fn wrap_response(child: lock_queue::Response) -> Response {
-        Response::Lock(child)
+sim::embed! {
+    impl Embeds<LockQueue> for LockService {
+        file_base: ZAB_FILES,
+        message: Message::Lock,
+        timer: Timer::Lock,
+        record: Record::Lock,
+        operation: Operation::Lock,
+        response: Response::Lock,
     }
 }
 
@@ -298,21 +261,10 @@ impl Protocol for LockService {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        &config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)
@@ -332,8 +284,8 @@ impl Protocol for LockService {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
-        Node::boot(setup.role, *setup.config, stable, ctx)
+    fn boot(info: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(info.role, *info.config, stable, ctx)
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {

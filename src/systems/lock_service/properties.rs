@@ -1,17 +1,16 @@
 //! Properties: the shared lock properties, and that the replicas of the table agree.
 
 use lock_queue::shared_properties;
-use sim::{Expectation, NodeId, NodeKind, Property, PropertyResult, World};
+use sim::{NodeId, NodeKind, Property, PropertyResult, World};
 
 use super::{LockService, Node};
 
 /// The properties of the lock service.
-pub const PROPERTIES: &[Property<LockService>] = &shared_properties::all_with(Property {
-    name: "copies_agree",
-    description: "Replicas that have applied the same operations have the same lock table",
-    expectation: Expectation::Always,
-    check: replicas_agree,
-});
+pub const PROPERTIES: &[Property<LockService>] = &shared_properties::all_with(Property::always(
+    "copies_agree",
+    "Replicas that have applied the same operations have the same lock table",
+    replicas_agree,
+));
 
 fn replicas_agree(world: &World<LockService>) -> PropertyResult {
     match &world.ghost().diverged {

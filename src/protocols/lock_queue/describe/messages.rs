@@ -84,12 +84,11 @@ fn command_rows(command: &LockCommand) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
-        line(Shape::Proposal, Fill::Request, "lock request or write"),
-        line(Shape::Decision, Fill::Committed, "grant or write ack"),
-        line(Shape::Decision, YES, "response"),
-        line(Shape::Decision, NO, "rejection"),
-        line(Shape::Routine, Fill::Request, "renewals and acks"),
+        LegendLine::new(Shape::Proposal, Fill::Request, "lock request or write"),
+        LegendLine::new(Shape::Decision, Fill::Committed, "grant or write ack"),
+        LegendLine::new(Shape::Decision, YES, "response"),
+        LegendLine::new(Shape::Decision, NO, "rejection"),
+        LegendLine::new(Shape::Routine, Fill::Request, "renewals and acks"),
     ]
 }

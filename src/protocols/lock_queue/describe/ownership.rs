@@ -24,7 +24,7 @@ pub fn token_label(number: u64) -> String {
 
 /// Returns a countdown for the node's timer, if it is set.
 pub fn gauge<S: LeasedLocks>(world: &World<S>, id: NodeId, timer: Timer, label: Text) -> Option<Gauge> {
-    find_timer(world, id, timer).map(|armed| Gauge { label, ends_at: armed.fires_at, span: armed.span })
+    find_timer(world, id, timer).map(|pending| Gauge { label, ends_at: pending.fires_at, span: pending.span })
 }
 
 /// Returns the current grant of a lock, according to the authoritative table.
@@ -193,8 +193,8 @@ pub fn metrics<S: LeasedLocks>(world: &World<S>) -> Vec<Metric> {
     let beliefs = all_beliefs(world);
     let resources = || world.roster().of_kind(NodeKind::Resource);
     let name = |id: NodeId| S::lock_config(world.config()).resource_name(id);
-    let believers = |id: NodeId| beliefs.iter().filter(|(_, belief)| belief.resource == name(id)).count();
-    let contested = resources().filter(|id| believers(*id) > 1).map(|id| u64::from(id.0));
+    let belief_count = |id: NodeId| beliefs.iter().filter(|(_, belief)| belief.resource == name(id)).count();
+    let contested = resources().filter(|id| belief_count(*id) > 1).map(|id| u64::from(id.0));
     let grants = || resources().filter_map(|id| Some((id, grant(world, name(id))?)));
     let held = grants().filter(|(_, grant)| grant.is_held).map(|(id, _)| u64::from(id.0));
     let holder = |(_, grant): (NodeId, Grant)| {

@@ -1,8 +1,9 @@
 //! The broker's redelivery rules, with RabbitMQ's defaults.
 
-use sim::{CrashKind, Fault, Interrupt, NodeId, Span};
+use sim::{Completion, CrashKind, Fault, Interrupt, NodeId, Span};
 
 use super::Run;
+use crate::{Response, config};
 
 const BROKER: u16 = 2;
 const SERVER: u16 = 3;
@@ -29,8 +30,8 @@ fn a_process_crash_triggers_immediate_redelivery() {
     run.run_for(Span::seconds(1));
     run.restart(SERVER);
     run.run_for(Span::millis(100));
-    run.saw("#0 Done(Granted(1))");
-    assert_eq!(run.count("heartbeats missed"), 0, "{run}");
+    run.assert_completed(0, Completion::Ok(Response::Granted(1)));
+    assert_eq!(run.milestone_count(config::HEARTBEATS_MISSED), 0, "{run}");
 }
 
 #[test]
@@ -42,10 +43,10 @@ fn power_loss_delays_redelivery_and_newer_messages_overtake() {
     run.restart(SERVER);
     run.input(1, "use printer for 10ms");
     run.run_for(Span::seconds(29));
-    run.saw("#1 Done(Granted(1))");
-    assert_eq!(run.count("messages redelivered"), 0, "{run}");
+    run.assert_completed(1, Completion::Ok(Response::Granted(1)));
+    assert_eq!(run.milestone_count(config::REDELIVERED), 0, "{run}");
     run.run_for(Span::seconds(2));
-    run.saw("#0 Done(Granted(2))");
+    run.assert_completed(0, Completion::Ok(Response::Granted(2)));
     run.assert_invariants();
 }
 
@@ -55,13 +56,13 @@ fn a_paused_consumer_is_dropped_after_the_heartbeat_timeout() {
     run.fault(Fault::Pause { node: NodeId(SERVER) });
     run.input(0, "lock printer");
     run.run_for(Span::seconds(8));
-    assert_eq!(run.count("heartbeats missed"), 0, "{run}");
+    assert_eq!(run.milestone_count(config::HEARTBEATS_MISSED), 0, "{run}");
     run.run_for(Span::seconds(2));
-    run.saw("heartbeats missed");
+    run.assert_milestone(config::HEARTBEATS_MISSED);
     run.fault(Fault::Resume { node: NodeId(SERVER) });
     run.run_for(Span::seconds(1));
-    run.saw("messages redelivered");
-    run.saw("#0 Done(Granted(1))");
+    run.assert_milestone(config::REDELIVERED);
+    run.assert_completed(0, Completion::Ok(Response::Granted(1)));
     run.assert_invariants();
 }
 
@@ -71,7 +72,7 @@ fn a_poison_message_is_dropped_after_twenty_redeliveries() {
     crash_server_on_delivery(&mut run);
     run.input(0, "lock printer wait forever");
     run.run_for(Span::seconds(1));
-    while run.count("message dropped") == 0 {
+    while run.milestone_count(config::DROPPED) == 0 {
         run.restart(SERVER);
         crash_server_on_delivery(&mut run);
         run.run_for(Span::seconds(1));
@@ -85,22 +86,22 @@ fn an_unacknowledged_message_is_redelivered_after_the_consumer_timeout() {
     run.fault(Fault::SlowDisk { node: NodeId(SERVER), by: Span::seconds(3_000) });
     run.input(0, "lock printer wait forever");
     run.run_for(Span::seconds(1_799));
-    assert_eq!(run.count("acknowledgement timed out"), 0, "{run}");
+    assert_eq!(run.milestone_count(config::ACK_TIMED_OUT), 0, "{run}");
     run.run_for(Span::seconds(3));
-    run.saw("acknowledgement timed out");
-    run.saw("messages redelivered");
+    run.assert_milestone(config::ACK_TIMED_OUT);
+    run.assert_milestone(config::REDELIVERED);
     run.assert_invariants();
 }
 
 #[test]
 fn an_unconfirmed_message_is_republished() {
-    for (confirms, granted) in [("off", 0), ("on", 1)] {
+    for (confirms, expected) in [("off", vec![]), ("on", vec![Response::Granted(1)])] {
         let mut run = start(&[("publisher_confirms", confirms)]);
         run.crash(BROKER, CrashKind::PowerLoss);
         run.input(0, "lock printer wait forever");
         run.run_for(Span::seconds(2));
         run.restart(BROKER);
         run.run_for(Span::seconds(10));
-        assert_eq!(run.count("#0 Done(Granted(1))"), granted, "{confirms}: {run}");
+        assert_eq!(run.responses_at(0), expected, "{confirms}: {run}");
     }
 }

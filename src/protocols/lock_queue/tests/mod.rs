@@ -2,8 +2,7 @@
 
 mod delivery;
 mod thundering_herd;
-mod seeds;
 
 use super::LockQueue;
 
-pub type Run = sim::testing::TestRun<LockQueue>;
+type Run = sim::testing::TestRun<LockQueue>;

@@ -3,6 +3,7 @@
 use sim::Span;
 
 use super::Run;
+use crate::Response;
 
 /// Counts the messages, except heartbeats, from the first release until all waiters have been served.
 fn messages_to_drain(notify: &str, waiters: u16) -> u64 {
@@ -20,7 +21,8 @@ fn messages_to_drain(notify: &str, waiters: u16) -> u64 {
     let before = sent(&run);
     run.input(0, "unlock printer");
     run.run_for(Span::seconds(30));
-    assert_eq!(run.count("Released"), usize::from(waiters) + 1, "{run}");
+    let releases = run.responses().into_iter().filter(|response| *response == Response::Released).count();
+    assert_eq!(releases, usize::from(waiters) + 1, "{run}");
     sent(&run) - before
 }
 
@@ -30,7 +32,7 @@ fn waking_all_waiters_costs_one_request_per_waiter_and_handover() {
         .into_iter()
         .map(|waiters| (waiters, messages_to_drain("next", waiters), messages_to_drain("all", waiters)))
         .collect();
-    assert_eq!(measured, EXPECTED_MESSAGES, "line, messages when the next is given it, messages when all are woken");
+    assert_eq!(measured, EXPECTED_MESSAGES, "(waiters, messages with `notify next`, messages with `notify all`)");
 }
 
 /// Includes position updates, of which ten waiters need 45.

@@ -18,7 +18,7 @@ fn measure(handover: &str) -> (u64, u64) {
     let mut first_turn = None;
     loop {
         run.run_for(Span::millis(1));
-        let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
+        let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("n1 is down") };
         let now = run.world.now().0 / 1_000;
         if first_turn.is_none() && machine.threads[1].program_counter > 0 {
             first_turn = Some(now);

@@ -21,12 +21,8 @@ struct Explorer {
 }
 
 fn explore(options: &[(&str, &str)], bugs: &[&str]) -> (Counts, BTreeSet<&'static str>) {
-    let mut settings = Settings::defaults(Mutex::options());
-    for (name, value) in options {
-        let spec = Mutex::options().iter().find(|spec| spec.name == *name);
-        settings.set(spec.expect(name), value).expect(value);
-    }
-    for bug in Mutex::seeded_bugs().iter().filter(|bug| bugs.contains(&bug.name)) {
+    let mut settings = Settings::with_options::<Mutex>(options).expect("valid options");
+    for bug in Mutex::SEEDED_BUGS.iter().filter(|bug| bugs.contains(&bug.name)) {
         settings.set_bug(bug, true);
     }
     let mut world = World::<Mutex>::new(&settings, &mut ());
@@ -40,10 +36,10 @@ impl Explorer {
     /// Terminates because threads only move forward, so the state graph is acyclic.
     fn visit(&mut self, world: &World<Mutex>) -> (u64, u64) {
         let key = world.fingerprint();
-        if let Some(memo) = self.memo.get(&key) {
-            return *memo;
+        if let Some(counts) = self.memo.get(&key) {
+            return *counts;
         }
-        for property in Mutex::properties() {
+        for property in Mutex::PROPERTIES {
             let is_due = property.expectation == Expectation::Always || world.enabled_actions().is_empty();
             if is_due && matches!((property.check)(world), PropertyResult::Violated { .. }) {
                 self.violated.insert(property.name);
@@ -164,7 +160,7 @@ fn each_seeded_lock_bug_violates_its_property() {
 fn a_timed_run_applies_every_increment() {
     let mut run = super::Run::new(1, &[("program", "counter"), ("threads", "4")], &[]);
     run.run_for(sim::Span::seconds(1));
-    let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("it is up") };
+    let Some(Node(machine)) = run.world.node(NodeId(0)) else { panic!("n1 is down") };
     assert_eq!(machine.memory.x, 4);
     run.assert_invariants();
 }

@@ -2,8 +2,9 @@
 
 mod interleavings;
 mod fairness;
-mod seeds;
+mod history;
+mod remote;
 
 use super::Mutex;
 
-pub type Run = sim::testing::TestRun<Mutex>;
+type Run = sim::testing::TestRun<Mutex>;

@@ -48,6 +48,6 @@ pub fn progress(world: &World<Replication>, server: &Server) -> Vec<LogProgress>
     let BackupProgress { written, flushed, applied } = shared_progress(world, server);
     [("written", written), ("flushed", flushed), ("applied", applied)]
         .into_iter()
-        .map(|(label, upto)| LogProgress { stage: label.to_owned(), upto })
+        .map(|(stage, upto)| LogProgress { stage: stage.to_owned(), upto })
         .collect()
 }

@@ -93,16 +93,15 @@ fn rows(body: &Message) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
-        line(Shape::Proposal, Fill::Request, "request, log entries"),
-        line(Shape::Proposal, YES, "ack: flushed"),
-        line(Shape::Decision, Fill::Committed, "success"),
-        line(Shape::Decision, NO, "error or redirect"),
-        line(Shape::Election, Fill::Request, "primary handshake"),
-        line(Shape::Election, YES, "backup joins"),
-        line(Shape::Election, NO, "stale epoch"),
-        line(Shape::Bulk, Fill::Request, "snapshot chunk"),
-        line(Shape::Routine, Fill::Request, "heartbeat"),
+        LegendLine::new(Shape::Proposal, Fill::Request, "request, log entries"),
+        LegendLine::new(Shape::Proposal, YES, "ack: flushed"),
+        LegendLine::new(Shape::Decision, Fill::Committed, "success"),
+        LegendLine::new(Shape::Decision, NO, "error or redirect"),
+        LegendLine::new(Shape::Election, Fill::Request, "primary handshake"),
+        LegendLine::new(Shape::Election, YES, "backup joins"),
+        LegendLine::new(Shape::Election, NO, "stale epoch"),
+        LegendLine::new(Shape::Bulk, Fill::Request, "snapshot chunk"),
+        LegendLine::new(Shape::Routine, Fill::Request, "heartbeat"),
     ]
 }

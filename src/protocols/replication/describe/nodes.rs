@@ -22,7 +22,7 @@ pub fn view(world: &World<Replication>, id: NodeId) -> NodeView {
         Some(Node::Server(server)) => server_view(world, server),
         Some(Node::Client(client)) => client_view(world, client),
         None if world.roster().get(id).role == Role::Server => disk_view(world, id),
-        None => NodeView { label: text!("client"), role: "client".to_owned(), ..NodeView::default() },
+        None => NodeView::of_role("client"),
     };
     view.gauges = gauges(world, id);
     view
@@ -243,5 +243,5 @@ fn client_view(world: &World<Replication>, client: &Client) -> NodeView {
     if !client.queue.is_empty() {
         rows.push(Row::new("queued requests", client.queue.len()));
     }
-    NodeView { label: text!("client"), role: "client".to_owned(), rows, ..NodeView::default() }
+    NodeView { rows, ..NodeView::of_role("client") }
 }

@@ -2,15 +2,14 @@
 
 use sim::{CrashKind, Fault, NodeId, Span};
 
-use super::Run;
-
-const SECOND: Span = Span::seconds(1);
+use super::{Run, SECOND};
+use crate::config;
 
 #[track_caller]
 fn assert_violates(bug: &str, property: &str, run: impl Fn(&[&str]) -> Run) {
     run(&[]).assert_invariants();
     let buggy = run(&[bug]);
-    assert!(buggy.violations.iter().any(|(name, _)| *name == property), "{:?}", buggy.trace.lines);
+    assert!(buggy.violations.iter().any(|violation| violation.property == property), "{buggy}");
 }
 
 #[test]
@@ -52,7 +51,7 @@ fn a_torn_snapshot_makes_replicas_diverge() {
             run.run_for(Span::millis(100));
         }
         run.restart(2);
-        while run.count("snapshot started") == 0 {
+        while run.milestone_count(config::SNAPSHOT_STARTED) == 0 {
             run.run_for(Span::millis(1));
         }
         run.run_for(Span::millis(3));

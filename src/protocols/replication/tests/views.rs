@@ -1,13 +1,11 @@
 //! Node views, waits and acknowledged writes, as shown on the page.
 
-use describe::{CellState, Describe, RoleStyle, Vote};
+use describe::{Availability, CellState, ClusterView, Controls, Panels, RoleStyle, Vote};
 use sim::{CrashKind, Fault, NodeId, Span};
 use text::Text;
 
-use super::Run;
+use super::{Run, SECOND};
 use crate::Replication;
-
-const SECOND: Span = Span::seconds(1);
 
 fn run(mode: &str) -> Run {
     let mut run = Run::new(1, &[("mode", mode), ("jitter", "off")], &[]);
@@ -94,11 +92,11 @@ fn a_backup_shows_its_replication_lag() {
     assert_eq!((progress(&run, 0), progress(&run, 2)), (vec![3, 3, 3], vec![3, 0, 0]));
     run.run_for(SECOND.times(4));
     assert_eq!(detail(&run, 2), "flushed 3, applied 3 of 3");
-    let known = Replication::node_view(&run.world, NodeId(0)).rows;
-    let known = known.into_iter().find(|row| row.label == "n3").expect("its backup has a row");
-    assert_eq!(known.value, "sent 3, written 3, flushed 3, applied 3");
+    let rows = Replication::node_view(&run.world, NodeId(0)).rows;
+    let row_of_n3 = rows.into_iter().find(|row| row.label == "n3").expect("the primary lists n3");
+    assert_eq!(row_of_n3.value, "sent 3, written 3, flushed 3, applied 3");
     run.crash(0, CrashKind::PowerLoss);
-    assert_eq!(detail(&run, 1), "flushed 3, applied 3", "what an operator compares");
+    assert_eq!(detail(&run, 1), "flushed 3, applied 3", "without a primary, only local progress is shown");
 }
 
 #[test]

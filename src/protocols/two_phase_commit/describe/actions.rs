@@ -4,11 +4,11 @@ use describe::NodeAction;
 use sim::{NodeId, NodeKind, World};
 use text::text;
 
-use super::super::TwoPhaseCommit;
-use super::super::client::{Client, PendingTransaction};
-use super::super::coordinator::{GlobalTransaction, Phase};
-use super::super::node::{Node, Server};
-use super::super::participant::BranchState;
+use crate::TwoPhaseCommit;
+use crate::client::{Client, PendingTransaction};
+use crate::coordinator::{GlobalTransaction, Phase};
+use crate::node::{Node, Server};
+use crate::participant::BranchState;
 
 pub fn node_actions(world: &World<TwoPhaseCommit>, id: NodeId) -> Vec<NodeAction> {
     match world.node(id) {

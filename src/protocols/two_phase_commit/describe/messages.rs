@@ -3,8 +3,8 @@
 use describe::{Fill, LegendLine, MessageView, Row, Shape};
 use text::Text;
 
-use super::super::Message;
-use super::super::message::{Ballot, Goal, MESSAGES};
+use crate::Message;
+use crate::message::{Ballot, Goal, MESSAGES};
 
 pub fn message_view(body: &Message) -> MessageView {
     let (suffix, shape, fill) = label_and_style(body);
@@ -71,15 +71,14 @@ fn rows(body: &Message) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
-        line(Shape::Proposal, Fill::Request, "work"),
-        line(Shape::Election, Fill::Request, "prepare"),
-        line(Shape::Election, Fill::Reply { positive: true }, "yes vote"),
-        line(Shape::Election, Fill::Reply { positive: false }, "no vote"),
-        line(Shape::Decision, Fill::Committed, "commit"),
-        line(Shape::Decision, Fill::Reply { positive: false }, "abort"),
-        line(Shape::Routine, Fill::Request, "outcome inquiry"),
-        line(Shape::Routine, Fill::Reply { positive: false }, "outcome not known"),
+        LegendLine::new(Shape::Proposal, Fill::Request, "work"),
+        LegendLine::new(Shape::Election, Fill::Request, "prepare"),
+        LegendLine::new(Shape::Election, Fill::Reply { positive: true }, "yes vote"),
+        LegendLine::new(Shape::Election, Fill::Reply { positive: false }, "no vote"),
+        LegendLine::new(Shape::Decision, Fill::Committed, "commit"),
+        LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "abort"),
+        LegendLine::new(Shape::Routine, Fill::Request, "outcome inquiry"),
+        LegendLine::new(Shape::Routine, Fill::Reply { positive: false }, "outcome not known"),
     ]
 }

@@ -9,8 +9,9 @@ mod waiting;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::{
-    Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, FailpointPreset, Guarantee, LegendLine,
-    MessageView, Metric, NodeAction, NodeGroup, NodeView, TrackValue, WaitsFor, deadlines, scenario,
+    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, FailpointPreset,
+    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup,
+    NodeView, Panels, TrackValue, Translation, WaitsFor, deadlines, scenarios,
 };
 use machines::bank::{Account, INITIAL_BALANCE, Transaction};
 use sim::{NodeId, NodeKind, World};
@@ -22,35 +23,6 @@ use super::{Config, Input, Message, Response, TwoPhaseCommit, projection};
 fn account(account: Account) -> Value {
     Value::text(&account.to_string())
 }
-
-const SCENARIOS: &[(&str, &str)] = &[
-    ("blocked", scenario!("../scenarios/blocked.txt")),
-    ("commit", scenario!("../scenarios/commit.txt")),
-    ("abort_by_a_no", scenario!("../scenarios/abort_by_a_no.txt")),
-    ("read_only", scenario!("../scenarios/read_only.txt")),
-    ("reader_is_not_asked", scenario!("../scenarios/reader_is_not_asked.txt")),
-    ("duplicate_decision", scenario!("../scenarios/duplicate_decision.txt")),
-    ("participant_dies_before_its_vote", scenario!("../scenarios/participant_dies_before_its_vote.txt")),
-    ("participant_dies_after_its_vote", scenario!("../scenarios/participant_dies_after_its_vote.txt")),
-    ("coordinator_dies_before_its_decision", scenario!("../scenarios/coordinator_dies_before_its_decision.txt")),
-    ("coordinator_dies_after_its_decision", scenario!("../scenarios/coordinator_dies_after_its_decision.txt")),
-    ("resolved_by_a_peer", scenario!("../scenarios/resolved_by_a_peer.txt")),
-    ("partition_blocks_both_sides", scenario!("../scenarios/partition_blocks_both_sides.txt")),
-    ("in_doubt_locks_stall_others", scenario!("../scenarios/in_doubt_locks_stall_others.txt")),
-    ("begun_and_committed_later", scenario!("../scenarios/begun_and_committed_later.txt")),
-    ("settled_by_hand", scenario!("../scenarios/settled_by_hand.txt")),
-    ("deadlock", scenario!("../scenarios/deadlock.txt")),
-    ("under_load", scenario!("../scenarios/under_load.txt")),
-    ("any_server_coordinates", scenario!("../scenarios/any_server_coordinates.txt")),
-    ("majority", scenario!("../scenarios/majority.txt")),
-    ("decision_not_forced", scenario!("../scenarios/decision_not_forced.txt")),
-    ("prepared_not_forced", scenario!("../scenarios/prepared_not_forced.txt")),
-    ("mixed_outcome", scenario!("../scenarios/mixed_outcome.txt")),
-    ("timeout_decides", scenario!("../scenarios/timeout_decides.txt")),
-    ("no_overlooked", scenario!("../scenarios/no_overlooked.txt")),
-    ("participants_not_logged", scenario!("../scenarios/participants_not_logged.txt")),
-    ("late_yes_revives", scenario!("../scenarios/late_yes_revives.txt")),
-];
 
 const fn crash_failpoint(label: &'static str, before: &'static str) -> FailpointPreset {
     FailpointPreset { label, command: "crash", before }
@@ -67,50 +39,9 @@ const PARTICIPANT_FAILPOINTS: &[FailpointPreset] = &[
     crash_failpoint("Crash before ACK", "ACK"),
 ];
 
-impl Describe for TwoPhaseCommit {
+impl ClusterView for TwoPhaseCommit {
     const ROLES: &'static [&'static str] = &["coordinator", "participant", "client"];
-    const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const HAS_LEADER: bool = false;
-    const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
-    const PROJECTIONS: &'static [&'static str] = &["twophase"];
-    /// One transaction across all participants, in a network that keeps every message ever sent.
-    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("delivery", "set"), ("clients", "1")];
-    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
-        ("coordinator", "The server that collects the votes and decides the outcome (transaction manager)"),
-        ("participant", "A server that stores some of a transaction's rows (resource manager)"),
-        ("prepare", "Phase one: the coordinator asks each participant to guarantee that it can commit"),
-        ("in doubt", "The participant voted yes but does not know the outcome; it must wait and keep its locks"),
-        ("presumed abort", "A transaction that the coordinator has no record of is treated as aborted"),
-        ("forced write", "A log record that must be flushed to disk before the protocol continues"),
-        ("cooperative termination", "An in-doubt participant asks the other participants for the outcome"),
-        ("read-only", "A participant with no writes; it releases its locks when it votes and skips phase two"),
-        (
-            "heuristic decision",
-            "An operator commits or rolls back an in-doubt transaction on one participant, risking atomicity",
-        ),
-        ("heuristic outcome", "A participant's outcome differs from the coordinator's decision"),
-        ("two-phase locking", "A transaction holds all its locks until it commits or aborts (strict 2PL)"),
-        ("deadlock", "Transactions wait for each other's locks; here a timeout breaks the cycle"),
-        ("forgotten", "Every participant has acknowledged the commit, so the coordinator can drop its record"),
-    ];
-
-    /// Rewrites `T1` to `tx1`. Old scripts use `T1`, which sounded the same as the node name `t1`.
-    fn migrate_label(label: &str) -> String {
-        let migrate = |word: &str| match word.strip_prefix('T').map(str::parse::<u64>) {
-            Some(Ok(number)) => format!("tx{number}"),
-            _ => word.to_owned(),
-        };
-        label.split(' ').map(migrate).collect::<Vec<_>>().join(" ")
-    }
-
-    fn response_text(response: &Response) -> Text {
-        match response {
-            Response::Committed => text!("committed"),
-            Response::Read(_) => Text::data(response),
-        }
-    }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
@@ -131,15 +62,9 @@ impl Describe for TwoPhaseCommit {
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         waiting::node_groups(world)
     }
+}
 
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, waiting::timer_purpose)
-    }
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        waiting::waits(world)
-    }
-
+impl Panels for TwoPhaseCommit {
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         progress::tracks(world)
     }
@@ -147,6 +72,107 @@ impl Describe for TwoPhaseCommit {
     fn metrics(world: &World<Self>) -> Vec<Metric> {
         progress::metrics(world)
     }
+
+    fn response_text(response: &Response) -> Text {
+        match response {
+            Response::Committed => text!("committed"),
+            Response::Read(_) => Text::data(response),
+        }
+    }
+}
+
+impl Availability for TwoPhaseCommit {
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        waiting::waits(world)
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, waiting::timer_purpose)
+    }
+}
+
+impl Controls for TwoPhaseCommit {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "blocked",
+        "commit",
+        "abort_by_a_no",
+        "read_only",
+        "reader_is_not_asked",
+        "duplicate_decision",
+        "participant_dies_before_its_vote",
+        "participant_dies_after_its_vote",
+        "coordinator_dies_before_its_decision",
+        "coordinator_dies_after_its_decision",
+        "resolved_by_a_peer",
+        "partition_blocks_both_sides",
+        "in_doubt_locks_stall_others",
+        "begun_and_committed_later",
+        "settled_by_hand",
+        "deadlock",
+        "under_load",
+        "any_server_coordinates",
+        "majority",
+        "decision_not_forced",
+        "prepared_not_forced",
+        "mixed_outcome",
+        "timeout_decides",
+        "no_overlooked",
+        "participants_not_logged",
+        "late_yes_revives"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
+        ("coordinator", "The server that collects the votes and decides the outcome (transaction manager)"),
+        ("participant", "A server that stores some of a transaction's rows (resource manager)"),
+        ("prepare", "Phase one: the coordinator asks each participant to guarantee that it can commit"),
+        ("in doubt", "The participant voted yes but does not know the outcome; it must wait and keep its locks"),
+        ("presumed abort", "A transaction that the coordinator has no record of is treated as aborted"),
+        ("forced write", "A log record that must be flushed to disk before the protocol continues"),
+        ("cooperative termination", "An in-doubt participant asks the other participants for the outcome"),
+        ("read-only", "A participant with no writes; it releases its locks when it votes and skips phase two"),
+        (
+            "heuristic decision",
+            "An operator commits or rolls back an in-doubt transaction on one participant, risking atomicity",
+        ),
+        ("heuristic outcome", "A participant's outcome differs from the coordinator's decision"),
+        ("two-phase locking", "A transaction holds all its locks until it commits or aborts (strict 2PL)"),
+        ("deadlock", "Transactions wait for each other's locks; here a timeout breaks the cycle"),
+        ("forgotten", "Every participant has acknowledged the commit, so the coordinator can drop its record"),
+    ];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
+
+    /// Rewrites `T1` to `tx1`. Old scripts use `T1`, which sounded the same as the node name `t1`.
+    fn migrate_label(label: &str) -> String {
+        let migrate = |word: &str| match word.strip_prefix('T').map(str::parse::<u64>) {
+            Some(Ok(number)) => format!("tx{number}"),
+            _ => word.to_owned(),
+        };
+        label.split(' ').map(migrate).collect::<Vec<_>>().join(" ")
+    }
+
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        actions::node_actions(world, id)
+    }
+
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
+        match world.roster().get(id).kind {
+            NodeKind::Client => &[],
+            NodeKind::Coordinator => COORDINATOR_FAILPOINTS,
+            _ => PARTICIPANT_FAILPOINTS,
+        }
+    }
+}
+
+impl Translation for TwoPhaseCommit {
+    const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
+}
+
+impl FuzzHints for TwoPhaseCommit {}
+
+impl ModelCheckHints for TwoPhaseCommit {
+    const PROJECTIONS: &'static [&'static str] = &["twophase"];
+    /// One transaction across all participants, in a network that keeps every message ever sent.
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("delivery", "set"), ("clients", "1")];
 
     fn projection(_name: &str) -> Option<fn(&World<Self>) -> u64> {
         Some(projection::code)
@@ -165,14 +191,10 @@ impl Describe for TwoPhaseCommit {
         let vote_no = can_vote_no.then_some(Input::VoteNo);
         vote_no.into_iter().chain(can_abort.then_some(Input::Abort)).collect()
     }
+}
 
-    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
-        match world.roster().get(id).kind {
-            NodeKind::Client => &[],
-            NodeKind::Coordinator => COORDINATOR_FAILPOINTS,
-            _ => PARTICIPANT_FAILPOINTS,
-        }
-    }
+impl HistoryChecking for TwoPhaseCommit {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::Bank);
 
     /// Strict two-phase locking makes transactions strictly serializable.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
@@ -209,9 +231,5 @@ impl Describe for TwoPhaseCommit {
                 CheckerOp { function: "txn", value: Value::list(reads.chain(writes)) }
             }
         })
-    }
-
-    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        actions::node_actions(world, id)
     }
 }

@@ -5,14 +5,14 @@ use describe::{CellState, Gauge, LogCell, LogView, NodeView, Row, Tally, Vote};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
-use super::super::client::Client;
-use super::super::coordinator::{GlobalTransaction, Phase};
-use super::super::disk::{HeuristicDecision, LOG, Outcome, Record};
-use super::super::message::{Ballot, TxId};
-use super::super::node::{Node, Server};
-use super::super::participant::{BranchState, LocalBranch};
-use super::super::{Timer, TwoPhaseCommit};
 use super::progress::{badge, badge_on_disk, most_relevant_branch, queues};
+use crate::client::Client;
+use crate::coordinator::{GlobalTransaction, Phase};
+use crate::disk::{HeuristicDecision, LOG, Outcome, Record};
+use crate::message::{Ballot, TxId};
+use crate::node::{Node, Server};
+use crate::participant::{BranchState, LocalBranch};
+use crate::{Timer, TwoPhaseCommit};
 
 type TwoPhaseWorld = World<TwoPhaseCommit>;
 
@@ -101,8 +101,8 @@ fn participant_label(server: &Server) -> Text {
     }
 }
 
-pub fn state_text(stage: BranchState) -> Text {
-    Text::from(match stage {
+pub fn state_text(state: BranchState) -> Text {
+    Text::from(match state {
         BranchState::Locking => "waiting for locks",
         BranchState::Working => "working",
         BranchState::Preparing => "preparing",
@@ -142,7 +142,7 @@ fn rows(world: &TwoPhaseWorld, server: &Server) -> Vec<Row> {
         (0..6).map(machines::bank::Account).filter(|account| world.config().participant_of(*account) == server.me);
     let balances: Vec<String> =
         held.map(|account| format!("{account}={}", server.bank.state(account).balance)).collect();
-    if !balances.is_empty() && server.me != super::super::config::DEDICATED_COORDINATOR {
+    if !balances.is_empty() && server.me != crate::config::DEDICATED_COORDINATOR {
         rows.push(Row::new("accounts", balances.join(" ")));
     }
     rows

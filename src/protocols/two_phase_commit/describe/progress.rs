@@ -7,14 +7,14 @@ use itertools::Itertools;
 use sim::{NodeId, Time, World};
 use text::{Text, text};
 
-use super::super::TwoPhaseCommit;
-use super::super::config::{DECIDED_ABORT, DECIDED_COMMIT};
-use super::super::coordinator::Phase;
-use super::super::disk::{Outcome, Stable};
-use super::super::message::TxId;
-use super::super::node::{Node, Server};
-use super::super::participant::{BranchState, LocalBranch};
 use super::waiting::{names, servers};
+use crate::TwoPhaseCommit;
+use crate::config::{DECIDED_ABORT, DECIDED_COMMIT};
+use crate::coordinator::Phase;
+use crate::disk::{Outcome, Stable};
+use crate::message::TxId;
+use crate::node::{Node, Server};
+use crate::participant::{BranchState, LocalBranch};
 
 type TwoPhaseWorld = World<TwoPhaseCommit>;
 

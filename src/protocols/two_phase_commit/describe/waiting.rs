@@ -1,16 +1,17 @@
-//! Blocking: the in-doubt participants, the transactions waiting for their locks, and the nodes that could resolve them.
+//! Blocking: the in-doubt participants, the transactions waiting for their locks, and the nodes that could resolve
+//! them.
 
 use describe::reachability::{Reachability, unambiguous_server};
 use describe::{NodeGroup, Party, TimerPurpose, WaitsFor};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
-use super::super::disk::Outcome;
-use super::super::message::TxId;
-use super::super::node::{Node, Server};
-use super::super::participant::{BranchState, LocalBranch};
-use super::super::{Timer, TwoPhaseCommit};
 use super::nodes::state_text;
+use crate::disk::Outcome;
+use crate::message::TxId;
+use crate::node::{Node, Server};
+use crate::participant::{BranchState, LocalBranch};
+use crate::{Timer, TwoPhaseCommit};
 
 type TwoPhaseWorld = World<TwoPhaseCommit>;
 
@@ -121,8 +122,8 @@ pub fn waits(world: &TwoPhaseWorld) -> Vec<WaitsFor> {
 
 /// Describes a transaction's branch on one participant, such as `tx7 at n1`, in doubt.
 fn branch_party(world: &TwoPhaseWorld, server: &Server, tx: TxId) -> Party {
-    let stage = server.active.get(&tx).map_or_else(Text::default, |active| state_text(active.state));
-    Party::new(text!("{tx} at {node}", node = world.roster().name(server.me)), stage, Some(server.me))
+    let state = server.active.get(&tx).map_or_else(Text::default, |active| state_text(active.state));
+    Party::new(text!("{tx} at {node}", node = world.roster().name(server.me)), state, Some(server.me))
 }
 
 /// Returns the coordinator and, with cooperative termination, the peers that could resolve the transaction.

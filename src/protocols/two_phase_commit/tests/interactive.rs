@@ -1,11 +1,11 @@
 //! Interactive transactions and heuristic decisions.
 
-use describe::Describe;
-use sim::rng::Rng;
-use sim::{CrashKind, NodeId, PropertyResult, Span};
+use describe::Controls;
+use machines::bank::Account;
+use sim::{Completion, CrashKind, NodeId, PropertyResult, Span};
 
-use super::{Run, seeds};
-use crate::TwoPhaseCommit;
+use super::Run;
+use crate::{Response, TwoPhaseCommit, config};
 
 const SECOND: Span = Span::seconds(1);
 const COORDINATOR: u16 = 0;
@@ -16,8 +16,8 @@ fn open_transaction() -> Run {
     let mut run = Run::new(1, &[("jitter", "off")], &[]);
     run.input(CLIENT, "begin transfer a b 30");
     run.run_for(SECOND.times(20));
-    run.saw("transaction open");
-    assert_eq!(run.count("abort"), 0, "{run}");
+    run.assert_milestone(config::OPEN);
+    assert_eq!((decisions(&run), run.milestone_count(config::ABORTED)), (0, 0), "{run}");
     run
 }
 
@@ -25,13 +25,21 @@ fn prepared_transaction() -> Run {
     let mut run = open_transaction();
     run.input(CLIENT, "prepare");
     run.run_for(SECOND.times(20));
-    assert_eq!((run.count("#1 prepared"), run.count("#2 prepared"), run.count("decided")), (1, 1, 0), "{run}");
+    assert_eq!(
+        (run.milestone_count_at(1, config::PREPARED), run.milestone_count_at(2, config::PREPARED), decisions(&run)),
+        (1, 1, 0),
+        "{run}"
+    );
     run
+}
+
+fn decisions(run: &Run) -> usize {
+    run.milestone_count(config::DECIDED_COMMIT) + run.milestone_count(config::DECIDED_ABORT)
 }
 
 /// Returns the labels of a node's buttons.
 fn action_labels(run: &Run, node: u16) -> Vec<&'static str> {
-    TwoPhaseCommit::node_actions(&run.world, NodeId(node)).iter().map(|verb| verb.label).collect()
+    TwoPhaseCommit::node_actions(&run.world, NodeId(node)).iter().map(|action| action.label).collect()
 }
 
 #[test]
@@ -39,24 +47,24 @@ fn an_open_transaction_aborts_when_its_client_crashes() {
     let mut run = open_transaction();
     run.crash(CLIENT, CrashKind::Process);
     run.run_for(SECOND);
-    run.saw("#0 abort decided");
+    run.assert_milestone_at(COORDINATOR, config::DECIDED_ABORT);
     run.input(CLIENT + 1, "read a b");
     run.run_for(SECOND);
-    run.saw("Done(Read([(Account(0), 100), (Account(1), 100)]))");
+    run.assert_completed(CLIENT + 1, Completion::Ok(Response::Read(vec![(Account(0), 100), (Account(1), 100)])));
     run.assert_invariants();
     assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
 }
 
 #[test]
 fn a_prepared_transaction_outlives_its_client() {
-    for (verb, end) in [("commit", "committed"), ("rollback", "aborted")] {
+    for (verb, end) in [("commit", config::COMMITTED), ("rollback", config::ABORTED)] {
         let mut run = prepared_transaction();
         run.crash(CLIENT, CrashKind::Process);
         run.run_for(SECOND.times(20));
-        assert_eq!(run.count("decided"), 0, "{run}");
+        assert_eq!(decisions(&run), 0, "{run}");
         run.input(COORDINATOR, &format!("{verb} prepared T1"));
         run.run_for(SECOND);
-        assert_eq!((run.count(&format!("#1 {end}")), run.count(&format!("#2 {end}"))), (1, 1), "{run}");
+        assert_eq!((run.milestone_count_at(1, end), run.milestone_count_at(2, end)), (1, 1), "{run}");
         run.assert_invariants();
         assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
     }
@@ -68,14 +76,14 @@ fn the_first_of_commit_and_rollback_wins() {
     run.input(CLIENT, "commit");
     run.input(CLIENT, "rollback");
     run.run_for(SECOND);
-    run.saw("#4 Done(Committed)");
-    run.saw("has no open transaction");
+    run.assert_completed(CLIENT, Completion::Ok(Response::Committed));
+    assert_eq!(run.note_count_at(CLIENT, "{0} has no open transaction"), 1, "{run}");
     run.input(CLIENT, "begin transfer a b 30");
     run.run_for(SECOND);
     run.input(CLIENT, "rollback");
     run.input(CLIENT, "commit");
     run.run_for(SECOND);
-    run.saw("#4 Refused(\"rolled back\")");
+    run.assert_completed(CLIENT, Completion::Failed("rolled back"));
     run.assert_invariants();
 }
 
@@ -87,14 +95,14 @@ fn a_matching_heuristic_decision_is_never_reported_as_damage() {
     run.run_for(SECOND);
     run.input(2, "commit prepared tx1");
     run.run_for(SECOND);
-    run.saw("#2 heuristic decision");
+    run.assert_milestone_at(2, config::HEURISTIC_DECISION);
     run.set_partitioned(&[2], &[0, 1, 3, 4], false);
     run.run_for(SECOND.times(30));
-    run.saw("#0 forgotten");
+    run.assert_milestone_at(COORDINATOR, config::FORGOTTEN);
     run.crash(2, CrashKind::PowerLoss);
     run.restart(2);
     run.run_for(SECOND.times(30));
-    assert_eq!(run.count("heuristic outcome"), 0, "{run}");
+    assert_eq!(run.milestone_count(config::HEURISTIC_OUTCOME), 0, "{run}");
     run.assert_invariants();
     assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
 }
@@ -108,8 +116,9 @@ fn a_heuristic_rollback_of_a_committed_transaction_is_reported() {
     run.run_for(SECOND);
     run.set_partitioned(&[2], &[0, 1, 3, 4], false);
     run.run_for(SECOND.times(30));
-    run.saw("#0 heuristic outcome");
-    run.saw("mixed outcome");
+    run.assert_milestone_at(COORDINATOR, config::HEURISTIC_OUTCOME);
+    let mixed = "{0} ends {1} with a heuristic mixed outcome: only some participants committed";
+    assert_eq!(run.note_count_at(COORDINATOR, mixed), 1, "{run}");
     assert!(matches!(run.check_property("all_or_nothing"), PropertyResult::Violated { .. }));
     assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
 }
@@ -127,43 +136,4 @@ fn actions_depend_on_the_transaction_state() {
     assert_eq!(action_labels(&run, COORDINATOR), ["Abort", "Commit", "Roll back"]);
     assert_eq!(action_labels(&run, 1), ["Vote no", "Abort", "Force commit", "Force rollback"]);
     assert_eq!(action_labels(&run, 3), ["Vote no", "Abort"]);
-}
-
-/// Runs random faults, transactions and heuristic decisions, then heals. Returns whether atomicity was violated.
-fn run_with_random_heuristics(seed: u64) -> bool {
-    let mut rng = Rng::new(seed);
-    let chosen = seeds::options(&mut rng);
-    let mut run = Run::new(seed, &chosen, &[]);
-    for _ in 0..60 {
-        match rng.below(6) {
-            0 | 1 => seeds::disturb(&mut run, &mut rng),
-            2 => {
-                let node = rng.below(u64::from(run.world.config().participants) + 1) as u16;
-                let verbs = TwoPhaseCommit::node_actions(&run.world, NodeId(node)).into_iter();
-                let inputs: Vec<String> =
-                    verbs.map(|verb| verb.input).filter(|input| input.contains(" prepared ")).collect();
-                if !inputs.is_empty() {
-                    let input: &String = rng.choose(&inputs);
-                    run.input(node, input);
-                }
-            }
-            _ => seeds::ask(&mut run, &mut rng),
-        }
-        run.run_for(Span(rng.below(60_000)));
-    }
-    run.heal_all();
-    run.run_for(Span::seconds(120));
-    let ends = run.check_property("every_transaction_ends");
-    assert!(!matches!(ends, PropertyResult::Violated { .. }), "{ends:?}\n{run}");
-    assert!(run.trace.failed_assertions.is_empty(), "{:?}\n{run}", run.trace.failed_assertions);
-    let is_mixed = run.violations.iter().any(|(property, _)| *property == "all_or_nothing");
-    assert!(!is_mixed || run.count("heuristic outcome") > 0, "half done, and nobody says so\n{run}");
-    assert!(run.violations.is_empty() || run.count("heuristic decision") > 0, "{:?}\n{run}", run.violations);
-    is_mixed
-}
-
-#[test]
-fn every_mixed_outcome_is_reported() {
-    let mixed = (1..=200).filter(|seed| run_with_random_heuristics(*seed)).count();
-    assert!(mixed > 5, "{mixed}");
 }

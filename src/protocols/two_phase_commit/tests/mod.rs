@@ -2,8 +2,8 @@
 
 mod interactive;
 mod refinement;
-mod seeds;
+mod heuristics;
 
 use super::TwoPhaseCommit;
 
-pub type Run = sim::testing::TestRun<TwoPhaseCommit>;
+type Run = sim::testing::TestRun<TwoPhaseCommit>;

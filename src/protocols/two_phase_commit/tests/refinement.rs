@@ -3,25 +3,21 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use describe::Describe;
-use sim::{Action, NETWORK_OPTIONS, NodeId, NodeKind, Protocol, QueuedEvent, Settings, World};
+use describe::ModelCheckHints;
+use sim::{Action, NodeId, NodeKind, QueuedEvent, Settings, World};
 
-use super::super::projection::{RmState, TmState, TwoPhaseState};
-use super::super::{Input, TwoPhaseCommit};
+use crate::projection::{RmState, TmState, TwoPhaseState};
+use crate::{Input, TwoPhaseCommit};
 
 fn start(participants: &str) -> World<TwoPhaseCommit> {
-    let mut settings = Settings::defaults(TwoPhaseCommit::options());
-    let chosen = [
+    let options = [
         ("participants", participants),
         ("clients", "1"),
         ("delivery", "set"),
         ("chance", "lowest"),
         ("connections", "given"),
     ];
-    for (name, value) in chosen {
-        let spec = TwoPhaseCommit::options().iter().chain(NETWORK_OPTIONS).find(|spec| spec.name == name);
-        settings.set(spec.expect(name), value).expect(value);
-    }
+    let settings = Settings::with_options::<TwoPhaseCommit>(&options).expect("valid options");
     let mut world = World::new(&settings, &mut ());
     world.disable_queue();
     world
@@ -36,8 +32,9 @@ fn enabled_actions(world: &World<TwoPhaseCommit>, is_submitted: bool) -> Vec<Act
         actions.extend(choices.into_iter().map(|input| Action::Input { node, input }));
     }
     let client = world.roster().of_kind(NodeKind::Client).next().filter(|_| !is_submitted);
-    let offer = |node| Some(Action::Input { node, input: TwoPhaseCommit::model_check_input(world.config(), node, 0)? });
-    actions.extend(client.and_then(offer));
+    let submit =
+        |node| Some(Action::Input { node, input: TwoPhaseCommit::model_check_input(world.config(), node, 0)? });
+    actions.extend(client.and_then(submit));
     actions
 }
 

@@ -1,0 +1,45 @@
+//! Plays the scenarios, and checks that the cluster recovers after fuzzing.
+
+use engine::MilestoneCounts;
+use engine::script::Condition;
+use lab::testing::{Engine, continue_with, fuzz_with_commands};
+
+lab::system_tests!(replication::Replication);
+
+/// Client commands that no workload sends.
+const COMMANDS: &[&str] =
+    &["c1 use n1", "c1 use n2", "c2 use n2", "c2 use n3", "c1 cancel", "c2 cancel", "c1 put x 1", "c2 get x"];
+
+fn satisfies(engine: &dyn Engine, condition: &str) -> bool {
+    engine.satisfies(&Condition::from_text(condition).expect("a valid condition"), &MilestoneCounts::default())
+}
+
+/// Acts as the operator until there is a primary that all backups have caught up with, and returns its name. The last
+/// primary may have been demoted, and a promotion takes effect only with an epoch above that one's.
+fn restore_primary(engine: &mut dyn Engine) -> Option<String> {
+    for _ in 0..6 {
+        continue_with(engine, "run 10s");
+        match engine.frame().stats.leader {
+            Some(primary) if satisfies(engine, "backups_catch_up holds") => return Some(engine.node_name(primary)),
+            _ => continue_with(engine, "n1 promote"),
+        }
+    }
+    None
+}
+
+#[test]
+fn the_cluster_serves_requests_again_after_faults() {
+    let mut committed = 0;
+    // With packet loss or a shorter timeout, a request can time out even after healing.
+    let options = [("loss", "0"), ("request_timeout", "1s")];
+    fuzz_with_commands(SYSTEM, &options, COMMANDS, 1..301, |seed, engine| {
+        committed += engine.milestone_counts().count("write committed");
+        let primary = restore_primary(engine).unwrap_or_else(|| panic!("seed {seed}: no primary with current backups"));
+        // The first writes may still meet a dead connection or a lost session.
+        for request in ["put x last", "put x last", "put x last", "get x"] {
+            continue_with(engine, &format!("c1 use {primary}\nc1 {request}\nrun 2s"));
+        }
+        assert!(satisfies(engine, "c1 ok last"), "seed {seed}: the last write cannot be read");
+    });
+    assert!(committed > 1_000, "only {committed} writes were committed");
+}

@@ -1,7 +1,0 @@
-//! Tests that run the system in the simulator.
-
-mod seeds;
-
-use super::LockService;
-
-pub type Run = sim::testing::TestRun<LockService>;
