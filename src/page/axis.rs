@@ -65,12 +65,12 @@ impl TimeAxis {
             }
             TimeScale::Paced => {
                 let (mut from, mut offset) = (Time::ZERO, 0);
-                for stretch in &timeline.pacing {
-                    offset += u64::from(stretch.screen_ms);
-                    if stretch.is_idle {
-                        idle_periods.push((from, stretch.until));
+                for segment in &timeline.pacing {
+                    offset += u64::from(segment.screen_ms);
+                    if segment.is_idle {
+                        idle_periods.push((from, segment.until));
                     }
-                    from = stretch.until;
+                    from = segment.until;
                     knots.push(Knot { time: from.0 as f64, offset: offset as f64 });
                 }
                 // The part of the run that is not computed yet is drawn as one idle period.
@@ -89,11 +89,11 @@ impl TimeAxis {
     }
 
     /// Returns the position of `time`, from 0 to 1.
-    pub fn fraction_at(&self, time_at: Time) -> f64 {
-        let time_at = time_at.0 as f64;
-        let next = self.knots.partition_point(|knot| knot.time < time_at).clamp(1, self.knots.len() - 1);
+    pub fn fraction_at(&self, time: Time) -> f64 {
+        let time = time.0 as f64;
+        let next = self.knots.partition_point(|knot| knot.time < time).clamp(1, self.knots.len() - 1);
         let (a, b) = (self.knots[next - 1], self.knots[next]);
-        let fraction = if b.time > a.time { (time_at - a.time) / (b.time - a.time) } else { 1.0 };
+        let fraction = if b.time > a.time { (time - a.time) / (b.time - a.time) } else { 1.0 };
         ((a.offset + fraction * (b.offset - a.offset)) / self.horizon).clamp(0.0, 1.0)
     }
 
@@ -116,8 +116,8 @@ impl TimeAxis {
     }
 
     /// Returns the CSS that positions an element at `time`.
-    pub fn left_style(&self, time_at: Time) -> String {
-        format!("left:{:.3}%", self.fraction_at(time_at) * 100.0)
+    pub fn left_style(&self, time: Time) -> String {
+        format!("left:{:.3}%", self.fraction_at(time) * 100.0)
     }
 
     /// Returns the CSS that stretches an element from `from` to `to`.
@@ -132,16 +132,15 @@ impl TimeAxis {
     /// lengths of long idle periods where they fit.
     pub fn ticks(&self, scale: TimeScale, width: f64, instants: &[Time]) -> Vec<Tick> {
         let mut ticks: Vec<Tick> = Vec::new();
-        let mut try_add = |fraction_at: f64, label: String, is_idle: bool| {
+        let mut try_add = |at: f64, label: String, is_idle: bool| {
             let length = text_width(&label);
-            let left_style = (fraction_at - length / 2.0).clamp(0.0, (width - length).max(0.0));
+            let left = (at - length / 2.0).clamp(0.0, (width - length).max(0.0));
             let is_clear_of = |other: &Tick| {
-                left_style > other.left + text_width(&other.label) + LABEL_GAP_PX
-                    || left_style + length + LABEL_GAP_PX < other.left
+                left > other.left + text_width(&other.label) + LABEL_GAP_PX || left + length + LABEL_GAP_PX < other.left
             };
             if width > 0.0 && ticks.iter().all(is_clear_of) {
-                let index = ticks.partition_point(|other| other.left < left_style);
-                ticks.insert(index, Tick { left: left_style, at: fraction_at, label, is_idle_period: is_idle });
+                let index = ticks.partition_point(|other| other.left < left);
+                ticks.insert(index, Tick { left, at, label, is_idle_period: is_idle });
             }
         };
         match scale {
@@ -188,15 +187,15 @@ mod tests {
     use super::*;
 
     fn timeline() -> TimelineView {
-        let stretch =
+        let segment =
             |until, screen_ms, is_idle| PaceSegment { until: Time(until), screen_ms, is_idle, is_burst: !is_idle };
         TimelineView {
             end: Time(20_000_000),
             pacing: vec![
-                stretch(1_000_000, 1_000, true),
-                stretch(1_001_000, 2_000, false),
-                stretch(19_000_000, 1_500, true),
-                stretch(20_000_000, 500, false),
+                segment(1_000_000, 1_000, true),
+                segment(1_001_000, 2_000, false),
+                segment(19_000_000, 1_500, true),
+                segment(20_000_000, 500, false),
             ],
             ..TimelineView::default()
         }

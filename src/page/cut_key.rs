@@ -38,7 +38,7 @@ mod tests {
     #[test]
     fn release_is_a_tap_only_if_nothing_was_cut() {
         let key = CutKey::default();
-        assert!(!key.release(), "it was never taken");
+        assert!(!key.release(), "the key was never pressed");
         key.press();
         key.press();
         assert!(key.release());

@@ -7,67 +7,44 @@ use worker_api::history::CheckOptions;
 use worker_api::{Diagnostic, Request, RunSource};
 use yew::{Callback, UseReducerDispatcher};
 
-use crate::browser::fragment;
-use crate::browser::given_file;
-use crate::browser::history;
-use crate::browser::site;
-use crate::browser::storage;
+use crate::browser::{clipboard, download, fragment, given_file, history, site, storage};
 use crate::driver::{Driver, DriverEvent};
 use crate::intent::{Intent, presenting};
 use crate::presentation::Presentation;
+use crate::recording::files::is_script;
 use crate::state::shared_view::SharedView;
 use crate::state::{AppState, Notice, Panel, StateAction, WorkerStatus};
 use crate::strings::Strings;
-use crate::workers::recordings::is_script;
 
-pub fn handle_event(
-    driver: &Driver,
-    dispatch: &UseReducerDispatcher<AppState>,
-    strings: &'static Strings,
-    event: DriverEvent,
-) {
+type Dispatch = UseReducerDispatcher<AppState>;
+
+pub fn handle_event(driver: &Driver, dispatch: &Dispatch, strings: &'static Strings, event: DriverEvent) {
+    let notify = |notice: Notice| dispatch.dispatch(StateAction::SetNotice(Some(notice)));
     match event {
         DriverEvent::WorkerStarting => dispatch.dispatch(StateAction::SetWorkerStatus(WorkerStatus::Starting)),
         DriverEvent::NothingToResume => restore_or_open_url(driver),
         DriverEvent::WorkerUnavailable => dispatch.dispatch(StateAction::SetWorkerStatus(WorkerStatus::Unavailable)),
         DriverEvent::WorkerDead => dispatch.dispatch(StateAction::SetWorkerStatus(WorkerStatus::Dead)),
-        DriverEvent::TranslationUnavailable => {
-            dispatch.dispatch(StateAction::SetNotice(Some(Notice::transient(strings.translation_failed))))
-        }
-        DriverEvent::NarrationFinished => {
-            dispatch.dispatch(StateAction::SetNotice(Some(Notice::transient(strings.scenario_over))))
-        }
+        DriverEvent::TranslationUnavailable => notify(Notice::transient(strings.translation_failed)),
+        DriverEvent::NarrationFinished => notify(Notice::transient(strings.scenario_over)),
         DriverEvent::RunReplaced { was_edited } => {
             dispatch.dispatch(StateAction::RunReplaced { was_edited });
             if was_edited {
                 let action = Some((strings.back_to_your_run, Intent::Undo));
-                dispatch
-                    .dispatch(StateAction::SetNotice(Some(Notice { action, ..Notice::transient(strings.run_kept) })));
+                notify(Notice { action, ..Notice::transient(strings.run_kept) });
             }
         }
         DriverEvent::Screenshots(screenshots) => {
             dispatch.dispatch(StateAction::SetScreenshots(Some(Rc::new(screenshots))))
         }
-        DriverEvent::PresentationLink(fragment) => match Presentation::from_link(&fragment) {
-            Some(presentation) => presenting::open(driver, dispatch, presentation),
-            None => {
-                let notice = Notice { is_sticky: true, ..Notice::transient(strings.broken_presentation) };
-                dispatch.dispatch(StateAction::SetNotice(Some(notice)));
-                if driver.view().is_none() {
-                    fragment::clear();
-                    driver.open_default();
-                }
-            }
-        },
+        DriverEvent::PresentationLink(fragment) => open_presentation(driver, dispatch, strings, &fragment),
         DriverEvent::SettingsChanged => dispatch.dispatch(StateAction::SettingsChanged),
-        DriverEvent::WorkerRestarted => {
-            dispatch.dispatch(StateAction::SetNotice(Some(Notice::transient(strings.simulator_restarted))))
-        }
+        DriverEvent::WorkerRestarted => notify(Notice::transient(strings.simulator_restarted)),
         DriverEvent::View { view, notice } => {
             dispatch.dispatch(StateAction::SetView(SharedView(view)));
             if let Some(notice) = notice {
                 let action = notice.is_undoable.then_some((strings.undo, Intent::Undo));
-                dispatch.dispatch(StateAction::SetNotice(Some(Notice { action, ..Notice::transient(notice.text) })));
+                notify(Notice { action, ..Notice::transient(notice.text) });
             }
         }
         DriverEvent::Script(text) => dispatch.dispatch(StateAction::SetScript(text.into())),
@@ -77,35 +54,60 @@ pub fn handle_event(
         DriverEvent::Comparison(comparison) => dispatch.dispatch(StateAction::SetComparison(comparison)),
         DriverEvent::History(history) => dispatch.dispatch(StateAction::SetHistory(Rc::from(history))),
         DriverEvent::WhatIfs(what_ifs) => dispatch.dispatch(StateAction::SetWhatIfs(Rc::new(what_ifs))),
-        DriverEvent::Transcript(text) => fragment::download_text("transcript.txt", &text),
+        DriverEvent::Transcript(text) => download::download_text("transcript.txt", &text),
         DriverEvent::EventLocated(entry) => dispatch.dispatch(StateAction::SelectEvent(Some(entry))),
         DriverEvent::Playing(playing) => dispatch.dispatch(StateAction::SetPlaying(playing)),
-        DriverEvent::Rejected { request, error } => match *request {
-            Request::Open { source: RunSource::Script { .. } } => {
-                dispatch.dispatch(StateAction::SetScriptError(Some(error)))
+        DriverEvent::Rejected { request, error } => report_rejection(driver, dispatch, strings, *request, error),
+    }
+}
+
+fn open_presentation(driver: &Driver, dispatch: &Dispatch, strings: &'static Strings, fragment: &str) {
+    match Presentation::from_link(fragment) {
+        Some(presentation) => presenting::open(driver, dispatch, presentation),
+        None => {
+            let notice = Notice { is_sticky: true, ..Notice::transient(strings.broken_presentation) };
+            dispatch.dispatch(StateAction::SetNotice(Some(notice)));
+            if driver.view().is_none() {
+                fragment::clear();
+                driver.open_default();
             }
-            Request::Open { source } => {
-                let is_link = matches!(source, RunSource::Link { .. });
-                let heading = if is_link { strings.broken_link } else { strings.not_applied };
-                let notice = Notice {
-                    hint: error.hint.to_string(),
-                    is_sticky: true,
-                    ..Notice::transient(format!("{heading}{}{}", strings.colon, error.message))
-                };
-                dispatch.dispatch(StateAction::SetNotice(Some(notice)));
-                if driver.view().is_none() && source != site::opening_scenario() {
-                    fragment::clear();
-                    driver.open_default();
-                }
+        }
+    }
+}
+
+/// Shows the worker's error where the request was made. Falls back to the opening scenario if no run could be opened.
+fn report_rejection(
+    driver: &Driver,
+    dispatch: &Dispatch,
+    strings: &'static Strings,
+    request: Request,
+    error: Diagnostic,
+) {
+    match request {
+        Request::Open { source: RunSource::Script { .. } } => {
+            dispatch.dispatch(StateAction::SetScriptError(Some(error)))
+        }
+        Request::Open { source } => {
+            let is_link = matches!(source, RunSource::Link { .. });
+            let heading = if is_link { strings.broken_link } else { strings.not_applied };
+            let notice = Notice {
+                hint: error.hint.to_string(),
+                is_sticky: true,
+                ..Notice::transient(format!("{heading}{}{}", strings.colon, error.message))
+            };
+            dispatch.dispatch(StateAction::SetNotice(Some(notice)));
+            if driver.view().is_none() && source != site::opening_scenario() {
+                fragment::clear();
+                driver.open_default();
             }
-            // A settings field has a single line, so the location is dropped.
-            Request::Configure { .. } => {
-                dispatch.dispatch(StateAction::CommandRejected(Diagnostic { line: 0, column: 0, ..error }));
-            }
-            // A request made while the page was loading had no run to apply to.
-            _ if driver.view().is_none() => {}
-            _ => dispatch.dispatch(StateAction::CommandRejected(error)),
-        },
+        }
+        // A settings field has a single line, so the location is dropped.
+        Request::Configure { .. } => {
+            dispatch.dispatch(StateAction::CommandRejected(Diagnostic { line: 0, column: 0, ..error }));
+        }
+        // A request made while the page was loading had no run to apply to.
+        _ if driver.view().is_none() => {}
+        _ => dispatch.dispatch(StateAction::CommandRejected(error)),
     }
 }
 
@@ -132,19 +134,19 @@ pub fn restore_or_open_url(driver: &Driver) {
     }
 }
 
-fn copy_link(dispatch: UseReducerDispatcher<AppState>, fragment: String) {
+fn copy_link(dispatch: Dispatch, fragment: String) {
     fragment::replace(&fragment);
     let url = fragment::url();
     spawn_local(async move {
-        let copied = fragment::copy_to_clipboard(&url).await;
+        let copied = clipboard::copy_to_clipboard(&url).await;
         dispatch.dispatch(StateAction::LinkCreated { url, copied });
     });
 }
 
 /// Copies text to the clipboard, or shows it in a panel if the clipboard is unavailable.
-pub fn copy_text(dispatch: UseReducerDispatcher<AppState>, strings: &'static Strings, text: String) {
+pub fn copy_text(dispatch: Dispatch, strings: &'static Strings, text: String) {
     spawn_local(async move {
-        dispatch.dispatch(if fragment::copy_to_clipboard(&text).await {
+        dispatch.dispatch(if clipboard::copy_to_clipboard(&text).await {
             StateAction::SetNotice(Some(Notice::transient(strings.text_copied)))
         } else {
             StateAction::SetPanel(Some(Panel::Text(text)))

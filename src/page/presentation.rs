@@ -7,7 +7,7 @@ use std::fmt::Write as _;
 
 use describe::Time;
 use worker_api::frame::Position;
-use worker_api::{RunSource, share};
+use worker_api::{RunSource, normalize_line_ends, share};
 
 /// The prefix of a URL fragment that contains a presentation.
 const LINK_PREFIX: &str = "lecture.";
@@ -104,25 +104,26 @@ impl Presentation {
     }
 
     pub fn to_text(&self) -> String {
-        let mut to_text = format!("lecture {}\n", one_line(&self.title));
+        let mut text = format!("lecture {}\n", one_line(&self.title));
         for Scene { run, stops } in &self.scenes {
             match run {
-                SceneRun::Scenario { system, name } => to_text.push_str(&format!("scene {system}/{name}\n")),
+                SceneRun::Scenario { system, name } => text.push_str(&format!("scene {system}/{name}\n")),
                 SceneRun::Script(script) => {
-                    to_text.push_str("scene\n");
-                    script.lines().for_each(|line| to_text.push_str(&format!("| {line}\n")));
+                    text.push_str("scene\n");
+                    script.lines().for_each(|line| text.push_str(&format!("| {line}\n")));
                 }
             }
             for Stop { at, note } in stops {
-                let _infallible = writeln!(to_text, "stop {} {} {}", at.time.0, at.seq, one_line(note));
+                let _infallible = writeln!(text, "stop {} {} {}", at.time.0, at.seq, one_line(note));
             }
         }
-        to_text
+        text
     }
 
     /// Parses the text format. Returns `None` if any line is malformed.
-    pub fn parse(to_text: &str) -> Option<Presentation> {
-        let mut lines = to_text.lines();
+    pub fn parse(text: &str) -> Option<Presentation> {
+        let text = normalize_line_ends(text);
+        let mut lines = text.lines();
         let title = lines.next()?.strip_prefix("lecture")?.trim().to_owned();
         let mut presentation = Presentation { title, scenes: Vec::new() };
         for line in lines {
@@ -171,6 +172,9 @@ fn one_line(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use proptest::prelude::*;
+    use proptest::test_runner::RngSeed;
+
     use super::*;
 
     fn stop(time: u64, note: &str) -> Stop {
@@ -191,7 +195,7 @@ mod tests {
     fn text_and_link_round_trip() {
         let presentation = presentation();
         assert_eq!(presentation.scenes.len(), 2, "stops of one run are one scene");
-        assert_eq!(presentation.scenes[0].stops[0].at.time, Time(4), "in their order");
+        assert_eq!(presentation.scenes[0].stops[0].at.time, Time(4), "stops are sorted by time");
         assert_eq!(Presentation::parse(&presentation.to_text()), Some(presentation.clone()));
         assert_eq!(Presentation::from_link(&presentation.to_link()), Some(presentation.clone()));
         assert_eq!(Presentation::from_link(&presentation.to_link()[..30]), None);
@@ -223,5 +227,36 @@ mod tests {
         presentation.remove_stop(0, 5);
         presentation.remove_stop(7, 0);
         assert_eq!(presentation.scenes[0].stops.len(), 2);
+    }
+
+    fn arbitrary_presentation() -> impl Strategy<Value = Presentation> {
+        const NOTE: &str = "([a-zé中|#/]{1,5}( [a-z0-9]{1,5}){0,2})?";
+        let stop = (any::<u64>(), any::<u32>(), NOTE)
+            .prop_map(|(time, seq, note)| Stop { at: Position { time: Time(time), seq }, note });
+        let run = prop_oneof![
+            ("[a-z_]{1,6}", "[a-z_]{1,6}").prop_map(|(system, name)| SceneRun::Scenario { system, name }),
+            "((scene|stop 1 2|[ |#a-z]{0,8})\n){0,4}".prop_map(SceneRun::Script),
+        ];
+        let scene = (run, prop::collection::vec(stop, 0..3)).prop_map(|(run, stops)| Scene { run, stops });
+        (NOTE, prop::collection::vec(scene, 0..4)).prop_map(|(title, scenes)| Presentation { title, scenes })
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            cases: 64,
+            rng_seed: RngSeed::Fixed(1),
+            failure_persistence: None,
+            ..ProptestConfig::default()
+        })]
+
+        #[test]
+        fn any_presentation_round_trips(presentation in arbitrary_presentation()) {
+            prop_assert_eq!(Presentation::parse(&presentation.to_text()), Some(presentation));
+        }
+
+        #[test]
+        fn arbitrary_lines_never_panic_the_parser(text in "lecture(\n(scene|stop|\\||)[ /0-9a-zé-]{0,8}){0,6}") {
+            let _ = Presentation::parse(&text);
+        }
     }
 }

@@ -6,15 +6,13 @@ use std::cell::Cell;
 
 use futures_channel::oneshot;
 use js_sys::Uint8Array;
-use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Response, window};
 use worker_api::{Reply, Request};
 
-use super::site;
+use super::{http, site};
 use crate::workers::on_demand;
 
-/// `None` if there is no such file or it cannot be loaded.
+/// Returns `None` if the file does not exist or cannot be loaded.
 pub async fn load_bytes(path: &str) -> Option<Vec<u8>> {
     match site::published_folder() {
         Some(folder) => download(&format!("{folder}/{path}")).await,
@@ -27,8 +25,7 @@ pub async fn load_text(path: &str) -> Option<String> {
 }
 
 async fn download(url: &str) -> Option<Vec<u8>> {
-    let response: Response = JsFuture::from(window()?.fetch_with_str(url)).await.ok()?.dyn_into().ok()?;
-    let bytes = JsFuture::from(response.ok().then(|| response.array_buffer().ok())??).await.ok()?;
+    let bytes = JsFuture::from(http::fetch(url).await?.array_buffer().ok()?).await.ok()?;
     Some(Uint8Array::new(&bytes).to_vec())
 }
 

@@ -1,6 +1,9 @@
-//! Wrappers of browser APIs: the URL and history, storage, theme and language, and the site's files.
+//! Wrappers of browser APIs: the URL and history, storage, clipboard, downloads, theme and the site's files.
 
 pub mod history;
+pub mod http;
+pub mod clipboard;
+pub mod download;
 pub mod files;
 pub mod fragment;
 pub mod given_file;

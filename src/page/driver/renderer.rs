@@ -55,10 +55,10 @@ impl Renderer {
 impl Driver {
     /// Applies `change` to the render options and schedules a repaint if they differ.
     pub fn update_options(&self, change: impl FnOnce(&mut RenderOptions)) {
-        let mut update_options = self.renderer.options.borrow_mut();
-        let before = update_options.clone();
-        change(&mut update_options);
-        if *update_options != before {
+        let mut options = self.renderer.options.borrow_mut();
+        let before = options.clone();
+        change(&mut options);
+        if *options != before {
             self.renderer.is_dirty.set(true);
         }
     }

@@ -10,7 +10,7 @@ use crate::state::ComparisonState;
 
 impl Driver {
     pub(super) fn on_worker_message(&self, bytes: &[u8]) {
-        let response = self.connection.worker.borrow_mut().as_mut().and_then(|engine| engine.receive(bytes));
+        let response = self.connection.worker.borrow_mut().as_mut().and_then(|worker| worker.receive(bytes));
         if let Some((request, reply)) = response {
             self.handle_reply(&request, reply);
         }

@@ -4,7 +4,7 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{DragEvent, File};
 use yew::{Callback, hook, use_effect_with};
 
-use crate::workers::recordings::file_to_open;
+use crate::recording::files::file_to_open;
 
 /// Emits a file that is dropped anywhere on the page. Sets `data-dropping` on the root element during the drag.
 #[hook]

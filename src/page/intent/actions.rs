@@ -118,13 +118,13 @@ pub fn command(action: &NodeAction) -> &str {
 
 /// Returns an action's shortcuts. The first is shown on its button.
 fn keys(action: &NodeAction) -> &'static [&'static str] {
-    let strings = action.command.lines().next().unwrap_or_default().split(' ').count();
+    let word_count = action.command.lines().next().unwrap_or_default().split(' ').count();
     match command(action) {
         // Only the basic forms have a shortcut; `crash n2 power` and `cut n1 -> n3` do not.
-        "crash" | "restart" if strings == 2 => &["K"],
-        "pause" | "resume" if strings == 2 => &["Z"],
-        "isolate" | "rejoin" if strings == 2 => &["I"],
-        "cut" | "heal" if strings == 3 => &["X"],
+        "crash" | "restart" if word_count == 2 => &["K"],
+        "pause" | "resume" if word_count == 2 => &["Z"],
+        "isolate" | "rejoin" if word_count == 2 => &["I"],
+        "cut" | "heal" if word_count == 3 => &["X"],
         // Partitioning a group corresponds to isolating one node.
         "partition" => &["X", "I"],
         _ => &[],

@@ -158,11 +158,15 @@ mod tests {
             FaultSpan::of(&one).dragged(DragHandle::End, delta_micros, Time(90_000)).changes(&one, &all)
         };
         let own = |at: u64| ScheduleEdit::Insert { at: Time(at), line: "restart n1".into() };
-        assert_eq!(dragged(-5_000), [own(15_000)], "before it, what ended both stays");
+        assert_eq!(dragged(-5_000), [own(15_000)], "an earlier end keeps the shared heal");
         let others = ScheduleEdit::Insert { at: Time(20_000), line: "heal n1 n2".into() };
         assert_eq!(dragged(5_000), [ScheduleEdit::Remove { entry: 5 }, others, own(25_000)]);
         let beyond = FaultSpan::of(&one).dragged(DragHandle::Whole, 30_000, Time(90_000)).changes(&one, &all);
-        assert_eq!(beyond, [ScheduleEdit::Move { entry: 3, to: Time(40_000) }, own(50_000)], "there it is long over");
+        assert_eq!(
+            beyond,
+            [ScheduleEdit::Move { entry: 3, to: Time(40_000) }, own(50_000)],
+            "the shared heal precedes the moved fault"
+        );
     }
 
     #[test]

@@ -6,7 +6,7 @@ use worker_api::MarkKind;
 use worker_api::frame::Position;
 use yew::UseReducerDispatcher;
 
-use crate::browser::{fragment, speaker_notes, storage};
+use crate::browser::{download, fragment, speaker_notes, storage};
 use crate::driver::Driver;
 use crate::driver_events;
 use crate::incident_report::{IncidentReport, Screenshot};
@@ -101,11 +101,11 @@ fn edit_presentation(dispatch: &Dispatch, state: &AppState, edit: impl FnOnce(&m
 
 /// Refers to an unmodified scenario by name, and stores any other run as a script.
 fn scene_run(view: &SharedView, script: &str) -> SceneRun {
-    let card = &view.run;
-    if card.scenario.is_empty() || view.undo.is_some() {
+    let run = &view.run;
+    if run.scenario.is_empty() || view.undo.is_some() {
         return SceneRun::Script(script.to_owned());
     }
-    SceneRun::Scenario { system: card.system.clone(), name: card.scenario.clone() }
+    SceneRun::Scenario { system: run.system.clone(), name: run.scenario.clone() }
 }
 
 /// Moves to a step, by seeking if `at_once` is set or the scene changes, and otherwise by playing up to it.
@@ -176,5 +176,5 @@ pub fn download_incident(state: &AppState, background: &str, screenshots: &[Scre
         base_url: &fragment::base_url(),
         background,
     };
-    fragment::download_html("incident.html", &report.to_html(state.strings));
+    download::download_html("incident.html", &report.to_html(state.strings));
 }

@@ -23,12 +23,12 @@ mod tests {
     #[test]
     fn the_duration_does_not_depend_on_the_frame_rate() {
         for frame in [4.0, 16.7, 50.0] {
-            let (mut value, mut passed) = (0.0, 0.0);
+            let (mut value, mut elapsed_ms) = (0.0, 0.0);
             while value < 1.0 {
                 value = ease(value, 1.0, frame, TRANSITION_MS);
-                passed += frame;
+                elapsed_ms += frame;
             }
-            assert!((passed - TRANSITION_MS).abs() <= frame + 10.0, "{passed} ms by frames of {frame}");
+            assert!((elapsed_ms - TRANSITION_MS).abs() <= frame + 10.0, "{elapsed_ms} ms by frames of {frame}");
         }
         assert_eq!(ease(3.0, 3.0, 16.0, HOVER_MS), 3.0);
     }

@@ -204,8 +204,8 @@ fn has_peer_status(frame: &Frame, status: PeerStatus) -> bool {
 }
 
 fn has_resource_write(frame: &Frame, admission: Admission) -> bool {
-    let strips = frame.nodes.iter().filter_map(|node| node.view.resource_log.as_ref());
-    strips.flat_map(|strip| &strip.writes).any(|write| write.admission == admission)
+    let logs = frame.nodes.iter().filter_map(|node| node.view.resource_log.as_ref());
+    logs.flat_map(|log| &log.writes).any(|write| write.admission == admission)
 }
 
 fn has_badge(frame: &Frame, certainty: Certainty) -> bool {

@@ -25,8 +25,8 @@ use std::rc::Rc;
 use web_sys::HtmlCanvasElement;
 use worker_api::frame::Frame;
 use yew::{
-    AttrValue, Callback, Html, Properties, component, html, use_context, use_effect_with, use_memo, use_node_ref,
-    use_state_eq,
+    AttrValue, Callback, Html, NodeRef, Properties, component, hook, html, use_context, use_effect_with, use_memo,
+    use_node_ref, use_state_eq,
 };
 
 use self::clock::Clock;
@@ -104,45 +104,13 @@ pub fn Stage(props: &StageProps) -> Html {
         on_intent,
         ..
     } = props;
-    let frame_ref = use_node_ref();
-    let canvas_ref = use_node_ref();
-    let size = use_size(&frame_ref);
+    let stage_ref = use_node_ref();
+    let size = use_size(&stage_ref);
     let glossary = use_context::<Glossary>().unwrap_or_default();
     let hover = use_state_eq(|| None::<Hit>);
-    // A portrait stage never uses the projector's geometry.
-    let large = use_media_query("(min-width: 1800px) and (min-height: 960px)");
-    let screen = match (*projected && size.0 >= size.1, is_narrow) {
-        (true, _) => Screen::Projector,
-        (_, true) => Screen::Phone,
-        _ if large && !*projected => Screen::LargeDesktop,
-        _ => Screen::Desktop,
-    };
+    let screen = use_screen(size, *is_narrow, *projected);
     let is_desktop = matches!(screen, Screen::Desktop | Screen::LargeDesktop);
-    {
-        let driver = driver.clone();
-        use_effect_with(canvas_ref.clone(), move |canvas| {
-            if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
-                driver.attach(canvas);
-            }
-        });
-    }
-    {
-        let driver = driver.clone();
-        use_effect_with((size, screen), move |&((width, height), screen)| {
-            driver.update_options(|options| options.screen = screen);
-            driver.resize(width, height);
-        });
-    }
-    {
-        let driver = driver.clone();
-        use_effect_with(glossary.clone(), move |glossary| {
-            driver.update_options(|options| options.glossary = glossary.clone())
-        });
-    }
-    {
-        let driver = driver.clone();
-        use_effect_with(*hover, move |&hover| driver.update_options(|options| options.hover = hover));
-    }
+    let canvas_ref = use_canvas(driver, size, screen, &glossary, *hover);
     let zoom = magnification(screen, size.0);
     let layout = view.as_ref().map(|view| layout_of(&view.frame, size, screen, arrangement)).unwrap_or_default();
     // Memoized: with fifty nodes this dominates the render time, and messages do not affect it.
@@ -155,7 +123,7 @@ pub fn Stage(props: &StageProps) -> Html {
         Callback::from(move |hit| hover.set(hit))
     };
     use_pointer_input(
-        &frame_ref,
+        &stage_ref,
         InputProps {
             driver: driver.clone(),
             tool: *tool,
@@ -171,7 +139,7 @@ pub fn Stage(props: &StageProps) -> Html {
     };
     let class = if *tool == Tool::Cut { "stage knife" } else { "stage" };
     html! {
-        <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={frame_ref}>
+        <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={stage_ref}>
             <canvas ref={canvas_ref} aria-hidden="true"></canvas>
             <Clock driver={driver.clone()} speed={*speed} {strings} is_narrow={*is_narrow} />
             if let Some(first_picture) = first_picture {
@@ -201,14 +169,67 @@ pub fn Stage(props: &StageProps) -> Html {
     }
 }
 
+#[hook]
+fn use_screen(size: (f64, f64), is_narrow: bool, is_projected: bool) -> Screen {
+    let is_large = use_media_query("(min-width: 1800px) and (min-height: 960px)");
+    // A portrait stage never uses the projector's geometry.
+    if is_projected && size.0 >= size.1 {
+        Screen::Projector
+    } else if is_narrow {
+        Screen::Phone
+    } else if is_large && !is_projected {
+        Screen::LargeDesktop
+    } else {
+        Screen::Desktop
+    }
+}
+
+/// Returns the reference for the canvas element. Attaches the driver to it, and keeps its size and options current.
+#[hook]
+fn use_canvas(
+    driver: &Rc<Driver>,
+    size: (f64, f64),
+    screen: Screen,
+    glossary: &Glossary,
+    hover: Option<Hit>,
+) -> NodeRef {
+    let canvas_ref = use_node_ref();
+    {
+        let driver = driver.clone();
+        use_effect_with(canvas_ref.clone(), move |canvas| {
+            if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
+                driver.attach(canvas);
+            }
+        });
+    }
+    {
+        let driver = driver.clone();
+        use_effect_with((size, screen), move |&((width, height), screen)| {
+            driver.update_options(|options| options.screen = screen);
+            driver.resize(width, height);
+        });
+    }
+    {
+        let driver = driver.clone();
+        use_effect_with(glossary.clone(), move |glossary| {
+            driver.update_options(|options| options.glossary = glossary.clone())
+        });
+    }
+    {
+        let driver = driver.clone();
+        use_effect_with(hover, move |&hover| driver.update_options(|options| options.hover = hover));
+    }
+    canvas_ref
+}
+
 /// Renders an invisible tooltip element over each label line that has a glossary entry.
 fn term_tooltips(driver: &Driver, glossary: &Glossary) -> Vec<Html> {
-    let line = |line: LabelLine| {
+    let tooltip = |line: LabelLine| {
         let (definition, area) = (line.definition(glossary)?, line.area);
         let style = format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;height:{:.0}px", area.x, area.y, area.w, area.h);
         Some(html! { <dfn class="written" tabindex="-1" data-says={definition} {style}></dfn> })
     };
-    driver.label_lines().into_iter().filter_map(line).collect()
+    driver.label_lines().into_iter().filter_map(tooltip).collect()
 }
 
 fn layout_of(frame: &Frame, (width, height): (f64, f64), screen: Screen, arrangement: &Arrangement) -> Layout {

@@ -580,10 +580,10 @@ impl Layers<'_> {
 
     /// Returns the areas that a side's label must avoid.
     fn side_label_obstacles(&self, label_boxes: &[(NodeId, Area)]) -> Vec<Area> {
-        let draw_nodes = self.layout.placements.iter().map(|placement| self.layout.padded_area(placement));
+        let nodes = self.layout.placements.iter().map(|placement| self.layout.padded_area(placement));
         let pairs = self.frame.nodes.iter().zip(&self.layout.placements);
         let beside = pairs.flat_map(|(node, placement)| attachment_areas(self.layout, placement, node));
-        draw_nodes
+        nodes
             .chain(beside)
             .chain(self.layout.overlays_and_banner())
             .chain(label_boxes.iter().map(|(_, area)| *area))

@@ -33,7 +33,7 @@ pub struct Tint {
     pub line: String,
     pub text: String,
     pub pale: String,
-    pub on_intent: String,
+    pub on_solid: String,
     pub solid: String,
 }
 
@@ -74,7 +74,7 @@ impl Palette {
                 line: get(&format!("--e{n}")),
                 text: get(&format!("--e{n}t")),
                 pale: get(&format!("--e{n}f")),
-                on_intent: get(&format!("--e{n}on")),
+                on_solid: get(&format!("--e{n}on")),
                 solid: get(&format!("--e{n}s")),
             }),
             fonts: FontCache::new(get("--sans"), get("--mono")),

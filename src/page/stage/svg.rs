@@ -144,10 +144,10 @@ impl SvgWriter {
             _ => "",
         };
         let text = text.replace('&', "&amp;").replace('<', "&lt;");
-        let (common_attributes, font) = (self.common_attributes(), &self.style.font);
+        let (attributes, font) = (self.common_attributes(), &self.style.font);
         let _ = write!(
             self.output,
-            "<text x=\"{}\" y=\"{}\" {colour}{anchor}{common_attributes} style=\"font:{font}\">{text}</text>",
+            "<text x=\"{}\" y=\"{}\" {colour}{anchor}{attributes} style=\"font:{font}\">{text}</text>",
             format_number(x),
             format_number(y)
         );
@@ -270,19 +270,19 @@ impl Canvas {
     pub fn fill(&self) {
         self.with(|writer| {
             writer.close_element();
-            let (path, common_attributes) = (&writer.path, writer.common_attributes());
-            let _ = write!(writer.output, "<path d=\"{path}\" fill=\"{}\"{common_attributes}", writer.style.fill);
-            writer.open_fill = Some(common_attributes);
+            let (path, attributes) = (&writer.path, writer.common_attributes());
+            let _ = write!(writer.output, "<path d=\"{path}\" fill=\"{}\"{attributes}", writer.style.fill);
+            writer.open_fill = Some(attributes);
         });
     }
 
     pub fn stroke(&self) {
         self.with(|writer| {
-            let common_attributes = writer.common_attributes();
+            let attributes = writer.common_attributes();
             // Add the stroke to the path that was just filled, if the attributes match.
-            if writer.open_fill.as_ref() != Some(&common_attributes) {
+            if writer.open_fill.as_ref() != Some(&attributes) {
                 writer.close_element();
-                let _ = write!(writer.output, "<path d=\"{}\"{common_attributes}", writer.path);
+                let _ = write!(writer.output, "<path d=\"{}\"{attributes}", writer.path);
             }
             let _ = write!(writer.output, " stroke=\"{}\"", writer.style.stroke);
             if writer.style.width != 1.0 {

@@ -54,7 +54,7 @@ impl Transitions {
     /// Records the nodes' positions before a layout change, as the start of their transition.
     pub fn start_from(&mut self, layout: &Layout) {
         if self.nodes.is_none() && !layout.placements.is_empty() {
-            self.nodes = Some(layout.placements.iter().map(|update_labels| update_labels.at).collect());
+            self.nodes = Some(layout.placements.iter().map(|placement| placement.at).collect());
         }
     }
 
@@ -68,11 +68,11 @@ impl Transitions {
         let mut layout = target.clone();
         if let Some(mut nodes) = self.nodes.take().filter(|nodes| nodes.len() == target.placements.len()) {
             let mut there = true;
-            for (at, update_labels) in nodes.iter_mut().zip(&mut layout.placements) {
-                *at = self.ease_point(*at, update_labels.at);
-                there &= *at == update_labels.at;
-                update_labels.bubbles = update_labels.bubbles.moved(update_labels.at.to(*at));
-                update_labels.at = *at;
+            for (at, placement) in nodes.iter_mut().zip(&mut layout.placements) {
+                *at = self.ease_point(*at, placement.at);
+                there &= *at == placement.at;
+                placement.bubbles = placement.bubbles.moved(placement.at.to(*at));
+                placement.at = *at;
             }
             self.nodes = (!there).then_some(nodes);
         }
@@ -236,6 +236,6 @@ mod tests {
         let on_the_way = transitions.layout(&large).placements[0].at;
         assert!(on_the_way.x > small.placements[0].at.x && on_the_way.x < large.placements[0].at.x);
         transitions.begin_frame(f64::INFINITY);
-        assert_eq!(transitions.layout(&large), large, "with reduced motion it is there at once");
+        assert_eq!(transitions.layout(&large), large, "reduced motion skips the transition");
     }
 }

@@ -1,6 +1,7 @@
-//! The UI state and its reducer. The run itself lives in the worker.
+//! The UI state. The run itself lives in the worker.
 
 pub mod why;
+mod reducer;
 pub mod node_set;
 pub mod loop_range;
 pub mod cursors;
@@ -10,11 +11,9 @@ pub mod selection;
 
 use std::rc::Rc;
 
-use describe::Time;
 use worker_api::history::HistoryView;
 use worker_api::why::WhatIf;
 use worker_api::{BranchComparison, Diagnostic, ScenarioInfo, SeedOutcomes, SystemInfo};
-use yew::Reducible;
 
 use crate::axis::TimeScale;
 use crate::driver::playback::PlaybackSpeed;
@@ -23,11 +22,12 @@ use crate::intent::Intent;
 use crate::presentation::{Presentation, PresentationStep};
 use crate::stage::input::gesture::Tool;
 use crate::stage::placement::arrangement::Arrangement;
-use crate::strings::{Strings, fill};
-use crate::workers::fuzzer::{FuzzProgress, FuzzStatus};
+use crate::strings::Strings;
+use crate::workers::fuzzer::FuzzProgress;
 use crate::workers::recordings::ImportedHistory;
 use cursors::Cursors;
 use loop_range::LoopRange;
+pub use reducer::StateAction;
 use selection::Selection;
 use shared_view::SharedView;
 use tour::{Hint, TourStep};
@@ -184,54 +184,6 @@ impl Notice {
     }
 }
 
-/// An update of [`AppState`].
-pub enum StateAction {
-    SetCatalog(Rc<Vec<SystemInfo>>),
-    SetWorkerStatus(WorkerStatus),
-    SetView(SharedView),
-    SetPlaying(bool),
-    SetSpeed(PlaybackSpeed),
-    Select(Option<Selection>),
-    SetTool(Tool),
-    SetTourStep(TourStep),
-    SetPresenting(bool),
-    SetLoopRange(Option<LoopRange>),
-    /// A share link is ready; `copied` tells whether it is in the clipboard.
-    LinkCreated {
-        url: String,
-        copied: bool,
-    },
-    SetArrangement(Arrangement),
-    SetDrawer(Option<DrawerView>),
-    SetScale(TimeScale),
-    SetCursors(Option<Cursors>),
-    SelectEvent(Option<u32>),
-    SelectFault(Option<u32>),
-    SetOutcomes(Option<Rc<SeedOutcomes>>),
-    SetComparison(Rc<ComparisonState>),
-    SetHistory(Rc<HistoryView>),
-    SetImportedHistory(Option<Rc<ImportedHistory>>),
-    SetFuzzProgress(Rc<FuzzProgress>),
-    SetWhy(Option<Rc<WhyState>>),
-    SetWhatIfs(Rc<Vec<WhatIf>>),
-    SetPanel(Option<Panel>),
-    SetNotice(Option<Notice>),
-    SetScript(Rc<str>),
-    SetDraft(Option<Rc<str>>),
-    SetScriptError(Option<Diagnostic>),
-    /// The worker rejected a command. The error appears at the open input field, or else as a notice.
-    CommandRejected(Diagnostic),
-    SetStrings(&'static Strings),
-    RunReplaced {
-        was_edited: bool,
-    },
-    SettingsChanged,
-    SetPresentation(Rc<Presentation>),
-    SetPresentationStep(Option<PresentationStep>),
-    SetIncidentTitle(Rc<str>),
-    SetScreenshots(Option<Rc<Vec<Screenshot>>>),
-}
-
 impl AppState {
     pub fn new(strings: &'static Strings) -> AppState {
         AppState {
@@ -274,9 +226,7 @@ impl AppState {
             screenshots: None,
         }
     }
-}
 
-impl AppState {
     /// Returns the tour hint that applies to the current frame.
     pub fn hint(&self) -> Option<Hint> {
         self.tour.hint(&self.view.as_ref()?.frame)
@@ -290,145 +240,8 @@ pub fn find_cards<'a>(
     view: &SharedView,
 ) -> Option<(&'a SystemInfo, Option<&'a ScenarioInfo>)> {
     let run = &view.run;
-    let system = catalog.iter().find(|card| card.name == run.system)?;
+    let system = catalog.iter().find(|system| system.name == run.system)?;
     let named = system.scenarios.iter().find(|scenario| scenario.name == run.scenario);
     let titled = system.scenarios.iter().filter(|scenario| run.caption.contains(scenario.title.as_str()));
     Some((system, named.or_else(|| titled.max_by_key(|scenario| scenario.title.len()))))
-}
-
-impl Reducible for AppState {
-    type Action = StateAction;
-
-    fn reduce(self: Rc<Self>, action: StateAction) -> Rc<Self> {
-        let mut next = (*self).clone();
-        match action {
-            StateAction::SetCatalog(catalog) => next.catalog = Some(catalog),
-            StateAction::SetWorkerStatus(status) => next.worker_status = status,
-            StateAction::SetView(view) => {
-                next.selection = next.selection.filter(|selection| selection.exists(&view.frame));
-                let has_new_selection = next.view.as_ref().is_none_or(|old| old.run.selection != view.run.selection);
-                if let (true, Some(text)) = (has_new_selection, &view.run.selection) {
-                    next.selection = Selection::parse(text, &view.frame);
-                }
-                next.selected_fault = next
-                    .selected_fault
-                    .filter(|&entry| next.view.as_ref().is_some_and(|old| is_same_fault(old, &view, entry)));
-                if next.view.as_ref().is_some_and(|old| !is_same_run(old, &view)) {
-                    next.selection = next.selection.filter(|_| view.run.selection.is_some());
-                    next.arrangement = Arrangement::default();
-                    next.loop_range = None;
-                    next.notice = None;
-                    next.why = None;
-                    // The tour applies only to the opening scenario.
-                    next.tour = TourStep::Inactive;
-                }
-                let has_new_revision =
-                    next.view.as_ref().is_some_and(|old| old.timeline.revision != view.timeline.revision);
-                if let (Some(cursors), Some(old)) = (next.cursors, &next.view) {
-                    next.cursors = Some(cursors.follow_playhead(old.frame.at.time, view.frame.at.time));
-                }
-                if has_new_revision {
-                    next.field_error = None;
-                    (next.selected_event, next.comparison, next.history, next.outcomes) = (None, None, None, None);
-                }
-                next.worker_status = WorkerStatus::Running;
-                next.view = Some(view);
-            }
-            StateAction::SetPlaying(is_playing) => next.is_playing = is_playing,
-            StateAction::SetSpeed(speed) => next.speed = speed,
-            StateAction::Select(selection) => {
-                next.selection = selection;
-                next.field_error = None;
-            }
-            StateAction::SetTool(tool) => next.tool = tool,
-            StateAction::SetArrangement(arrangement) => next.arrangement = arrangement,
-            StateAction::SetTourStep(step) => next.tour = step,
-            StateAction::SetPresenting(is_presenting) => {
-                next.is_presenting = is_presenting;
-                next.presentation_step = next.presentation_step.filter(|_| is_presenting);
-                next.selected_fault = None;
-                next.panel = None;
-                next.drawer = None;
-                next.loop_range = None;
-            }
-            StateAction::SetLoopRange(range) => next.loop_range = range,
-            StateAction::LinkCreated { url, copied } => match next.panel {
-                Some(Panel::Qr(_)) => next.panel = Some(Panel::Qr(url)),
-                _ if copied => next.notice = Some(Notice::transient(next.strings.link_copied)),
-                _ => next.panel = Some(Panel::Link(url)),
-            },
-            StateAction::SetDrawer(drawer) => {
-                next.drawer = drawer;
-                next.last_drawer = drawer.unwrap_or(next.last_drawer);
-            }
-            StateAction::SetScale(scale) => next.scale = scale,
-            StateAction::SetCursors(cursors) => next.cursors = cursors,
-            StateAction::SelectEvent(selected_event) => next.selected_event = selected_event,
-            StateAction::SelectFault(selected_fault) => next.selected_fault = selected_fault,
-            StateAction::SetOutcomes(outcomes) => next.outcomes = outcomes,
-            StateAction::SetComparison(comparison) => next.comparison = Some(comparison),
-            StateAction::SetHistory(history) => next.history = Some(history),
-            StateAction::SetImportedHistory(imported_history) => next.imported_history = imported_history,
-            StateAction::SetFuzzProgress(fuzz_progress) => {
-                if let (FuzzStatus::Found(counterexample), true) =
-                    (&fuzz_progress.status, next.drawer != Some(DrawerView::Fuzzer))
-                {
-                    let text = fill(next.strings.fuzz_found, &[&counterexample.description]);
-                    let action = Some((next.strings.fuzz_replay, Intent::OpenCounterexample(counterexample.clone())));
-                    next.notice = Some(Notice { is_sticky: true, action, ..Notice::transient(text) });
-                }
-                next.fuzz_progress = Some(fuzz_progress);
-            }
-            StateAction::SetWhy(query) => next.why = query,
-            StateAction::SetWhatIfs(what_ifs) => next.what_ifs = what_ifs,
-            StateAction::RunReplaced { was_edited } => next.has_previous_run = was_edited,
-            StateAction::SettingsChanged => next.has_changed_settings = true,
-            StateAction::SetPresentation(presentation) => next.presentation = presentation,
-            StateAction::SetPresentationStep(step) => next.presentation_step = step,
-            StateAction::SetIncidentTitle(title) => next.incident_title = title,
-            StateAction::SetScreenshots(screenshots) => next.screenshots = screenshots,
-            StateAction::SetPanel(panel) => {
-                next.has_changed_settings = false;
-                next.panel = panel;
-                next.field_error = None;
-            }
-            StateAction::SetNotice(notice) => next.notice = notice,
-            StateAction::SetScript(script) => {
-                next.script = script;
-                // The request was accepted, so close its panel to show the effect.
-                next.panel = next.panel.filter(|panel| *panel != Panel::ClientRequest);
-            }
-            // The error referred to the previous text.
-            StateAction::SetDraft(draft) => (next.draft, next.script_error) = (draft, None),
-            StateAction::SetScriptError(error) => next.script_error = error,
-            StateAction::CommandRejected(error)
-                if matches!(next.panel, Some(Panel::ClientRequest | Panel::Settings)) =>
-            {
-                next.field_error = Some(error);
-            }
-            StateAction::CommandRejected(error) => {
-                let text = format!("{}{}{}", next.strings.not_applied, next.strings.colon, error.message);
-                next.notice = Some(Notice { hint: error.hint.to_string(), ..Notice::transient(text) });
-            }
-            StateAction::SetStrings(text) => next.strings = text,
-        }
-        Rc::new(next)
-    }
-}
-
-/// Whether both views have the same command and start time at schedule index `entry`.
-fn is_same_fault(one: &SharedView, other: &SharedView, entry: u32) -> bool {
-    fn line(view: &SharedView, entry: u32) -> Option<(&str, Time)> {
-        let bar = view.timeline.faults.iter().find(|bar| bar.entry == entry)?;
-        Some((&bar.line, bar.from))
-    }
-    is_same_run(one, other) && line(one, entry) == line(other, entry)
-}
-
-/// Whether both views belong to one run, possibly on different branches or in different languages.
-fn is_same_run(one: &SharedView, other: &SharedView) -> bool {
-    let is_same_revision = one.timeline.revision == other.timeline.revision;
-    is_same_revision
-        || (&one.run.system, &one.run.scenario, &one.run.caption)
-            == (&other.run.system, &other.run.scenario, &other.run.caption)
 }

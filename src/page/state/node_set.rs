@@ -45,6 +45,6 @@ mod tests {
         nodes.toggle(NodeId(127));
         assert_eq!(nodes.iter().collect::<Vec<_>>(), [NodeId(0), NodeId(127)]);
         nodes.toggle(NodeId(200));
-        assert_eq!(nodes.len(), 2, "there is no room for it");
+        assert_eq!(nodes.len(), 2, "the id is out of range");
     }
 }

@@ -19,8 +19,8 @@ pub enum Selection {
 
 impl Selection {
     /// Formats the selection as `n3`, `n1 n3`, `#412`, `c1@7` or `n1+n2+n3`.
-    pub fn to_text(&self, frame: &Frame) -> String {
-        match *self {
+    pub fn to_text(self, frame: &Frame) -> String {
+        match self {
             Selection::Node(id) => node_name(frame, id).to_string(),
             Selection::Link(a, b) => format!("{} {}", node_name(frame, a), node_name(frame, b)),
             Selection::Message(number) => format!("#{number}"),
@@ -29,20 +29,20 @@ impl Selection {
         }
     }
 
-    pub fn parse(to_text: &str, frame: &Frame) -> Option<Selection> {
+    pub fn parse(text: &str, frame: &Frame) -> Option<Selection> {
         let find = |name: &str| frame.nodes.iter().find(|node| node.name == name).map(|node| node.id);
-        if let Some(number) = to_text.strip_prefix('#') {
+        if let Some(number) = text.strip_prefix('#') {
             return number.parse().ok().map(Selection::Message);
         }
-        if let Some((client, number)) = to_text.split_once('@') {
+        if let Some((client, number)) = text.split_once('@') {
             let (client, number) = (find(client)?, number.parse().ok()?);
             return Some(Selection::Operation(OperationId { client, number }));
         }
-        if to_text.contains('+') {
-            return to_text.split('+').map(find).collect::<Option<NodeSet>>().and_then(Selection::from_nodes);
+        if text.contains('+') {
+            return text.split('+').map(find).collect::<Option<NodeSet>>().and_then(Selection::from_nodes);
         }
-        match to_text.split_once(' ') {
-            None => find(to_text).map(Selection::Node),
+        match text.split_once(' ') {
+            None => find(text).map(Selection::Node),
             Some((a, b)) => {
                 let (a, b) = (find(a)?, find(b)?);
                 Some(Selection::Link(a.min(b), a.max(b)))

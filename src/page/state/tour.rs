@@ -85,11 +85,11 @@ impl TourStep {
                 (has_recovered && has_unhealthy_node).then_some(Hint::Cut { a: link.a, b: link.b })
             }
             TourStep::Heal => {
-                let minority = frame.node_groups.iter().find(|territory| !territory.can_progress);
+                let minority = frame.node_groups.iter().find(|group| !group.can_progress);
                 let blocked =
                     || frame.waits.iter().find(|wait| wait.blocked_reason.is_some()).and_then(|wait| wait.waiter.node);
                 let cut_off = || frame.nodes.iter().map(|node| node.id).find(|id| is_cut_off_from_leader(frame, *id));
-                let found = minority.and_then(|territory| territory.members.first().copied());
+                let found = minority.and_then(|group| group.members.first().copied());
                 let node = found.or_else(blocked).or_else(cut_off)?;
                 Some(Hint::Heal { node })
             }
@@ -148,15 +148,15 @@ mod tests {
         frame.stats.leader = Some(NodeId(2));
         frame.stats.sides = vec![PartitionSide { members: vec![NodeId(0)], ok: 1, failed: 0, indeterminate: 0 }];
         assert_eq!(TourStep::Crash.hint(&frame), Some(Hint::Crash { node: NodeId(2) }));
-        assert_eq!(TourStep::Cut.hint(&frame), None, "nobody fell");
+        assert_eq!(TourStep::Cut.hint(&frame), None, "no node has crashed");
         frame.nodes[2].health = Health::Crashed;
         frame.stats.leader = None;
-        assert_eq!(TourStep::Cut.hint(&frame), None, "nobody leads");
+        assert_eq!(TourStep::Cut.hint(&frame), None, "there is no leader");
         frame.stats.leader = Some(NodeId(1));
         assert_eq!(TourStep::Cut.hint(&frame), Some(Hint::Cut { a: NodeId(0), b: NodeId(1) }));
         assert_eq!(TourStep::Heal.hint(&frame), None);
         frame.nodes[0].view.role_style = RoleStyle::Looking;
-        assert_eq!(TourStep::Heal.hint(&frame), None, "it looks for the leader and will find it");
+        assert_eq!(TourStep::Heal.hint(&frame), None, "no link is cut");
         frame.links[0].a_to_b.is_cut = true;
         assert_eq!(TourStep::Heal.hint(&frame), Some(Hint::Heal { node: NodeId(0) }));
         frame.node_groups =
@@ -172,14 +172,22 @@ mod tests {
         let shown = Some(Hint::Crash { node: NodeId(0) });
         assert_eq!(TourStep::Crash.after_intent(shown, &act("pause n1")), Some(TourStep::Cut));
         assert_eq!(TourStep::Crash.after_intent(None, &act("pause n1")), None, "nothing was shown");
-        assert_eq!(TourStep::Crash.after_intent(shown, &act("c1 put x 1")), None, "a write harms nobody");
-        assert_eq!(TourStep::Crash.after_intent(shown, &act("n2 promote")), Some(TourStep::Cut), "a server was told");
+        assert_eq!(TourStep::Crash.after_intent(shown, &act("c1 put x 1")), None, "a client request is not a fault");
+        assert_eq!(
+            TourStep::Crash.after_intent(shown, &act("n2 promote")),
+            Some(TourStep::Cut),
+            "an admin command counts as an action"
+        );
         assert_eq!(TourStep::Crash.after_intent(None, &act("crash n1")), Some(TourStep::Cut));
         assert_eq!(TourStep::Cut.after_intent(None, &act("partition n1 | n2")), Some(TourStep::Heal));
         let stuck = Some(Hint::Heal { node: NodeId(0) });
         assert_eq!(TourStep::Heal.after_intent(stuck, &act("heal")), Some(TourStep::Closing));
         assert_eq!(TourStep::Heal.after_intent(stuck, &Intent::Undo), Some(TourStep::Closing));
-        assert_eq!(TourStep::Heal.after_intent(stuck, &Intent::StepEvents(-1)), None, "looking back changes nothing");
+        assert_eq!(
+            TourStep::Heal.after_intent(stuck, &Intent::StepEvents(-1)),
+            None,
+            "stepping back does not advance the tour"
+        );
         assert_eq!(TourStep::Closing.after_intent(None, &Intent::TogglePanel(Panel::Menu)), Some(TourStep::Inactive));
         assert_eq!(TourStep::Crash.after_intent(None, &Intent::SkipTour), Some(TourStep::Inactive));
         assert_eq!(TourStep::Inactive.after_intent(None, &act("crash n1")), None);

@@ -67,21 +67,21 @@ impl EventCategory {
 }
 
 impl TraceFilter {
-    /// Returns the numbers of the matching entries, ascending. `names` are the nodes' names.
-    pub fn apply(&self, trace: &TraceCache, glossary: &[String], strings: &Strings) -> Vec<u32> {
+    /// Returns the numbers of the matching entries, ascending. `node_names` is indexed by node id.
+    pub fn apply(&self, trace: &TraceCache, node_names: &[String], strings: &Strings) -> Vec<u32> {
         let text = self.text.trim().to_lowercase();
         let is_match = |entry: &&TraceLine| {
             self.category.contains(entry)
                 && self.node.is_none_or(|node| entry.node.0 == node)
-                && (text.is_empty() || matches_text(trace, entry, glossary, strings, &text))
+                && (text.is_empty() || matches_text(trace, entry, node_names, strings, &text))
         };
         trace.entries().iter().filter(is_match).map(|entry| entry.number).collect()
     }
 }
 
 /// Whether each word of `text` occurs in the entry's line or equals its node's name.
-fn matches_text(trace: &TraceCache, entry: &TraceLine, glossary: &[String], strings: &Strings, text: &str) -> bool {
-    let name = glossary.get(usize::from(entry.node.0));
+fn matches_text(trace: &TraceCache, entry: &TraceLine, node_names: &[String], strings: &Strings, text: &str) -> bool {
+    let name = node_names.get(usize::from(entry.node.0));
     let line =
         format!("{} {} {}", strings.event_name(entry.kind), trace.message_name(entry).unwrap_or_default(), entry.text);
     let line = line.to_lowercase();
@@ -98,7 +98,7 @@ mod tests {
     use crate::strings::EN;
 
     fn trace() -> TraceCache {
-        let line = |number: u32, node: u16, kind, is_routine, strings: &str| TraceLine {
+        let line = |number: u32, node: u16, kind, is_routine, text: &str| TraceLine {
             number,
             cause: 0,
             at: Position { time: Time(u64::from(number)), seq: 1 },
@@ -108,7 +108,7 @@ mod tests {
             detail: 0,
             bytes: 0,
             is_routine,
-            text: strings.to_owned().into(),
+            text: text.to_owned().into(),
         };
         let mut trace = TraceCache::default();
         trace.sync(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());
@@ -129,9 +129,9 @@ mod tests {
 
     #[test]
     fn text_node_and_category_filters_combine() {
-        let glossary = ["n1".to_string(), "n2".into()];
+        let node_names = ["n1".to_string(), "n2".into()];
         let pass = |text: &str, node, category| {
-            TraceFilter { text: text.into(), node, category }.apply(&trace(), &glossary, &EN)
+            TraceFilter { text: text.into(), node, category }.apply(&trace(), &node_names, &EN)
         };
         assert_eq!(pass("", None, EventCategory::Interesting), [1, 3, 5]);
         assert_eq!(pass("", None, EventCategory::All).len(), 5);

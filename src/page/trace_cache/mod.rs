@@ -91,7 +91,7 @@ impl TraceCache {
             self.is_complete = false;
             self.version += 1;
         }
-        let known_until = timeline.pacing.last().map_or(Time::ZERO, |last_number| last_number.until);
+        let known_until = timeline.pacing.last().map_or(Time::ZERO, |last| last.until);
         if known_until != self.known_until {
             self.known_until = known_until;
             self.is_complete = false;
@@ -213,7 +213,7 @@ impl TraceCache {
     /// Whether all entries between two times are cached.
     pub fn covers(&self, from: Time, to: Time) -> bool {
         let begins = self.entries.front().is_none_or(|first| first.number <= 1 || first.at.time < from);
-        begins && (self.is_complete || self.all().next_back().is_some_and(|last_number| last_number.at.time > to))
+        begins && (self.is_complete || self.all().next_back().is_some_and(|last| last.at.time > to))
     }
 
     pub fn entries(&self) -> &VecDeque<TraceLine> {
@@ -404,8 +404,8 @@ mod tests {
         assert_eq!(fetch(0), (6, Some((1, 60_000))));
         assert_eq!(fetch(500), (1, Some((1, 70_000))));
         assert_eq!(fetch(100_000), (9, Some((40_001, 160_000))));
-        assert_eq!(fetch(60_000).0, 0, "it is there still");
-        assert_eq!(fetch(1_000), (7, Some((1, 70_000))), "it had gone");
+        assert_eq!(fetch(60_000).0, 0, "the entries are still cached");
+        assert_eq!(fetch(1_000), (7, Some((1, 70_000))), "evicted entries are fetched again");
     }
 
     #[test]
@@ -422,9 +422,9 @@ mod tests {
         assert!(trace.sync(&timeline(2, 100, 35), Position::default()));
         assert_eq!(trace.last_number(), 3);
         trace.append(part(1, vec![line(4, 0, 40, TraceKind::Send)], false));
-        assert_eq!(trace.last_number(), 3, "an answer about the old past is late");
+        assert_eq!(trace.last_number(), 3, "a reply for the old revision is ignored");
         assert!(trace.sync(&timeline(4, 100, 35), Position::default()));
-        assert_eq!(trace.last_number(), 0, "one was missed: nothing is sure");
+        assert_eq!(trace.last_number(), 0, "a skipped revision invalidates everything");
     }
 
     #[test]

@@ -191,19 +191,19 @@ mod tests {
         }
 
         fn into_cache(self) -> TraceCache {
-            let mut into_cache = TraceCache::default();
+            let mut trace = TraceCache::default();
             let known = PaceSegment { until: Time(9_999), screen_ms: 1, is_idle: false, is_burst: true };
-            into_cache.sync(
+            trace.sync(
                 &TimelineView { revision: 1, pacing: vec![known], ..TimelineView::default() },
                 Position::default(),
             );
-            into_cache.append(TraceChunk {
+            trace.append(TraceChunk {
                 revision: 1,
                 entries: self.0,
                 has_more: false,
                 message_names: vec!["ASK".into()],
             });
-            into_cache
+            trace
         }
     }
 
@@ -233,7 +233,8 @@ mod tests {
         lines.add(answer, 400, CLIENT, TraceKind::Send, 54);
         let timer = lines.add(caused[2], 500, SERVER, TraceKind::Fire, 0);
         lines.add(timer, 500, SERVER, TraceKind::Send, 55);
-        let operation_trace = OperationTrace::extract(&lines.into_cache(), OPERATION).expect("it was asked");
+        let operation_trace =
+            OperationTrace::extract(&lines.into_cache(), OPERATION).expect("the operation was invoked");
         assert_eq!(operation_trace.cone.numbers, [&[1], &caused[..]].concat());
         let flights: Vec<(u64, Option<u64>)> = operation_trace
             .messages
@@ -250,7 +251,8 @@ mod tests {
         let (mut lines, caused) = request_and_response();
         let timer = lines.add(caused[0], 500, CLIENT, TraceKind::Fire, 0);
         lines.add(timer, 500, CLIENT, TraceKind::Send, 56);
-        let operation_trace = OperationTrace::extract(&lines.into_cache(), OPERATION).expect("it was asked");
+        let operation_trace =
+            OperationTrace::extract(&lines.into_cache(), OPERATION).expect("the operation was invoked");
         assert_eq!(operation_trace.messages.iter().map(|message| message.message_id).collect::<Vec<_>>(), [51, 53, 56]);
         assert_eq!(operation_trace.messages[2].ended, None);
     }
@@ -258,7 +260,8 @@ mod tests {
     #[test]
     fn caused_messages_play_at_the_unaccelerated_rate() {
         let (lines, _) = request_and_response();
-        let operation_trace = OperationTrace::extract(&lines.into_cache(), OPERATION).expect("it was asked");
+        let operation_trace =
+            OperationTrace::extract(&lines.into_cache(), OPERATION).expect("the operation was invoked");
         let accelerated =
             Pace { rate: 16, initial_rate: 1, until: Time(700), is_idle: false, is_burst: true, is_finished: false };
         let at = |time: u64, pace: Pace| {
@@ -271,15 +274,16 @@ mod tests {
         assert_eq!(at(250, accelerated), (1, 300), "the disk");
         assert_eq!(at(300, accelerated), (1, 400), "the answer");
         assert_eq!(at(400, accelerated), (16, 700), "after it");
-        assert_eq!(at(150, Pace { until: Time(160), ..accelerated }), (1, 160), "no farther than the beat");
-        assert_eq!(at(150, Pace { is_burst: false, ..accelerated }), (16, 700), "a silence is a silence");
+        assert_eq!(at(150, Pace { until: Time(160), ..accelerated }), (1, 160), "it stops at the end of the burst");
+        assert_eq!(at(150, Pace { is_burst: false, ..accelerated }), (16, 700), "an idle period keeps its pace");
     }
 
     #[test]
     fn an_undelivered_message_slows_playback_only_if_it_will_arrive() {
         let (mut lines, _) = request_and_response();
         lines.0.truncate(3);
-        let operation_trace = OperationTrace::extract(&lines.into_cache(), OPERATION).expect("it was asked");
+        let operation_trace =
+            OperationTrace::extract(&lines.into_cache(), OPERATION).expect("the operation was invoked");
         let accelerated =
             Pace { rate: 16, initial_rate: 1, until: Time(700), is_idle: false, is_burst: true, is_finished: false };
         let pace = |arrives_at: Option<Time>| {
@@ -316,15 +320,16 @@ mod tests {
         lines.0[1].text = "#7 put x 1".into();
         let end = lines.add(caused[caused.len() - 1], 400, CLIENT, TraceKind::Complete, OPERATION.number);
         lines.0[end as usize - 1].text = "#7 done: ok".into();
-        let operation_trace = OperationTrace::extract(&lines.into_cache(), OPERATION).expect("it was asked");
+        let operation_trace =
+            OperationTrace::extract(&lines.into_cache(), OPERATION).expect("the operation was invoked");
         let at = |time| operation_trace.frame(Position { time: Time(time), seq: 99 });
         assert_eq!(at(50), None);
-        let pending = at(300).expect("it was asked");
+        let pending = at(300).expect("the operation was invoked");
         assert_eq!(
             (pending.request.as_str(), pending.outcome, pending.completed_at),
             ("put x 1", Outcome::Pending, None)
         );
-        let done = at(400).expect("it was answered");
+        let done = at(400).expect("the operation has completed");
         assert_eq!(
             (done.outcome, done.result.as_deref(), done.completed_at),
             (Outcome::Ok, Some("ok"), Some(Time(400)))

@@ -49,7 +49,7 @@ pub fn draw_dot(brush: &Brush, placement: &NodePlacement, node: &NodeFrame, styl
     if is_leader && !down {
         brush.crown(placement.at, radius * 1.15);
         if node.view.role_style == RoleStyle::Leader {
-            brush.fill(&tint.on_intent);
+            brush.fill(&tint.on_solid);
         } else {
             brush.stroke(&tint.line, 1.2);
         }
@@ -160,10 +160,10 @@ mod tests {
             message(3, 1, 0, Shape::Proposal, 7),
             message(4, 0, 1, Shape::Routine, 3),
         ];
-        let merge_by_link: Vec<(u64, usize)> = merge_by_link(&messages.iter().collect::<Vec<_>>(), Time(4))
+        let merged: Vec<(u64, usize)> = merge_by_link(&messages.iter().collect::<Vec<_>>(), Time(4))
             .into_iter()
             .map(|(message, count)| (message.id, count))
             .collect();
-        assert_eq!(merge_by_link, [(4, 1), (1, 2), (3, 1)], "the routine lies below");
+        assert_eq!(merged, [(4, 1), (1, 2), (3, 1)], "routine groups come first");
     }
 }

@@ -104,7 +104,7 @@ fn draw_sign(brush: &Brush, at: Point, half: f64, tag: &MessageView, tint: &Tint
     match (tag.fill, tag.shape) {
         (Fill::Reply { positive: true }, _) => brush.plus(at, half * 0.46, &tint.line, width),
         (Fill::Reply { positive: false }, _) => brush.minus(at, half * 0.46, &tint.line, width),
-        (Fill::Committed, _) => brush.check_mark(at, half * 0.5, &tint.on_intent, width),
+        (Fill::Committed, _) => brush.check_mark(at, half * 0.5, &tint.on_solid, width),
         (Fill::Request, Shape::Decision) => brush.check_mark(at, half * 0.5, &tint.line, width),
         _ => {}
     }

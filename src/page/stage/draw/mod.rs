@@ -28,10 +28,7 @@ use super::placement::layout::{Layout, NodePlacement};
 
 /// Returns the areas of a node's lock queues, log and resource writes.
 pub fn attachment_areas(layout: &Layout, placement: &NodePlacement, node: &NodeFrame) -> Vec<Area> {
-    let strip = node
-        .view
-        .resource_log
-        .as_ref()
-        .and_then(|strip| resource_writes::resource_writes_area(layout, placement, strip));
-    side_tables::side_table_areas(layout, placement, node).into_iter().chain(strip).collect()
+    let log =
+        node.view.resource_log.as_ref().and_then(|log| resource_writes::resource_writes_area(layout, placement, log));
+    side_tables::side_table_areas(layout, placement, node).into_iter().chain(log).collect()
 }

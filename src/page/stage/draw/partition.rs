@@ -224,7 +224,7 @@ mod tests {
         let of = |links: &[LinkFrame]| side_of(&sides, links, NodeId(3)).map(|side| side.label.as_str());
         assert_eq!(of(&[]), Some("right"));
         assert_eq!(of(&[cut(2, 3)]), Some("left"));
-        assert_eq!(of(&[cut(0, 3)]), Some("right"), "it hears both");
+        assert_eq!(of(&[cut(0, 3)]), Some("right"), "it reaches both sides");
         assert_eq!(of(&[cut(0, 3), cut(1, 3), cut(2, 3)]), None);
         assert_eq!(side_of(&sides[..1], &[], NodeId(3)), None, "not split");
     }

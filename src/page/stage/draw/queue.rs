@@ -58,8 +58,8 @@ pub fn draw_queue(
         }
     }
     if let Some(token) = queue.next_token.as_ref().filter(|_| is_only_queue) {
-        let strings = fill(strings.next_token, &[token]);
-        brush.outlined_text(&strings, point(at.x, y + 34.0), palette.mono(400, 12.0), &palette.ink3, Align::Left);
+        let text = fill(strings.next_token, &[token]);
+        brush.outlined_text(&text, point(at.x, y + 34.0), palette.mono(400, 12.0), &palette.ink3, Align::Left);
     }
 }
 

@@ -164,6 +164,6 @@ mod tests {
         assert_eq!(partition_command(&frame, group).unwrap(), "partition n2 | n1 n3 n4 n5");
         let with_client: NodeSet = [NodeId(0), NodeId(5)].into_iter().collect();
         assert_eq!(partition_command(&frame, with_client).unwrap(), "partition n1 c1 | n2 n3 n4 n5");
-        assert_eq!(partition_command(&frame, (0..5).map(NodeId).collect()), None, "there is no rest");
+        assert_eq!(partition_command(&frame, (0..5).map(NodeId).collect()), None, "the other side would be empty");
     }
 }

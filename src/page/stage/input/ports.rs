@@ -49,12 +49,12 @@ fn direction_ports(
     let (sender, receiver) = (node_name(frame, from), node_name(frame, to));
     let NodeAction { label, command, .. } = actions::for_direction(sender, receiver, cut, strings);
     let angle = direction.y.atan2(direction.x).to_degrees();
-    let port = |at: Point, end: &str, strings: &str| {
+    let port = |at: Point, end: &str, template: &str| {
         if taken.iter().any(|other| other.distance(at) < MIN_MESSAGE_DISTANCE_PX) {
             return Html::default();
         }
         let command = command.clone();
-        let label = format!("{label}, {}", fill(strings, &[&end]));
+        let label = format!("{label}, {}", fill(template, &[&end]));
         html! {
             <button class={if cut { "port cut" } else { "port" }} style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} title={label.clone()}
                 aria-label={label} onclick={Intent::RunCommand(command.clone()).on_click(on_intent)}>

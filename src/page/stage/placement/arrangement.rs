@@ -42,13 +42,13 @@ impl Arrangement {
         point((at.x - self.origin.x) * self.zoom, (at.y - self.origin.y) * self.zoom)
     }
 
-    fn from_screen(&self, at: Point) -> Point {
+    fn to_stage(&self, at: Point) -> Point {
         point(at.x / self.zoom + self.origin.x, at.y / self.zoom + self.origin.y)
     }
 
     /// Moves a node's centre to the screen point `to`, on a stage of the given size.
     pub fn move_node(&mut self, id: NodeId, to: Point, (width, height): (f64, f64)) {
-        let at = self.from_screen(to);
+        let at = self.to_stage(to);
         let fraction = |value: f64, whole: f64| (value / whole.max(1.0)).clamp(EDGE_MARGIN, 1.0 - EDGE_MARGIN);
         self.moved.insert(id, point(fraction(at.x, width), fraction(at.y, height)));
     }
@@ -60,7 +60,7 @@ impl Arrangement {
 
     /// Zooms while keeping the screen point `about` fixed.
     pub fn zoom_by(&mut self, factor: f64, about: Point) {
-        let anchor = self.from_screen(about);
+        let anchor = self.to_stage(about);
         self.zoom = (self.zoom * factor).clamp(*ZOOM_RANGE.start(), *ZOOM_RANGE.end());
         self.origin = point(anchor.x - about.x / self.zoom, anchor.y - about.y / self.zoom);
         if (self.zoom - 1.0).abs() < 1e-3 {

@@ -95,7 +95,7 @@ pub fn place_freely(layout: &Layout, index: usize, nodes: &[Area], reserved: &[A
             best = Some((score, placement));
         }
     }
-    best.map(|(_, placement)| placement).expect("each side has places")
+    best.map(|(_, placement)| placement).expect("each side has candidate positions")
 }
 
 /// How a client in a column shows its operations. "Beside" is towards the edge of the stage.
@@ -261,7 +261,7 @@ mod tests {
                         assert!(area.gap(&node) >= 0.0, "{} {other:?}", case("under a node", placement));
                     }
                     for other in layout.overlays_and_banner() {
-                        assert!(area.gap(&other) >= 0.0, "{} {other:?}", case("under the furniture", placement));
+                        assert!(area.gap(&other) >= 0.0, "{} {other:?}", case("under an overlay", placement));
                     }
                 }
             }

@@ -209,12 +209,12 @@ pub fn convex_hull(points: &[Point]) -> Vec<Point> {
 }
 
 /// Returns a hull's edges, offset outwards by `distance`. Arcs around the corners would join them.
-pub fn outline(convex_hull: &[Point], distance: f64) -> Vec<Segment> {
-    let count = convex_hull.len();
+pub fn outline(hull: &[Point], distance: f64) -> Vec<Segment> {
+    let count = hull.len();
     if count < 2 {
         return Vec::new();
     }
-    (0..count).map(|i| Segment { a: convex_hull[i], b: convex_hull[(i + 1) % count] }.shifted(-distance)).collect()
+    (0..count).map(|i| Segment { a: hull[i], b: hull[(i + 1) % count] }.shifted(-distance)).collect()
 }
 
 #[cfg(test)]

@@ -430,7 +430,7 @@ pub mod tests {
         let layout = plain.clone().arranged(&arrangement);
         assert!(layout.placements[1].at.distance(point(200.0, 500.0)) < 1e-9);
         assert_eq!(layout.placements[1].half_size, plain.placements[1].half_size);
-        assert!(layout.placements[1].outward.x < 0.0, "its words go outward");
+        assert!(layout.placements[1].outward.x < 0.0, "its label points outwards");
         assert_eq!(layout.placements[0], plain.placements[0]);
         assert_eq!(layout.node_at(point(200.0, 500.0)), Some(NodeId(1)));
     }

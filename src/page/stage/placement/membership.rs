@@ -74,7 +74,7 @@ mod tests {
                 let kinds =
                     [vec![NodeKind::Server; 3], vec![NodeKind::Client; members - 3], vec![NodeKind::Resource]].concat();
                 let layout = Layout::with_members(screen, &kinds, members as u16, width, height);
-                let matrix = layout.matrix.expect("there are many");
+                let matrix = layout.matrix.expect("the cluster is large");
                 let case = format!("{members} at {width}x{height}");
                 assert!(matrix.w >= 190.0, "{case}: {matrix:?}");
                 let overlays = layout.overlays();
