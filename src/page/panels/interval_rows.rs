@@ -35,12 +35,12 @@ pub type IntervalRow<'a> = (String, Vec<&'a TrackInterval>);
 pub fn actual_rows(timeline: &TimelineView, now: Time) -> Vec<IntervalRow<'_>> {
     let rows = rows_of(timeline, TrackKind::Authoritative);
     let distance = |(_, bars): &IntervalRow| {
-        let begins = bars.iter().map(|bar| bar.from).min().unwrap_or_default();
-        let ends = bars.iter().map(|bar| bar.to.unwrap_or(Time(u64::MAX))).max().unwrap_or_default();
-        match (begins > now, ends > now) {
-            (true, _) => (2, begins.since(now)),
-            (_, true) => (0, now.since(begins)),
-            _ => (1, now.since(ends)),
+        let start = bars.iter().map(|bar| bar.from).min().unwrap_or_default();
+        let end = bars.iter().map(|bar| bar.to.unwrap_or(Time(u64::MAX))).max().unwrap_or_default();
+        match (start > now, end > now) {
+            (true, _) => (2, start.since(now)),
+            (_, true) => (0, now.since(start)),
+            _ => (1, now.since(end)),
         }
     };
     let nearest = rows.iter().map(distance).zip(0..).sorted_by_key(|(distance, _)| *distance).collect_vec();
@@ -140,16 +140,16 @@ fn conflicting_beliefs(bars: &[&TrackInterval], now: Time) -> Vec<(Time, Time)> 
     let edges = beliefs.flat_map(|bar| [(bar.from, 1), (bar.to.unwrap_or(now).min(now), -1)]);
     // At equal times, ends sort before starts.
     let edges = edges.sorted_by_key(|(time, change)| time.0 * 2 + u64::from(*change > 0)).collect_vec();
-    let (mut believers, mut began, mut found) = (0, None, Vec::new());
+    let (mut believers, mut start, mut found) = (0, None, Vec::new());
     for (time, change) in edges {
         believers += change;
-        match (believers > 1, began) {
-            (true, None) => began = Some(time),
+        match (believers > 1, start) {
+            (true, None) => start = Some(time),
             (false, Some(from)) => {
                 if from < time {
                     found.push((from, time));
                 }
-                began = None;
+                start = None;
             }
             _ => {}
         }
@@ -201,7 +201,7 @@ mod tests {
             TimelineView { intervals: intervals.chain([bar("c1", 9, None)]).collect(), ..TimelineView::default() };
         let names =
             |now| actual_rows(&timeline, Time(now)).into_iter().map(|(name, _)| name).collect::<Vec<_>>().join(" ");
-        assert_eq!(names(52), "T1 T3 T4 T5", "T1 lasts");
+        assert_eq!(names(52), "T1 T3 T4 T5", "T1 is still active");
         assert_eq!((names(0), names(500)), ("T0 T1 T2 T3".to_owned(), "T1 T6 T7 T8".to_owned()));
     }
 }

@@ -155,12 +155,12 @@ mod tests {
         tracker.observe(&log(2, &["1:3"]), at(2));
         assert_eq!(labels(&tracker), ["1:4", "1:5"]);
         tracker.observe(&log(2, &["1:3"]), at(3));
-        assert_eq!(labels(&tracker).len(), 2, "it is still falling");
+        assert_eq!(labels(&tracker).len(), 2, "the log has not changed again");
         tracker.observe(&log(2, &["1:3", "2:1"]), at(4));
         assert!(labels(&tracker).is_empty());
         tracker.observe(&log(3, &["2:1"]), at(5));
-        assert!(labels(&tracker).is_empty(), "the first cell moved out of sight");
+        assert!(labels(&tracker).is_empty(), "compaction is not truncation");
         tracker.observe(&log(0, &[]), at(0));
-        assert!(labels(&tracker).is_empty(), "time went back");
+        assert!(labels(&tracker).is_empty(), "rewinding is not truncation");
     }
 }

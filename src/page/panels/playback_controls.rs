@@ -93,7 +93,7 @@ pub fn RunUntil(props: &RunUntilProps) -> Html {
         <select class="until" aria-label={strings.run_until} onchange={choose} onkeydown={on_key} onpointerdown={on_press}>
             <option value="" disabled=true selected=true>{ strings.run_until }</option>
             <option value="violation">{ strings.until_violation }</option>
-            { for view.run.milestones.iter().map(|(name, strings)| html! { <option value={name.clone()}>{ strings.as_str() }</option> }) }
+            { for view.run.milestones.iter().map(|(name, label)| html! { <option value={name.clone()}>{ label.as_str() }</option> }) }
         </select>
     }
 }

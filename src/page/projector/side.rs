@@ -9,7 +9,7 @@ use yew::{Callback, Html, html};
 use crate::driver::Driver;
 use crate::intent::Intent;
 use crate::panels::{
-    LogCells, WaitGraph, blocked_reasons, drawer, icon, leader_name, leaderless_label, lost_writes, main_figure_rows,
+    LogCells, WaitGraph, blocked_reasons, drawer, icon, leader_name, leaderless_label, lost_writes, main_metric_rows,
     operations_heading, outages, outcome_glyph, ownership_sections, side_row, verdict_bar, why_panel,
 };
 use crate::state::selection::Selection;
@@ -46,7 +46,7 @@ fn readout(strings: &'static Strings, view: &SharedView) -> Html {
                 <div class="present-row"><span>{ leaderless_label(view, strings) }</span><b>{ format::duration(readout.last_leaderless) }</b></div>
                 <div class="present-row"><span>{ strings.leader_now }</span><span>{ leader_name(view, strings) }</span></div>
             }
-            { main_figure_rows(view, "present-row") }
+            { main_metric_rows(view, "present-row") }
             <table>
                 <thead><tr><th>{ operations_heading(strings, readout) }</th>
                     { outcome_header(Outcome::Ok, strings.ok_count) }{ outcome_header(Outcome::Failed, strings.failed_count) }{ outcome_header(Outcome::Indeterminate, strings.indeterminate_count) }

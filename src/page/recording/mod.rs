@@ -1,5 +1,6 @@
 //! An imported history that fills the page: its keys, its links and its saved report. The run is paused behind it.
 
+pub mod files;
 mod report;
 
 use std::rc::Rc;
@@ -12,13 +13,15 @@ use worker_api::history::Recording;
 use worker_api::recording_link::{self, NamedRecording};
 use yew::{Callback, UseReducerDispatcher, hook, use_effect_with};
 
+use crate::browser::clipboard::copy_to_clipboard;
+use crate::browser::download::download_text;
 use crate::browser::fragment;
 use crate::driver::Driver;
 use crate::intent::Intent;
 use crate::intent::keyboard::KeyPress;
 use crate::state::{AppState, DrawerView, Notice, Panel, StateAction};
 use crate::strings::Strings;
-use crate::workers::recordings::read_file;
+use files::read_file;
 
 impl AppState {
     pub fn shows_recording(&self) -> bool {
@@ -86,7 +89,7 @@ pub fn share(dispatch: UseReducerDispatcher<AppState>, state: &AppState) {
         let page = address.split('#').next().unwrap_or_default();
         // The query is dropped, because the link has the file itself.
         let link = format!("{}#{fragment}", page.split('?').next().unwrap_or_default());
-        dispatch.dispatch(if fragment::copy_to_clipboard(&link).await {
+        dispatch.dispatch(if copy_to_clipboard(&link).await {
             StateAction::SetNotice(Some(Notice::transient(strings.recording_linked)))
         } else {
             StateAction::SetPanel(Some(Panel::Link(link)))
@@ -116,7 +119,7 @@ pub fn save_report(state: &AppState) {
     let Some(imported) = &state.imported_history else { return };
     if let Some(result) = imported.result() {
         let name = imported.file.name();
-        fragment::download_text(&format!("{name}.verdict.txt"), &report::report(state.strings, &name, result));
+        download_text(&format!("{name}.verdict.txt"), &report::report(state.strings, &name, result));
     }
 }
 

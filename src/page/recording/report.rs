@@ -43,23 +43,23 @@ fn nearby_operations(strings: &'static Strings, history: &HistoryView, operation
     let unexplained = operation as usize;
     let near =
         unexplained.saturating_sub(CONTEXT_BEFORE)..(unexplained + CONTEXT_AFTER + 1).min(history.operations.len());
-    let mut all: Vec<usize> = near.chain(conflicting.iter().map(|one| *one as usize)).collect();
+    let mut all: Vec<usize> = near.chain(conflicting.iter().map(|index| *index as usize)).collect();
     all.sort();
     all.dedup();
     let (mut text, mut next) = (String::new(), None);
     for index in all {
-        let Some(operation_view) = history.operations.get(index) else { continue };
+        let Some(nearby) = history.operations.get(index) else { continue };
         if next.is_some_and(|next| next != index) {
             text.push_str("    …\n");
         }
         next = Some(index + 1);
         let mark = if index == unexplained { "✕ " } else { "  " };
-        let row = history.rows.get(operation_view.row as usize).map(|row| row.name.as_str()).unwrap_or_default();
+        let row = history.rows.get(nearby.row as usize).map(|row| row.name.as_str()).unwrap_or_default();
         let _ = writeln!(
             text,
             "{mark}{}  {row}  {}",
-            recording_location(strings, history, operation_view),
-            operation_label(operation_view)
+            recording_location(strings, history, nearby),
+            operation_label(nearby)
         );
     }
     text

@@ -14,7 +14,7 @@ use super::diff_table::{stale_reads, success_rate};
 use super::strings::SideBySideStrings as Own;
 use super::url::pack_run;
 use crate::app_services::AppServices;
-use crate::browser::fragment;
+use crate::browser::download::download_text;
 use crate::panels::icon;
 use crate::strings::{Strings, fill, format};
 use crate::workers::on_demand::{self, OnDemandWorker};
@@ -22,8 +22,8 @@ use crate::workers::on_demand::{self, OnDemandWorker};
 #[derive(Clone)]
 struct Row {
     measurement: StoreReport,
-    /// Links to the moments behind the cells: first the writes and reads of each side, then the verdict, the lost writes,
-    /// convergence and latency.
+    /// Links to the moments behind the cells: first the writes and reads of each side, then the verdict, the lost
+    /// writes, convergence and latency.
     links: Rc<[[String; 4]; 2]>,
 }
 
@@ -110,7 +110,7 @@ pub fn cap_table(
         measurement
     };
     let rows: Vec<StoreReport> = table.rows.iter().map(translate).collect();
-    let cell = |link: &String, strings: String, is_bad: bool| html! { <td class={is_bad.then_some("bad-text")}><a href={link.clone()}>{ strings }</a></td> };
+    let cell = |link: &String, text: String, is_bad: bool| html! { <td class={is_bad.then_some("bad-text")}><a href={link.clone()}>{ text }</a></td> };
     let row = |(measurement, row): (&StoreReport, &Row)| {
         let [larger, smaller] = measurement.sides;
         let [side_links, [checked_link, lost_link, converged_link, latency_link]] = &*row.links;
@@ -132,9 +132,8 @@ pub fn cap_table(
         }
     };
     let chart = table.is_complete.then(|| cap_chart_svg(&rows, own_strings));
-    let save = chart
-        .clone()
-        .map(|chart| Callback::from(move |_: MouseEvent| fragment::download_text("cap-comparison.svg", &chart)));
+    let save =
+        chart.clone().map(|chart| Callback::from(move |_: MouseEvent| download_text("cap-comparison.svg", &chart)));
     let description = rows.iter().map(|row| system_label(row, strings.comma)).collect::<Vec<_>>().join("; ");
     html! {
         <main class="partition" tabindex="0">

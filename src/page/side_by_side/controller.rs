@@ -3,29 +3,39 @@
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use worker_api::RunSource;
+use web_sys::KeyboardEvent;
 use worker_api::frame::Position;
+use worker_api::{Diagnostic, RunSource, comparison};
 
 use super::pane::Pane;
 use super::sync::Synchronizer;
 use super::url;
+use crate::app_services::AppServices;
+use crate::browser::clipboard::copy_to_clipboard;
 use crate::browser::{fragment, storage, theme};
 use crate::driver::playback::PlaybackMode;
-use crate::intent::{Intent, handle_intent};
-use crate::state::StateAction;
+use crate::intent::{Intent, handle_intent, keyboard};
+use crate::state::{AppState, Notice, StateAction};
 
+/// The state of both panes as of one render, and the objects that act on it.
 pub struct Controller {
+    pub services: Rc<AppServices>,
     pub panes: [Pane; 2],
     pub sync: Rc<Synchronizer>,
 }
 
 impl Controller {
-    fn dispatch_both(&self, change: impl Fn() -> StateAction) {
-        self.panes.iter().for_each(|pane| pane.state.dispatch(change()));
+    /// Returns the left pane's state, for the settings that both panes share.
+    pub fn state(&self) -> &AppState {
+        &self.panes[0].state
+    }
+
+    pub fn dispatch_both(&self, action: impl Fn() -> StateAction) {
+        self.panes.iter().for_each(|pane| pane.state.dispatch(action()));
     }
 
     pub fn perform(&self, side: usize, intent: Intent) {
-        let Controller { panes, sync } = self;
+        let Controller { panes, sync, .. } = self;
         let Pane { state, driver } = &panes[side];
         match intent {
             Intent::RunCommand(line) => sync.queue_commands(side, &line),
@@ -44,7 +54,7 @@ impl Controller {
             Intent::StepEvents(events) => sync.step(events > 0, false),
             Intent::PlayBurst => sync.step(true, false),
             Intent::SetSpeed(speed) => {
-                sync.set_tempo(speed);
+                sync.set_speed(speed);
                 self.dispatch_both(|| StateAction::SetSpeed(speed));
             }
             Intent::SetScale(scale) => self.dispatch_both(|| StateAction::SetScale(scale)),
@@ -86,6 +96,43 @@ impl Controller {
         }
     }
 
+    /// Performs a keyboard shortcut, and returns whether the key is one. It goes to the pane with an open dialog, else
+    /// the hovered one, else the one with a selection, else the left one.
+    pub fn on_key(&self, event: &KeyboardEvent) -> bool {
+        let find = |matches: fn(&Pane) -> bool| self.panes.iter().position(matches);
+        let side = find(|pane| pane.state.panel.is_some())
+            .or_else(|| find(|pane| pane.driver.hover().is_some()))
+            .or_else(|| find(|pane| pane.state.selection.is_some()))
+            .unwrap_or_default();
+        let Pane { state, driver } = &self.panes[side];
+        let Some(intent) = keyboard::handle_key(event, driver, state) else { return false };
+        if let Some(intent) = intent {
+            self.perform(side, intent);
+        }
+        true
+    }
+
+    /// Opens a dropped file with two runs in both panes, and any other script in the right one.
+    pub fn open_dropped(&self, script: Result<String, Diagnostic>) {
+        let Pane { state, driver } = &self.panes[1];
+        let text = match script {
+            Ok(text) => text,
+            Err(mut diagnostic) => {
+                self.services.translator.translate(&mut diagnostic);
+                let notice = Notice::transient(diagnostic.message.to_string());
+                let notice = Notice { hint: diagnostic.hint.to_string(), is_sticky: true, ..notice };
+                return state.dispatch(StateAction::SetNotice(Some(notice)));
+            }
+        };
+        let source = |text| RunSource::Script { text };
+        self.sync.seek(Position::default());
+        self.sync.reset_mapping();
+        match comparison::split_scripts(&text) {
+            Some(scripts) => self.open(&scripts.map(source)),
+            None => driver.open(source(text)),
+        }
+    }
+
     /// Writes both scripts and playheads into the URL, once both runs have loaded.
     pub fn update_url(&self) {
         let [left, right] = self.panes.each_ref().map(|pane| pane.driver.script());
@@ -99,7 +146,7 @@ impl Controller {
         self.update_url();
         let (url, dispatch) = (fragment::url(), self.panes[0].state.dispatcher());
         spawn_local(async move {
-            let copied = fragment::copy_to_clipboard(&url).await;
+            let copied = copy_to_clipboard(&url).await;
             dispatch.dispatch(StateAction::LinkCreated { url, copied });
         });
     }

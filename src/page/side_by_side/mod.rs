@@ -11,6 +11,7 @@ mod diff_poller;
 mod sync;
 mod node_mapping;
 mod diff_table;
+mod effects;
 mod pane;
 mod controller;
 mod cap_table;

@@ -12,6 +12,11 @@ pub struct NodeMapping {
     names: [Vec<String>; 2],
 }
 
+/// The nodes of a script line that have no counterpart in the other run.
+#[derive(Debug, PartialEq, thiserror::Error)]
+#[error("{}", .0.join(" "))]
+pub struct UnmappedNodes(Vec<String>);
+
 /// Returns whether all nodes are up and no link has a fault. Only then may the mapping be recomputed.
 pub fn is_fault_free(frame: &Frame) -> bool {
     let mut directions = frame.links.iter().flat_map(|link| [link.a_to_b, link.b_to_a]);
@@ -38,26 +43,26 @@ impl NodeMapping {
     ///
     /// # Errors
     /// Fails with the nodes that have no counterpart.
-    pub fn translate(&self, source: usize, translate: &str) -> Result<String, String> {
+    pub fn translate(&self, source: usize, line: &str) -> Result<String, UnmappedNodes> {
         let is_name = |run: usize, word: &str| self.names[run].iter().any(|name| name == word);
         // The arguments of a node's input are data, even if they look like node names.
-        let is_node_input = translate.split(' ').next().is_some_and(|word| is_name(source, word));
+        let is_node_input = line.split(' ').next().is_some_and(|word| is_name(source, word));
         let (mut words, mut missing) = (Vec::new(), Vec::new());
-        for (index, word) in translate.split(' ').enumerate() {
-            let pairs = self.pairs.iter().find(|pairs| pairs[source] == word);
+        for (index, word) in line.split(' ').enumerate() {
+            let pair = self.pairs.iter().find(|pair| pair[source] == word);
             if !is_name(source, word) || is_node_input && index > 0 {
                 words.push(word);
-            } else if let Some(pairs) = pairs {
-                words.push(&pairs[1 - source]);
+            } else if let Some(pair) = pair {
+                words.push(&pair[1 - source]);
             } else {
-                missing.push(word);
+                missing.push(word.to_owned());
             }
         }
-        let translate = words.join(" ");
+        let line = words.join(" ");
         // A partition can omit nodes, as long as each side keeps one.
         let has_member = |group: &str| group.split(' ').any(|word| is_name(1 - source, word));
-        let is_enough = translate.contains('|') && translate.split('|').all(has_member);
-        if missing.is_empty() || is_enough { Ok(translate) } else { Err(missing.join(" ")) }
+        let is_enough = line.contains('|') && line.split('|').all(has_member);
+        if missing.is_empty() || is_enough { Ok(line) } else { Err(UnmappedNodes(missing)) }
     }
 }
 
@@ -83,14 +88,14 @@ mod tests {
             ("c1 put n3 1", Ok("c1 put n3 1")),
             ("heal", Ok("heal")),
             ("partition n1 n3 c1 | n2 n4 n5 c2", Ok("partition n2 n1 c1 | n3")),
-            ("partition n1 n2 n3 | n4 n5", Err("n4 n5")),
-            ("crash n5", Err("n5")),
-            ("c2 put x 1", Err("c2")),
+            ("partition n1 n2 n3 | n4 n5", Err(&["n4", "n5"][..])),
+            ("crash n5", Err(&["n5"])),
+            ("c2 put x 1", Err(&["c2"])),
         ] {
-            let translated = mapping.translate(0, line);
-            assert_eq!(translated.as_deref().map_err(String::as_str), expected, "{line}");
+            let unmapped = |nodes: &[&str]| UnmappedNodes(nodes.iter().map(ToString::to_string).collect());
+            assert_eq!(mapping.translate(0, line), expected.map(str::to_owned).map_err(unmapped), "{line}");
         }
-        assert_eq!(mapping.translate(1, "crash n1").as_deref(), Ok("crash n3"), "and back");
+        assert_eq!(mapping.translate(1, "crash n1").as_deref(), Ok("crash n3"), "the mapping works in both directions");
     }
 
     #[test]

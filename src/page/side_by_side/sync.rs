@@ -7,14 +7,14 @@ use describe::Time;
 use worker_api::frame::Position;
 use worker_api::{Pace, Request, View};
 
-use super::node_mapping::{NodeMapping, is_fault_free};
+use super::node_mapping::{NodeMapping, UnmappedNodes, is_fault_free};
 use crate::driver::Driver;
 use crate::driver::clock::BURST_INTERVAL_MS;
 use crate::driver::playback::{PlaybackMode, PlaybackSpeed, TimeAccumulator};
 
 pub struct Synchronizer {
     runs: [Rc<Driver>; 2],
-    metronome: RefCell<TimeAccumulator>,
+    accumulator: RefCell<TimeAccumulator>,
     speed: Cell<PlaybackSpeed>,
     is_playing: Cell<bool>,
     reduces_motion: Cell<bool>,
@@ -24,7 +24,7 @@ pub struct Synchronizer {
     /// For each change, the runs to which it was applied.
     undo_stack: RefCell<Vec<[bool; 2]>>,
     /// Called with the run and the node names for which a command could not be mirrored.
-    on_unmapped: Box<dyn Fn(usize, String)>,
+    on_unmapped: Box<dyn Fn(usize, UnmappedNodes)>,
 }
 
 /// Returns the position after all events at `time`.
@@ -51,10 +51,10 @@ pub fn slower_pace(one: &Pace, other: &Pace, now: Time) -> Pace {
 }
 
 impl Synchronizer {
-    pub fn new(runs: [Rc<Driver>; 2], on_unmapped: impl Fn(usize, String) + 'static) -> Synchronizer {
+    pub fn new(runs: [Rc<Driver>; 2], on_unmapped: impl Fn(usize, UnmappedNodes) + 'static) -> Synchronizer {
         Synchronizer {
             runs,
-            metronome: RefCell::default(),
+            accumulator: RefCell::default(),
             speed: Cell::default(),
             is_playing: Cell::default(),
             reduces_motion: Cell::default(),
@@ -98,15 +98,15 @@ impl Synchronizer {
 
     fn advance(&self, shown: Time, pace: &Pace, views: &[Rc<View>; 2], elapsed_ms: f64) {
         let speed = self.speed.get();
-        let mut metronome = self.metronome.borrow_mut();
-        metronome.tick(elapsed_ms);
+        let mut accumulator = self.accumulator.borrow_mut();
+        accumulator.tick(elapsed_ms);
         if speed.mode == PlaybackMode::Auto && pace.is_finished && views.iter().all(|view| shown >= view.timeline.end) {
-            return metronome.reset();
+            return accumulator.reset();
         }
         let due = if self.reduces_motion.get() && speed.mode == PlaybackMode::Auto {
-            metronome.is_interval_over(elapsed_ms, BURST_INTERVAL_MS).then(|| pace.until.max(Time(shown.0 + 1)))
+            accumulator.is_interval_over(elapsed_ms, BURST_INTERVAL_MS).then(|| pace.until.max(Time(shown.0 + 1)))
         } else {
-            metronome.target_time(shown, speed, pace)
+            accumulator.target_time(shown, speed, pace)
         };
         if let Some(to) = due {
             self.runs.iter().for_each(|run| run.send(Request::Advance { to }));
@@ -119,13 +119,13 @@ impl Synchronizer {
 
     pub fn set_playing(&self, is_playing: bool) {
         self.is_playing.set(is_playing);
-        self.metronome.borrow_mut().reset();
+        self.accumulator.borrow_mut().reset();
         self.runs.iter().for_each(|run| run.set_playing(is_playing));
     }
 
-    pub fn set_tempo(&self, speed: PlaybackSpeed) {
+    pub fn set_speed(&self, speed: PlaybackSpeed) {
         self.speed.set(speed);
-        self.metronome.borrow_mut().reset();
+        self.accumulator.borrow_mut().reset();
         self.runs.iter().for_each(|run| run.set_speed(speed));
     }
 
@@ -227,6 +227,6 @@ mod tests {
             (both.rate, both.until, both.is_burst, both.is_idle, both.is_finished),
             (500, Time(700), true, false, false)
         );
-        assert_eq!(slower_pace(&quick, &slow, Time(800)).until, Time(900), "what is over ends nothing");
+        assert_eq!(slower_pace(&quick, &slow, Time(800)).until, Time(900), "a pace that has ended is ignored");
     }
 }

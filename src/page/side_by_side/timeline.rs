@@ -3,10 +3,9 @@
 use std::rc::Rc;
 
 use describe::Time;
-use web_sys::{Element, PointerEvent};
 use worker_api::frame::Position;
 use worker_api::{FaultBar, PaceSegment, TimelineView};
-use yew::{AttrValue, Callback, Html, Properties, component, html, use_mut_ref, use_node_ref};
+use yew::{AttrValue, Callback, Html, Properties, component, html, use_node_ref};
 
 use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
@@ -14,8 +13,7 @@ use crate::hooks::use_size;
 use crate::intent::Intent;
 use crate::panels::interval_rows::{actual_rows, interval_bars};
 use crate::panels::tracks::{
-    assign_fault_rows, fault_label, leader_bars, markers, on_ruler_key, ruler_labels, time_at_pointer, use_playhead,
-    zigzags,
+    ScrubHandlers, assign_fault_rows, fault_label, leader_bars, markers, ruler, use_playhead, use_scrubbing, zigzags,
 };
 use crate::state::shared_view::SharedView;
 use crate::strings::{Strings, format};
@@ -25,7 +23,7 @@ pub struct TimelineProps {
     pub strings: &'static Strings,
     /// The run whose driver moves the playhead.
     pub driver: Rc<Driver>,
-    pub view: [SharedView; 2],
+    pub views: [SharedView; 2],
     pub names: [AttrValue; 2],
     pub scale: TimeScale,
     pub on_intent: Callback<Intent>,
@@ -33,41 +31,15 @@ pub struct TimelineProps {
 
 #[component]
 pub fn Timeline(props: &TimelineProps) -> Html {
-    let TimelineProps { strings, driver, view, names, scale, on_intent } = props;
+    let TimelineProps { strings, driver, views, names, scale, on_intent } = props;
     let field = use_node_ref();
     let (width, _) = use_size(&field);
-    let now = view[0].frame.at.time;
-    let merged = merge_timelines(&view[0].timeline, &view[1].timeline);
+    let now = views[0].frame.at.time;
+    let merged = merge_timelines(&views[0].timeline, &views[1].timeline);
     let axis = TimeAxis::new(*scale, &merged, now);
     let (playhead, flag) = use_playhead(driver, &axis);
-    let is_dragging = use_mut_ref(|| false);
-    let seek = {
-        let (field, on_intent, axis) = (field.clone(), on_intent.clone(), axis.clone());
-        move |event: &PointerEvent| {
-            let time = time_at_pointer(&field, event, &axis);
-            time.into_iter().for_each(|time| on_intent.emit(Intent::Seek(Position::at(time))));
-        }
-    };
-    let on_down = {
-        let (is_dragging, seek, field) = (is_dragging.clone(), seek.clone(), field.clone());
-        Callback::from(move |event: PointerEvent| {
-            if let Some(element) = field.cast::<Element>().filter(|_| event.button() == 0) {
-                let _ = element.set_pointer_capture(event.pointer_id());
-                *is_dragging.borrow_mut() = true;
-                seek(&event);
-            }
-        })
-    };
-    let on_move = {
-        let is_dragging = is_dragging.clone();
-        Callback::from(move |event: PointerEvent| {
-            if *is_dragging.borrow() {
-                seek(&event);
-            }
-        })
-    };
-    let on_up = Callback::from(move |_: PointerEvent| *is_dragging.borrow_mut() = false);
-    let on_key = on_ruler_key(on_intent);
+    let seek = on_intent.reform(|(time, _)| Intent::Seek(Position::at(time)));
+    let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, None, seek);
     let end = merged.end.max(now);
     let value = format!("{} s", format::timestamp(now));
     let leader_track = |view: &SharedView| {
@@ -80,12 +52,12 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         }
     };
     let (fault_rows, count) = assign_fault_rows(&merged.faults);
-    let fault = |(bar, index): (&FaultBar, usize)| {
+    let fault = |(bar, row): (&FaultBar, usize)| {
         let row_height = 24.0 / count as f64;
         let style = format!(
             "{};top:{:.1}px;height:{:.1}px",
             axis.bar_style(bar.from, bar.to.unwrap_or(end)),
-            3.0 + row_height * index as f64,
+            3.0 + row_height * row as f64,
             row_height - 1.0
         );
         let class = if bar.to.is_some() { "fault" } else { "fault lasting" };
@@ -99,14 +71,11 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 { for names.iter().map(|_| html! { <span class="of-marks">{ strings.track_markers }</span> }) }
             </div>
             <div class="field" ref={field.clone()} onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up}>
-                <div class="ruler" role="slider" tabindex="0" aria-label={strings.timeline} aria-valuemin="0" aria-valuemax={(end.0 / 1000).to_string()}
-                    aria-valuenow={(now.0 / 1000).to_string()} aria-valuetext={value.clone()} onkeydown={on_key}>
-                    { for ruler_labels(&axis, *scale, width, &merged, now) }
-                </div>
+                { ruler(strings, &axis, *scale, width, &merged, now, on_intent) }
                 { zigzags(&axis, width) }
-                { for view.iter().map(leader_track) }
+                { for views.iter().map(leader_track) }
                 <div class="track faults" style="--high:30px">{ for merged.faults.iter().zip(fault_rows).map(fault) }</div>
-                { for view.iter().map(|view| html! { <div class="track marks">{ for markers(&view.timeline, &axis, width, view.frame.at, on_intent) }</div> }) }
+                { for views.iter().map(|view| html! { <div class="track marks">{ for markers(&view.timeline, &axis, width, view.frame.at, on_intent) }</div> }) }
                 <div class="playhead" ref={playhead} style={format!("--at:{:.5}", axis.fraction_at(now))}><span class="flag" ref={flag}>{ value }</span></div>
             </div>
         </div>
@@ -144,14 +113,14 @@ fn merge_segments(left: &[PaceSegment], right: &[PaceSegment]) -> Vec<PaceSegmen
     for until in ends {
         let length = until.since(from).0 as f64;
         let mut segment = PaceSegment { until, screen_ms: 0, is_idle: true, is_burst: false };
-        for (began, rest) in &mut runs {
+        for (start, rest) in &mut runs {
             let Some((first, others)) = rest.split_first() else { continue };
-            let fraction = length / first.until.since(*began).0.max(1) as f64;
+            let fraction = length / first.until.since(*start).0.max(1) as f64;
             segment.screen_ms = segment.screen_ms.max((f64::from(first.screen_ms) * fraction).round() as u32);
             segment.is_idle &= first.is_idle;
             segment.is_burst |= first.is_burst;
             if first.until == until {
-                (*began, *rest) = (until, others);
+                (*start, *rest) = (until, others);
             }
         }
         merged.push(segment);

@@ -3,6 +3,7 @@
 use worker_api::frame::Position;
 use worker_api::{RunSource, comparison, share};
 
+use crate::browser::download::download_text;
 use crate::browser::{fragment, history, site, storage};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -45,7 +46,7 @@ pub fn initial_route() -> Route {
     if let Some((text, at)) = storage::load_run(entry)
         && let Some(scripts) = comparison::split_scripts(&text)
     {
-        return Route::Runs(scripts.map(|text| resume(text, at)));
+        return Route::Runs(scripts.map(|text| resume(&text, at)));
     }
     if let Some((text, at)) = entry.checked_sub(1).and_then(storage::load_run) {
         return Route::Runs([resume(&text, at), resume(&text, at)]);
@@ -76,7 +77,7 @@ pub fn set_partition() {
 
 pub fn download_runs(scripts: [&str; 2], at: [Position; 2]) {
     let [left, right] = [with_playhead(scripts[0], at[0]), with_playhead(scripts[1], at[1])];
-    fragment::download_text("two-runs.txt", &comparison::join_scripts([&left, &right]));
+    download_text("two-runs.txt", &comparison::join_scripts([&left, &right]));
 }
 
 /// Handles navigation to another URL by reloading, because it may need the single-run app.

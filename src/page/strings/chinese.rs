@@ -524,8 +524,8 @@ pub static ZH: Strings = Strings {
     recording_link: "该操作历史的链接",
 };
 
-pub fn code(code: TraceKind) -> &'static str {
-    match code {
+pub fn event_name(kind: TraceKind) -> &'static str {
+    match kind {
         TraceKind::Boot => "启动",
         TraceKind::Send => "发送",
         TraceKind::Unsent => "未发出",

@@ -85,7 +85,8 @@ pub fn ruler_step(length: u64, max_ticks: u64) -> u64 {
     }
 }
 
-/// Rounds `end` up to a round time, in microseconds, so that the ruler's scale changes only occasionally as a run grows.
+/// Rounds `end` up to a round time, in microseconds, so that the ruler's scale changes only occasionally as a run
+/// grows.
 pub fn horizon(end: u64) -> u64 {
     let mut decade = 1_000_000;
     loop {

@@ -557,8 +557,8 @@ impl Strings {
     }
 
     /// Returns the name of a kind of trace event.
-    pub fn event_name(&self, event_name: TraceKind) -> &'static str {
-        if self.is_translated() { chinese::code(event_name) } else { event_name.name() }
+    pub fn event_name(&self, kind: TraceKind) -> &'static str {
+        if self.is_translated() { chinese::event_name(kind) } else { kind.name() }
     }
 
     /// The translation of a fault's script verb; `None` in English, where the verb is shown alone.

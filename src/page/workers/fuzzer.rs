@@ -93,7 +93,7 @@ struct FuzzRun {
     /// The time at which the last seed finished. Shrinking is not included.
     finished_ms: Option<f64>,
     status: FuzzStatus,
-    progress: f64,
+    last_report_ms: f64,
     /// Whether there is progress that has not been reported.
     is_dirty: bool,
 }
@@ -133,7 +133,7 @@ impl Fuzzer {
             workers,
             started_ms: performance_now(),
             finished_ms: None,
-            progress: 0.0,
+            last_report_ms: 0.0,
             is_dirty: false,
         };
         run.assign_batches();
@@ -192,9 +192,9 @@ impl Fuzzer {
     fn report_if_due(&self) {
         let now = performance_now();
         let progress = self.run.borrow_mut().as_mut().and_then(|run| {
-            let is_due = run.is_dirty && (run.status.is_finished() || now - run.progress >= REPORT_INTERVAL_MS);
+            let is_due = run.is_dirty && (run.status.is_finished() || now - run.last_report_ms >= REPORT_INTERVAL_MS);
             is_due.then(|| {
-                (run.progress, run.is_dirty) = (now, false);
+                (run.last_report_ms, run.is_dirty) = (now, false);
                 run.progress(now)
             })
         });

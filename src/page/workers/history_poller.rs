@@ -20,20 +20,22 @@ pub struct HistoryPoller {
 impl HistoryPoller {
     /// Returns whether to send a request now, and if so records it as sent. A new revision skips the backoff.
     pub fn try_begin_request(&mut self, timeline: &TimelineView, now: f64) -> bool {
-        let fetched = self.fetched == Some((timeline.revision, timeline.history_len));
+        let is_current = self.fetched == Some((timeline.revision, timeline.history_len));
         let is_new_revision = self.fetched.is_none_or(|(revision, _)| revision != timeline.revision);
-        let is_due =
-            self.is_enabled && !fetched && self.requested_ms.is_none() && (is_new_revision || now >= self.next_poll_ms);
+        let is_due = self.is_enabled
+            && !is_current
+            && self.requested_ms.is_none()
+            && (is_new_revision || now >= self.next_poll_ms);
         if is_due {
             self.requested_ms = Some(now);
         }
         is_due
     }
 
-    pub fn on_response(&mut self, revision: u32, on_response: u64, now: f64) {
+    pub fn on_response(&mut self, revision: u32, event_count: u64, now: f64) {
         let took = self.requested_ms.take().map_or(0.0, |requested_ms| now - requested_ms);
         self.next_poll_ms = now + (took * BACKOFF_FACTOR).max(MIN_BACKOFF_MS);
-        self.fetched = Some((revision, on_response));
+        self.fetched = Some((revision, event_count));
     }
 
     /// Forgets the outstanding request and the fetched history, after the worker was replaced.
@@ -53,14 +55,14 @@ mod tests {
     #[test]
     fn polls_for_new_operations_with_backoff() {
         let mut poller = HistoryPoller { is_enabled: true, ..HistoryPoller::default() };
-        assert!(poller.try_begin_request(&timeline(1, 0), 0.0), "even where nothing was heard, there are promises");
-        assert!(!poller.try_begin_request(&timeline(1, 5), 10.0), "one answer is awaited");
+        assert!(poller.try_begin_request(&timeline(1, 0), 0.0), "an empty history still names its consistency model");
+        assert!(!poller.try_begin_request(&timeline(1, 5), 10.0), "a request is in flight");
         poller.on_response(1, 5, 100.0);
         assert!(!poller.try_begin_request(&timeline(1, 5), 5_000.0), "nothing new");
-        assert!(!poller.try_begin_request(&timeline(1, 6), 500.0), "the answer took long");
+        assert!(!poller.try_begin_request(&timeline(1, 6), 500.0), "the slow response causes a backoff");
         assert!(poller.try_begin_request(&timeline(1, 6), 1_000.0));
         poller.on_response(1, 6, 1_001.0);
-        assert!(poller.try_begin_request(&timeline(2, 6), 1_002.0), "another past is asked for at once");
+        assert!(poller.try_begin_request(&timeline(2, 6), 1_002.0), "a new revision skips the backoff");
     }
 
     #[test]

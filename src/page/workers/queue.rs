@@ -71,7 +71,7 @@ mod tests {
         queue.push(Request::Advance { to: Time(2) });
         let (number, first) = queue.start_next().unwrap();
         assert_eq!(first, act("crash n1"));
-        assert_eq!(queue.start_next(), None, "one is out");
+        assert_eq!(queue.start_next(), None, "a request is in flight");
         assert_eq!(queue.on_reply(number, true), Some(act("crash n1")));
         assert_eq!(queue.start_next().unwrap().1, Request::Advance { to: Time(2) });
     }
@@ -92,7 +92,11 @@ mod tests {
         queue.push(Request::Script);
         let (number, _) = queue.start_next().unwrap();
         assert_eq!(queue.on_reply(number + 1, true), None);
-        assert_eq!(queue.on_reply(number, false), Some(Request::Script), "it says how far it has come");
+        assert_eq!(
+            queue.on_reply(number, false),
+            Some(Request::Script),
+            "a progress reply does not complete the request"
+        );
         assert!(!queue.is_idle());
         assert_eq!(queue.on_reply(number, true), Some(Request::Script));
         assert!(queue.is_idle());

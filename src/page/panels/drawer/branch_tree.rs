@@ -1,11 +1,12 @@
 //! The Branches view: all branches as a tree, and a comparison of the current branch with another.
 
-use worker_api::{BranchSummary, BranchView, TraceLine};
+use worker_api::comparison::RunSummary;
+use worker_api::{BranchView, TraceLine};
 use yew::{Callback, Html, html};
 
 use super::branch_name_editor::BranchNameEditor;
 use crate::intent::Intent;
-use crate::panels::figures::figure_text;
+use crate::panels::metrics::metric_text;
 use crate::panels::tracks::{branch_letter, branch_name};
 use crate::state::ComparisonState;
 use crate::state::selection::node_name;
@@ -83,29 +84,32 @@ fn comparison_table(
         None => strings.no_further_events.to_owned(),
     };
     let [left, right] = &comparison.summaries;
-    type Formatter = fn(&BranchSummary, &Strings) -> String;
+    type Formatter = fn(&RunSummary, &Strings) -> String;
     let common: [(&str, Formatter); 7] = [
         (strings.leader_now, |summary, strings| {
             summary.leader.clone().unwrap_or_else(|| strings.leader_none.to_owned())
         }),
         (strings.leaderless_for, |summary, _| summary.leaderless.map_or("–".into(), format::duration)),
-        (strings.ok_count, |summary, _| summary.ok.to_string()),
-        (strings.failed_count, |summary, _| summary.failed.to_string()),
-        (strings.indeterminate_count, |summary, _| summary.indeterminate.to_string()),
-        (strings.writes, |summary, strings| fill(strings.kept_lost, &[&summary.kept_writes, &summary.lost_writes])),
+        (strings.ok_count, |summary, _| summary.operations[0].to_string()),
+        (strings.failed_count, |summary, _| summary.operations[1].to_string()),
+        (strings.indeterminate_count, |summary, _| summary.operations[2].to_string()),
+        (strings.writes, |summary, strings| {
+            let (lost, total) = summary.lost_writes.unwrap_or_default();
+            fill(strings.kept_lost, &[&(total - lost), &lost])
+        }),
         (strings.property_violated, |summary, strings| {
-            if summary.violated.is_empty() {
+            if summary.violated_names.is_empty() {
                 strings.none.to_owned()
             } else {
-                summary.violated.join(strings.list_separator)
+                summary.violated_names.join(strings.list_separator)
             }
         }),
     ];
     let common = common.into_iter().map(|(label, value)| (label, [value(left, strings), value(right, strings)]));
     // Both branches run the same system, so their metrics are in the same order.
-    let system_figures = left.metrics.iter().zip(&right.metrics);
-    let system_figures =
-        system_figures.map(|(a, b)| (a.label.as_str(), [figure_text(&a.value), figure_text(&b.value)]));
+    let system_metrics = left.metrics.iter().zip(&right.metrics);
+    let system_metrics =
+        system_metrics.map(|(a, b)| (a.label.as_str(), [metric_text(&a.value), metric_text(&b.value)]));
     html! {
         <div class="differences">
             <h3>{ fill(strings.comparison_title, &[&letters[0], &letters[1], &format::seconds_millis(comparison.until)]) }</h3>
@@ -120,7 +124,7 @@ fn comparison_table(
             <table>
                 <thead><tr><th></th><th>{ &letters[0] }</th><th>{ &letters[1] }</th></tr></thead>
                 <tbody>
-                    { for system_figures.chain(common).map(|(label, [a, b])| {
+                    { for system_metrics.chain(common).map(|(label, [a, b])| {
                         html! { <tr class={(a != b).then_some("unlike")}><th scope="row">{ label }</th><td>{ a }</td><td>{ b }</td></tr> }
                     }) }
                 </tbody>

@@ -11,6 +11,10 @@ use yew::{Callback, NodeRef, hook, use_effect_with, use_mut_ref};
 use crate::driver::Driver;
 use crate::stage::canvas::{self, Canvas};
 
+/// The zoom factor of one button click or key press.
+pub const ZOOM_STEP: f64 = 1.5;
+/// The zoom factor of one wheel event.
+pub const WHEEL_ZOOM_STEP: f64 = 1.15;
 /// A press that moves at most this far is a click, not a drag.
 const CLICK_TOLERANCE_PX: f64 = 4.0;
 

@@ -151,9 +151,9 @@ fn leaderless_chart(view: &SharedView, axis: &TimeAxis, playhead: f64, strings: 
     let known_until = view.timeline.pacing.last().map_or(view.frame.at.time, |last| last.until);
     // A gap lasts from the end of one leader's term to the start of the next.
     let terms = view.timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed);
-    let begins = terms.clone().map(|bar| bar.from).chain([known_until]);
+    let starts = terms.clone().map(|bar| bar.from).chain([known_until]);
     let ends = std::iter::once(Time::ZERO).chain(terms.map(|bar| bar.to.unwrap_or(known_until)));
-    let gaps = ends.zip(begins).filter(|(from, to)| from < to).map(|(from, to)| {
+    let gaps = ends.zip(starts).filter(|(from, to)| from < to).map(|(from, to)| {
         let (from, to) = (x_of(axis.fraction_at(from)), x_of(axis.fraction_at(to)));
         html! { <path class="answered" d={format!("M{from:.1} 22h{:.1}v16h-{:.1}z", to - from, to - from)} /> }
     });

@@ -8,7 +8,7 @@ use web_sys::{Element, HtmlTextAreaElement};
 use worker_api::{Diagnostic, SystemInfo, Vocabulary};
 use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
-use crate::browser::fragment::text_data_url;
+use crate::browser::download::text_data_url;
 use crate::intent::Intent;
 use crate::panels::diagnostic::diagnostic_view;
 use crate::panels::icon;
@@ -106,7 +106,8 @@ fn script_reference(strings: &Strings, system: &str, catalog: &[SystemInfo]) -> 
     let row = |before: &str, (name, meaning): &(String, Text), after: &str| {
         html! { <li><code>{ format!("{before}{name}{after}") }</code><span>{ meaning.as_str() }</span></li> }
     };
-    let rows = sections.into_iter().flat_map(|(before, all, after)| all.iter().map(move |one| row(before, one, after)));
+    let rows =
+        sections.into_iter().flat_map(|(before, all, after)| all.iter().map(move |item| row(before, item, after)));
     html! { <details class="vocabulary"><summary>{ strings.script_reference }</summary><ul>{ for rows }</ul></details> }
 }
 

@@ -48,7 +48,7 @@ fn series_class(part: usize) -> String {
 
 /// The tables that belong in the side panel, or else those of the Charts view.
 pub fn metric_tables(frame: &Frame, is_in_side_panel: bool) -> Html {
-    html! { <>{ for frame.tables.iter().filter(|one| one.is_next_to_stage == is_in_side_panel).map(table) }</> }
+    html! { <>{ for frame.tables.iter().filter(|table_view| table_view.is_next_to_stage == is_in_side_panel).map(table) }</> }
 }
 
 /// The table can scroll, so it is focusable for keyboard users.

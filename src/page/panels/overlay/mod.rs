@@ -54,32 +54,20 @@ pub struct OverlayProps {
 
 #[component]
 pub fn Overlay(props: &OverlayProps) -> Html {
-    let OverlayProps {
-        strings,
-        panel,
-        catalog,
-        view,
-        diagnostic,
-        presentation,
-        incident_title,
-        time_controls,
-        drawer,
-        is_narrow,
-        is_side_by_side,
-        on_intent,
-    } = props;
+    let OverlayProps { strings, panel, on_intent, .. } = props;
     let dialog = use_node_ref();
     use_focus_restore(panel.is_some());
     let is_touch = use_media_query("(pointer: coarse)");
     {
         let dialog = dialog.clone();
-        let is_list = is_touch && *panel == Some(Panel::Menu);
+        let is_touch_menu = is_touch && *panel == Some(Panel::Menu);
         use_effect_with(panel.as_ref().map(std::mem::discriminant), move |_| {
             if let Some(dialog) = dialog.cast::<HtmlDialogElement>() {
                 let _ = dialog.show_modal();
                 // Focus the first field, except in the menu on a touch screen, where the keyboard would hide the
                 // list. Without a field, the dialog itself gets the focus.
-                let first = dialog.query_selector("input:not([type='range'])").ok().flatten().filter(|_| !is_list);
+                let first =
+                    dialog.query_selector("input:not([type='range'])").ok().flatten().filter(|_| !is_touch_menu);
                 let target = first.and_then(|first| first.dyn_into::<HtmlElement>().ok()).unwrap_or(dialog.into());
                 let _ = target.focus();
             }
@@ -89,14 +77,49 @@ pub fn Overlay(props: &OverlayProps) -> Html {
     // The help has no fields, so its body is focusable to allow scrolling by keyboard.
     let body_tabindex = (*panel == Panel::Shortcuts).then_some("0");
     let close = Intent::ClosePanel.on_click(on_intent);
-    let (class, title, body) = match panel {
+    let (class, title, body) = dialog_content(panel, props);
+    // A click on the backdrop has the dialog itself as its target.
+    let on_backdrop_click = {
+        let (close, dialog) = (close.clone(), dialog.clone());
+        Callback::from(move |event: MouseEvent| {
+            if event.target() == dialog.cast::<HtmlElement>().map(Into::into) {
+                close.emit(event);
+            }
+        })
+    };
+    // The browser can also close a dialog, such as on a phone's back gesture. That must update the state too.
+    let cancel = on_intent.reform(|event: Event| {
+        event.prevent_default();
+        Intent::ClosePanel
+    });
+    html! {
+        <dialog class={format!("panel {class}")} aria-label={title.clone()} tabindex="-1" ref={dialog} onclick={on_backdrop_click} oncancel={cancel}>
+            <div class="panel-head"><h2>{ title }</h2><span class="spread"></span>
+                <button class="plain" aria-label={strings.close} title="Esc" onclick={close}>{ icon("cross") }</button></div>
+            <div class="panel-body" tabindex={body_tabindex}>{ body }</div>
+        </dialog>
+    }
+}
+
+/// Returns a dialog's CSS class, title and body.
+fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String, Html) {
+    let OverlayProps { strings, catalog, view, diagnostic, presentation, incident_title, on_intent, .. } = props;
+    match panel {
         Panel::Menu => (
             "menu",
             strings.scenarios.to_owned(),
-            if *is_side_by_side {
+            if props.is_side_by_side {
                 side_by_side_menu(strings, catalog.as_ref(), view.as_ref(), on_intent)
             } else {
-                menu(strings, catalog.as_ref(), view.as_ref(), *time_controls, *drawer, *is_narrow, on_intent)
+                menu(
+                    strings,
+                    catalog.as_ref(),
+                    view.as_ref(),
+                    props.time_controls,
+                    props.drawer,
+                    props.is_narrow,
+                    on_intent,
+                )
             },
         ),
         Panel::About => {
@@ -147,27 +170,6 @@ pub fn Overlay(props: &OverlayProps) -> Html {
                 <><p>{ strings.copy_text_by_hand }</p><textarea readonly=true rows="12" value={text.clone()} aria-label={strings.copy_state} /></>
             },
         ),
-    };
-    // A click on the backdrop has the dialog itself as its target.
-    let on_backdrop_click = {
-        let (close, dialog) = (close.clone(), dialog.clone());
-        Callback::from(move |event: MouseEvent| {
-            if event.target() == dialog.cast::<HtmlElement>().map(Into::into) {
-                close.emit(event);
-            }
-        })
-    };
-    // The browser can also close a dialog, such as on a phone's back gesture. That must update the state too.
-    let cancel = on_intent.reform(|event: Event| {
-        event.prevent_default();
-        Intent::ClosePanel
-    });
-    html! {
-        <dialog class={format!("panel {class}")} aria-label={title.clone()} tabindex="-1" ref={dialog} onclick={on_backdrop_click} oncancel={cancel}>
-            <div class="panel-head"><h2>{ title }</h2><span class="spread"></span>
-                <button class="plain" aria-label={strings.close} title="Esc" onclick={close}>{ icon("cross") }</button></div>
-            <div class="panel-body" tabindex={body_tabindex}>{ body }</div>
-        </dialog>
     }
 }
 

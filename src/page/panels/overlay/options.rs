@@ -1,4 +1,5 @@
-//! The Options dialog: cluster size, latency, workload, seeded bugs, seed and other options. Each change is a script line.
+//! The Options dialog: cluster size, latency, workload, seeded bugs, seed and other options. Each change is a script
+//! line.
 
 use web_sys::HtmlSelectElement;
 use worker_api::{Diagnostic, OptionView, SeededBugView};

@@ -144,7 +144,7 @@ mod tests {
         };
         let mut frame = Frame::cluster(2, 1);
         let status = |frame: &Frame| log_status(frame, &operation, &EN);
-        assert_eq!(status(&frame), None, "nobody has a log");
+        assert_eq!(status(&frame), None, "no node has a log");
         frame.nodes.iter_mut().take(2).for_each(|node| node.view.log = Some(LogView::default()));
         assert_eq!(status(&frame).as_deref(), Some("none"));
         let cell = |state| LogCell { label: "1:4".into(), title: "1:4 put z 9".into(), epoch: None, state };

@@ -7,8 +7,8 @@ use yew::{Html, html};
 
 use super::outage::deadlines;
 use super::wait_graph::{needed_parties, party_name};
-use crate::panels::figures::{figures, main_figure_rows};
 use crate::panels::glyphs::outcome_glyph;
+use crate::panels::metrics::{main_metric_rows, metric_list};
 use crate::stage::size_text;
 use crate::state::selection::{node_name, node_names};
 use crate::state::shared_view::SharedView;
@@ -26,7 +26,7 @@ pub fn readout(strings: &'static Strings, view: &SharedView, is_narrow: bool) ->
                     { for readout.sides.iter().map(|side| phone_row(view, side, strings)) }
                     { write_ledger(strings, view) }
                 } else {
-                    { main_figure_rows(view, "phone-row") }
+                    { main_metric_rows(view, "phone-row") }
                 }
             </section>
         };
@@ -35,7 +35,7 @@ pub fn readout(strings: &'static Strings, view: &SharedView, is_narrow: bool) ->
     html! {
         <section class="readout">
             if !readout.metrics.is_empty() {
-                { figures(view) }
+                { metric_list(view) }
             } else if let Some(leaderless) = readout.leaderless {
                 <div class="leader-row">
                     <div>
@@ -226,7 +226,7 @@ mod tests {
         let mut since = WaitingSince::new();
         assert!(lasting_waits(&at(0), true, &mut since).is_empty());
         assert_eq!(lasting_waits(&at(3_000), false, &mut since).len(), 1, "paused");
-        assert_eq!(lasting_waits(&at(200_000), true, &mut since).len(), 1, "it lasts");
+        assert_eq!(lasting_waits(&at(200_000), true, &mut since).len(), 1, "the wait is long enough");
         assert!(lasting_waits(&Frame::default(), true, &mut since).is_empty());
     }
 }

@@ -75,9 +75,8 @@ impl Graph {
             }
         }
         let stuck = deadlocked_parties(frame, waits);
-        let in_cycle = |add_vertex: &usize| {
-            stuck.contains(&graph.vertices[*add_vertex].name) && graph.reaches(*add_vertex, *add_vertex)
-        };
+        let in_cycle =
+            |vertex: &usize| stuck.contains(&graph.vertices[*vertex].name) && graph.reaches(*vertex, *vertex);
         graph.cycle = (0..graph.vertices.len()).filter(in_cycle).collect();
         graph.assign_positions();
         graph
@@ -92,7 +91,7 @@ impl Graph {
 
     /// Returns the index of the vertex with this name, adding it if necessary.
     fn add_vertex(&mut self, name: String, status: &str) -> usize {
-        if let Some(known) = self.vertices.iter().position(|add_vertex| add_vertex.name == name) {
+        if let Some(known) = self.vertices.iter().position(|vertex| vertex.name == name) {
             // A party's first mention may have no status.
             if self.vertices[known].status.is_empty() {
                 self.vertices[known].status = status.to_string();
@@ -130,14 +129,14 @@ impl Graph {
             }
         }
         // The vertices of a cycle are adjacent, to the right of all their waiters.
-        let first = self.cycle.iter().map(|&add_vertex| self.vertices[add_vertex].column).max().unwrap_or_default();
-        for (index, &add_vertex) in self.cycle.iter().enumerate() {
-            self.vertices[add_vertex].column = first + index % 3;
+        let first = self.cycle.iter().map(|&vertex| self.vertices[vertex].column).max().unwrap_or_default();
+        for (index, &vertex) in self.cycle.iter().enumerate() {
+            self.vertices[vertex].column = first + index % 3;
         }
         let mut filled = [0_usize; 8];
-        for add_vertex in &mut self.vertices {
-            add_vertex.row = filled[add_vertex.column.min(7)];
-            filled[add_vertex.column.min(7)] += 1;
+        for vertex in &mut self.vertices {
+            vertex.row = filled[vertex.column.min(7)];
+            filled[vertex.column.min(7)] += 1;
         }
     }
 }
@@ -374,7 +373,7 @@ mod tests {
         frame.waits = vec![of(1, &[2]), of(3, &[0]), of(0, &[1, 2]), of(2, &[0])];
         let found: Vec<Option<NodeId>> =
             transitive_waits(&frame, NodeId(3), None).iter().map(|wait| wait.waiter.node).collect();
-        assert_eq!(found, [3, 0, 1, 2].map(|id| Some(NodeId(id))), "each once, though they wait in a circle");
+        assert_eq!(found, [3, 0, 1, 2].map(|id| Some(NodeId(id))), "each wait is listed once despite the cycle");
     }
 
     #[test]

@@ -99,8 +99,8 @@ pub fn branch_track<'a>(
             let (above, down) = (middle(parent), middle(row) - middle(parent));
             format!("M{:.1} {above:.1}c8 0 2 {down:.1} 10 {down:.1}", lane.from - FORK_RADIUS_PX)
         });
-        let begins = if fork.is_some() { lane.from + FORK_RADIUS_PX } else { lane.from };
-        let path = format!("{}M{begins:.1} {:.1}H{:.1}", fork.unwrap_or_default(), middle(row), lane.to);
+        let start = if fork.is_some() { lane.from + FORK_RADIUS_PX } else { lane.from };
+        let path = format!("{}M{start:.1} {:.1}H{:.1}", fork.unwrap_or_default(), middle(row), lane.to);
         html! { <><path {class} d={path} /><circle {class} cx={format!("{:.1}", lane.to)} cy={format!("{:.1}", middle(row))} r="2.6" /></> }
     };
     let label = |row: usize| {
@@ -211,8 +211,8 @@ mod tests {
                 .map(|(lane, at)| (visible[lane].id, at.0))
         };
         assert_eq!(left(5, 3), Some((2, 30)));
-        assert_eq!(left(2, 3), Some((0, 10)), "on its way through those that have none");
-        assert_eq!(left(5, 4), Some((0, 5)), "before its parent left");
+        assert_eq!(left(2, 3), Some((0, 10)), "hidden ancestors are skipped");
+        assert_eq!(left(5, 4), Some((0, 5)), "it forks before its parent does");
         assert_eq!(left(5, 0), None);
     }
 
@@ -223,9 +223,9 @@ mod tests {
         let lanes = [lane(0, 0.0, None), lane(1, 400.0, Some(0)), lane(2, 100.0, Some(0))];
         let style = |row, length| name_style(row, &lanes, length, 900.0);
         assert_eq!(style(0, 60.0), "left:32.0px");
-        assert_eq!(style(0, 90.0), "left:132.0px", "behind the fork of the third");
-        assert_eq!(style(0, 300.0), "left:432.0px", "behind both");
+        assert_eq!(style(0, 90.0), "left:132.0px", "after the third lane's fork");
+        assert_eq!(style(0, 300.0), "left:432.0px", "after both forks");
         assert_eq!(style(1, 90.0), "left:432.0px");
-        assert_eq!(name_style(1, &lanes, 390.0, 800.0), "right:405.0px", "before its line");
+        assert_eq!(name_style(1, &lanes, 390.0, 800.0), "right:405.0px", "before the start of its lane");
     }
 }

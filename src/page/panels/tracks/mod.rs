@@ -1,8 +1,11 @@
-//! The timeline and its tracks: leaders, faults, writes, markers and branches. A click seeks, and faults can be dragged.
+//! The timeline and its tracks: leaders, faults, writes, markers and branches. A click seeks, and faults can be
+//! dragged.
 
 mod resource_writes;
 mod branches;
+mod fault_editor;
 mod faults;
+mod playhead;
 mod leaders;
 mod acknowledged_writes;
 mod levels;
@@ -14,15 +17,12 @@ mod ruler;
 use std::rc::Rc;
 
 use describe::Time;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, KeyboardEvent, PointerEvent};
 use worker_api::frame::Position;
-use yew::{Callback, Html, NodeRef, Properties, component, hook, html, use_effect_with, use_mut_ref, use_node_ref};
+use yew::{Callback, Html, Properties, component, html, use_node_ref};
 
 use super::interval_rows::{IntervalRow, actual_rows, interval_bars, level_rows};
 use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
-use crate::driver::instruments::bind;
 use crate::hooks::{use_media_query, use_size};
 use crate::intent::Intent;
 use crate::state::cursors::Cursors;
@@ -38,7 +38,8 @@ pub use leaders::leader_bars;
 use levels::step_chart;
 pub use markers::markers;
 use measure::measurement;
-pub use ruler::{notable_times, ruler_labels, zigzags};
+pub use playhead::{ScrubHandlers, time_at_pointer, use_playhead, use_scrubbing};
+pub use ruler::{notable_times, ruler, zigzags};
 
 /// Level tracks are added only until there are this many interval and level tracks together.
 const MAX_ROWS_WITH_LEVELS: usize = 3;
@@ -70,49 +71,21 @@ pub fn Tracks(props: &TracksProps) -> Html {
     let now = view.frame.at.time;
     let axis = TimeAxis::new(*scale, timeline, now);
     let (playhead, flag) = use_playhead(driver, &axis);
-    let is_dragging = use_mut_ref(|| false);
     let is_measuring = cursors.is_some();
-    let seek = {
-        let (field, on_intent, axis, cursors) = (field.clone(), on_intent.clone(), axis.clone(), *cursors);
-        Callback::from(move |(event, is_start): (PointerEvent, bool)| {
-            let Some(time) = time_at_pointer(&field, &event, &axis) else { return };
+    let on_scrub = {
+        let (axis, cursors) = (axis.clone(), *cursors);
+        on_intent.reform(move |(time, is_start): (Time, bool)| {
             let is_near =
                 |other: Time| ((axis.fraction_at(other) - axis.fraction_at(time)) * width).abs() < CURSOR_GRAB_PX;
-            on_intent.emit(match (cursors, is_start) {
+            match (cursors, is_start) {
                 (Some(cursors), true) => Intent::SetCursors(Some(cursors.grab(time, is_near))),
                 (Some(cursors), false) => Intent::SetCursors(Some(Cursors { to: time, ..cursors })),
                 (None, _) => Intent::Seek(Position::at(time)),
-            });
-        })
-    };
-    let on_down = {
-        let (is_dragging, seek, field) = (is_dragging.clone(), seek.clone(), field.clone());
-        Callback::from(move |event: PointerEvent| {
-            let others = if is_measuring { ".measured button" } else { "button, .bar-verbs" };
-            let on_other = event
-                .target()
-                .and_then(|target| target.dyn_into::<Element>().ok())
-                .is_some_and(|element| element.closest(others).ok().flatten().is_some());
-            if event.button() != 0 || on_other {
-                return;
-            }
-            *is_dragging.borrow_mut() = true;
-            if let Some(element) = field.cast::<Element>() {
-                let _ = element.set_pointer_capture(event.pointer_id());
-            }
-            seek.emit((event, true));
-        })
-    };
-    let on_move = {
-        let is_dragging = is_dragging.clone();
-        Callback::from(move |event: PointerEvent| {
-            if *is_dragging.borrow() {
-                seek.emit((event, false));
             }
         })
     };
-    let on_up = Callback::from(move |_: PointerEvent| *is_dragging.borrow_mut() = false);
-    let on_key = on_ruler_key(on_intent);
+    let controls = if is_measuring { ".measured button" } else { "button, .bar-verbs" };
+    let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, Some(controls), on_scrub);
     let value = format!("{} s", format::timestamp(now));
     let actual = actual_rows(timeline, now);
     let shows_leader = has_leader_track(view, &actual);
@@ -126,11 +99,7 @@ pub fn Tracks(props: &TracksProps) -> Html {
             if !*is_narrow { { name_column } }
             <div class={if is_measuring { "field measuring" } else { "field" }} ref={field.clone()} onpointerdown={on_down} onpointermove={on_move}
                 onpointerup={on_up.clone()} onpointercancel={on_up}>
-                <div class="ruler" role="slider" tabindex="0" aria-label={strings.timeline} aria-valuemin="0"
-                    aria-valuemax={(timeline.end.max(now).0 / 1000).to_string()} aria-valuenow={(now.0 / 1000).to_string()}
-                    aria-valuetext={value.clone()} onkeydown={on_key}>
-                    { for ruler_labels(&axis, *scale, width, timeline, now) }
-                </div>
+                { ruler(strings, &axis, *scale, width, timeline, now, on_intent) }
                 { zigzags(&axis, width) }
                 if shows_leader {
                     <div class="track leaders">{ leader_bars(view, &axis, width, strings) }</div>
@@ -153,42 +122,6 @@ pub fn Tracks(props: &TracksProps) -> Html {
             </div>
         </div>
     }
-}
-
-/// The ruler's key handler: Up and Down go to the next and the previous marker.
-pub fn on_ruler_key(on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
-    let on_intent = on_intent.clone();
-    Callback::from(move |event: KeyboardEvent| {
-        let forward = match event.key().as_str() {
-            "ArrowDown" => false,
-            "ArrowUp" => true,
-            _ => return,
-        };
-        event.prevent_default();
-        event.stop_propagation();
-        on_intent.emit(Intent::StepMark { forward });
-    })
-}
-
-/// Returns references for the playhead and its flag, which the driver moves on every frame without a render.
-#[hook]
-pub fn use_playhead(driver: &Rc<Driver>, axis: &TimeAxis) -> (NodeRef, NodeRef) {
-    let (playhead, flag) = (use_node_ref(), use_node_ref());
-    *driver.renderer.instruments.axis.borrow_mut() = Some(axis.clone());
-    {
-        let (driver, playhead, flag) = (driver.clone(), playhead.clone(), flag.clone());
-        use_effect_with((), move |()| {
-            bind(&driver.renderer.instruments.playhead, &playhead);
-            bind(&driver.renderer.instruments.playhead_label, &flag);
-        });
-    }
-    (playhead, flag)
-}
-
-pub fn time_at_pointer(field: &NodeRef, event: &PointerEvent, axis: &TimeAxis) -> Option<Time> {
-    let bounds = field.cast::<HtmlElement>()?.get_bounding_client_rect();
-    let fraction = (f64::from(event.client_x()) - bounds.left()) / bounds.width().max(1.0);
-    Some(axis.time_at(fraction))
 }
 
 /// Returns whether to show the leader track: the system has leaders, and no interval tracks replace it.

@@ -1,11 +1,13 @@
-//! The ruler's labels, and the zigzags that mark compressed idle periods.
+//! The ruler, and the zigzags that mark compressed idle periods.
 
 use describe::Time;
+use web_sys::KeyboardEvent;
 use worker_api::TimelineView;
-use yew::{Html, html};
+use yew::{Callback, Html, html};
 
 use crate::axis::{TimeAxis, TimeScale};
-use crate::strings::format;
+use crate::intent::Intent;
+use crate::strings::{Strings, format};
 
 /// A narrower idle period gets no zigzag.
 const MIN_ZIGZAG_GAP_PX: f64 = 9.0;
@@ -16,7 +18,41 @@ const ROUND_TICK_COUNT: u64 = 8;
 const FLAG_HALF_WIDTH_PX: f64 = 46.0;
 const CHAR_WIDTH_PX: f64 = 7.0;
 
-pub fn ruler_labels(axis: &TimeAxis, scale: TimeScale, width: f64, timeline: &TimelineView, now: Time) -> Vec<Html> {
+/// The ruler, which is also the timeline's slider for keyboards and screen readers.
+pub fn ruler(
+    strings: &Strings,
+    axis: &TimeAxis,
+    scale: TimeScale,
+    width: f64,
+    timeline: &TimelineView,
+    now: Time,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    html! {
+        <div class="ruler" role="slider" tabindex="0" aria-label={strings.timeline} aria-valuemin="0"
+            aria-valuemax={(timeline.end.max(now).0 / 1000).to_string()} aria-valuenow={(now.0 / 1000).to_string()}
+            aria-valuetext={format!("{} s", format::timestamp(now))} onkeydown={on_ruler_key(on_intent)}>
+            { for ruler_labels(axis, scale, width, timeline, now) }
+        </div>
+    }
+}
+
+/// The ruler's key handler: Up and Down go to the next and the previous marker.
+fn on_ruler_key(on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
+    let on_intent = on_intent.clone();
+    Callback::from(move |event: KeyboardEvent| {
+        let forward = match event.key().as_str() {
+            "ArrowDown" => false,
+            "ArrowUp" => true,
+            _ => return,
+        };
+        event.prevent_default();
+        event.stop_propagation();
+        on_intent.emit(Intent::StepMark { forward });
+    })
+}
+
+fn ruler_labels(axis: &TimeAxis, scale: TimeScale, width: f64, timeline: &TimelineView, now: Time) -> Vec<Html> {
     let flag = axis.fraction_at(now) * width;
     axis.ticks(scale, width, &notable_times(timeline))
         .into_iter()

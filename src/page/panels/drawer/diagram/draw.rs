@@ -179,13 +179,13 @@ impl Scene<'_> {
     fn draw_highlights(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
         let selected = self.selected.map(|(number, _)| number);
-        let marked = [selected, self.hovered.filter(|number| selected != Some(*number))];
-        for entry in marked.into_iter().flatten().filter_map(|number| self.trace.get(number)) {
+        let highlighted = [selected, self.hovered.filter(|number| selected != Some(*number))];
+        for entry in highlighted.into_iter().flatten().filter_map(|number| self.trace.get(number)) {
             if entry.kind == TraceKind::Send {
                 let arrow = Arrow::new(entry, &self.layout, self.trace);
-                let (mut draw_lifelines, mut ends) = (Layer::default(), Layer::default());
-                arrow.draw(true, self.alpha(entry), &mut draw_lifelines, &mut ends);
-                draw_lifelines.draw(brush);
+                let (mut lines, mut ends) = (Layer::default(), Layer::default());
+                arrow.draw(true, self.alpha(entry), &mut lines, &mut ends);
+                lines.draw(brush);
                 ends.draw(brush);
                 if let Some(name) = self.trace.message_name(entry) {
                     brush.outlined_text(

@@ -175,9 +175,9 @@ mod tests {
             let numbers: Vec<u32> = layout.visible_entries(&trace).map(|entry| entry.number).collect();
             (numbers.first().copied(), numbers.len())
         };
-        assert_eq!(visible(500_000, 0.0), (Some(8_600), 2_001), "a tenth of it is in sight");
+        assert_eq!(visible(500_000, 0.0), (Some(8_600), 2_001), "a tenth of the trace is visible");
         assert_eq!(visible(900_000, 3_000.0), (Some(4_600), 2_001), "long before the playhead");
-        assert_eq!(visible(100_000, -3_000.0), (Some(12_600), 2_001), "and long behind it");
+        assert_eq!(visible(100_000, -3_000.0), (Some(12_600), 2_001), "long after the playhead");
     }
 
     #[test]

@@ -98,8 +98,8 @@ impl Tile {
         tile
     }
 
-    /// Adds a node's local event: a flag for a marker or violation, a circle for an operation, a dash for an fsync, and a
-    /// dot for a timer.
+    /// Adds a node's local event: a flag for a marker or violation, a circle for an operation, a dash for an fsync, and
+    /// a dot for a timer.
     fn add_event(&mut self, entry: &TraceLine, at: Point, alpha: f64) {
         let Tile { discs, symbols, .. } = self;
         match entry.kind {

@@ -87,7 +87,8 @@ impl TileCache {
         shown.iter().filter_map(|numbers| Some(&self.tiles.get(numbers)?.tile)).collect()
     }
 
-    /// Returns the tile size for `entries` visible entries. It keeps the current size if possible, which keeps the cache.
+    /// Returns the tile size for `entries` visible entries. It keeps the current size if possible, which keeps the
+    /// cache.
     fn tile_size_for(&self, entries: usize) -> u32 {
         let mut tile_size = self.tile_size;
         while entries / tile_size as usize >= VISIBLE_TILES.end {
@@ -127,16 +128,12 @@ impl CachedTile {
         let tile = Tile::build(scene, entries(), neighbors);
         let (mut last_arrival, mut in_flight, mut earlier) = (Time::ZERO, Vec::new(), Vec::new());
         for entry in entries() {
-            let (earlier_sends, arrival) = scene.trace.send_and_end(entry.detail);
+            let (send, arrival) = scene.trace.send_and_end(entry.detail);
             match (entry.kind, arrival) {
                 (TraceKind::Send, Some(arrival)) => last_arrival = last_arrival.max(arrival.at.time),
                 (TraceKind::Send, None) => in_flight.push(entry.detail),
                 (TraceKind::Deliver | TraceKind::Drop, _) => {
-                    earlier.extend(
-                        earlier_sends
-                            .map(|earlier_sends| earlier_sends.number)
-                            .filter(|number| *number < numbers.start),
-                    );
+                    earlier.extend(send.map(|send| send.number).filter(|number| *number < numbers.start));
                 }
                 _ => {}
             }

@@ -131,10 +131,10 @@ impl Scene<'_> {
 
     fn draw_operations(&self, brush: &Brush<'_>) {
         let (from, to) = self.visible_range();
-        let draw_order = self.active.and_then(|active| self.orders.order_for(self.history, active));
-        let mut is_in_order = vec![draw_order.is_none(); self.history.operations.len()];
-        for &draw_operation in draw_order.unwrap_or_default() {
-            is_in_order[draw_operation as usize] = true;
+        let order = self.active.and_then(|active| self.orders.order_for(self.history, active));
+        let mut is_in_order = vec![order.is_none(); self.history.operations.len()];
+        for &index in order.unwrap_or_default() {
+            is_in_order[index as usize] = true;
         }
         for lane in 0..self.layout.lanes.len() {
             let y = self.y(lane as u32);
@@ -145,31 +145,30 @@ impl Scene<'_> {
             brush.line(line, &brush.palette.line, 1.0);
             // Of the operations that end within one pixel, only the first is drawn.
             let mut last_drawn_x = f64::MIN;
-            for &draw_operation in self.layout.operations_in(lane, from - HIT_RADIUS_PX, to) {
-                let end = self.x(self.layout.bars[draw_operation as usize].end());
-                let is_highlighted = self.unexplained == Some(draw_operation) || self.active == Some(draw_operation);
-                if (end - last_drawn_x < 0.7 && !is_highlighted) || self.is_hidden(draw_operation) {
+            for &index in self.layout.operations_in(lane, from - HIT_RADIUS_PX, to) {
+                let end = self.x(self.layout.bars[index as usize].end());
+                let is_highlighted = self.unexplained == Some(index) || self.active == Some(index);
+                if (end - last_drawn_x < 0.7 && !is_highlighted) || self.is_hidden(index) {
                     continue;
                 }
                 last_drawn_x = end;
-                let operation = &self.history.operations[draw_operation as usize];
+                let operation = &self.history.operations[index as usize];
                 let time_alpha = if self.is_future(operation) { FUTURE_ALPHA } else { 1.0 };
-                let order_alpha =
-                    if is_in_order[draw_operation as usize] || is_highlighted { 1.0 } else { UNORDERED_ALPHA };
-                brush.with_alpha(time_alpha * order_alpha, || self.draw_operation(brush, draw_operation, operation, y));
+                let order_alpha = if is_in_order[index as usize] || is_highlighted { 1.0 } else { UNORDERED_ALPHA };
+                brush.with_alpha(time_alpha * order_alpha, || self.draw_operation(brush, index, operation, y));
             }
         }
     }
 
-    fn draw_operation(&self, brush: &Brush<'_>, draw_operation: u32, operation: &OperationView, y: f64) {
+    fn draw_operation(&self, brush: &Brush<'_>, index: u32, operation: &OperationView, y: f64) {
         let palette = brush.palette;
-        let OperationBar { from, to, limit, .. } = self.layout.bars[draw_operation as usize];
+        let OperationBar { from, to, limit, .. } = self.layout.bars[index as usize];
         let is_open = is_open(operation);
         let edge = (self.gutter - 6.0, self.width + 6.0);
         let (a, b) = (self.x(from), self.x(to.unwrap_or(limit)));
         let (a, b) = (a.max(edge.0), b.max(a + 2.0).min(edge.1));
         let top = y - BAR_HEIGHT_PX / 2.0;
-        let is_unexplained = self.unexplained == Some(draw_operation);
+        let is_unexplained = self.unexplained == Some(index);
         // A pending or indeterminate operation may still take effect at any later time.
         if is_open {
             let tail = self.x(limit).min(edge.1);
@@ -192,7 +191,7 @@ impl Scene<'_> {
             let step = ((b - a) / 60.0).clamp(5.0, 9.0);
             brush.hatch(point((a + b) / 2.0, y), (b - a).max(BAR_HEIGHT_PX), &palette.line2, step);
         }
-        let is_highlighted = self.active == Some(draw_operation) || self.hovered == Some(draw_operation);
+        let is_highlighted = self.active == Some(index) || self.hovered == Some(index);
         if is_open && to.is_none() {
             // The bar has no right edge.
             let bottom = top + BAR_HEIGHT_PX;
@@ -234,22 +233,22 @@ impl Scene<'_> {
     /// points are on the top edges of the bars, to keep the labels readable.
     fn draw_order(&self, brush: &Brush<'_>) {
         let Some(active) = self.active else { return };
-        let Some(draw_order) = self.orders.order_for(self.history, active) else { return };
+        let Some(order) = self.orders.order_for(self.history, active) else { return };
         let palette = brush.palette;
         let zoom = self.zoom;
-        let interval = |draw_operation: u32| {
-            let interval = &self.layout.bars[draw_operation as usize];
-            let is_open = is_open(&self.history.operations[draw_operation as usize]);
+        let interval = |index: u32| {
+            let bar = &self.layout.bars[index as usize];
+            let is_open = is_open(&self.history.operations[index as usize]);
             // Keeps the point away from the ends of the bar.
-            let inset = (6.0 / zoom).min((interval.end() - interval.from) / 2.0);
-            (interval.from + inset, (if is_open { interval.limit } else { interval.end() }) - inset)
+            let inset = (6.0 / zoom).min((bar.end() - bar.from) / 2.0);
+            (bar.from + inset, (if is_open { bar.limit } else { bar.end() }) - inset)
         };
-        let offset = linearization_points(draw_order, MIN_POINT_GAP_PX / zoom, interval);
-        let positions: Vec<Point> = draw_order
+        let offsets = linearization_points(order, MIN_POINT_GAP_PX / zoom, interval);
+        let positions: Vec<Point> = order
             .iter()
-            .zip(&offset)
-            .map(|(draw_operation, offset)| {
-                point(self.x(*offset), self.y(self.layout.bars[*draw_operation as usize].lane) - BAR_HEIGHT_PX / 2.0)
+            .zip(&offsets)
+            .map(|(index, offset)| {
+                point(self.x(*offset), self.y(self.layout.bars[*index as usize].lane) - BAR_HEIGHT_PX / 2.0)
             })
             .collect();
         let is_visible = |at: &Point| at.x > self.gutter - 40.0 && at.x < self.width + 40.0;
@@ -279,11 +278,11 @@ impl Scene<'_> {
         }
         let font = palette.mono(600, 10.0);
         let mut last = point(f64::MIN, 0.0);
-        for ((number, at), draw_operation) in (1..).zip(&positions).zip(draw_order) {
+        for ((number, at), operation) in (1..).zip(&positions).zip(order) {
             if !is_visible(at) {
                 continue;
             }
-            let is_active = *draw_operation == active;
+            let is_active = *operation == active;
             let is_crowded = (at.x - last.x).abs() < MIN_NUMBER_GAP_PX && (at.y - last.y).abs() < LANE_HEIGHT_PX * 1.5;
             brush.circle(*at, if is_active { 5.0 } else { 3.6 });
             brush.fill(&palette.ink);

@@ -43,18 +43,18 @@ const MAX_BAR_WIDTH_PX: f64 = 170.0;
 const END_MARGIN_PX: f64 = 40.0;
 
 /// Returns an operation's label, such as `get x → 1`.
-pub fn operation_label(operation_view: &OperationView) -> String {
-    label_with_outcome(operation_view, operation_view.outcome)
+pub fn operation_label(operation: &OperationView) -> String {
+    label_with_outcome(operation, operation.outcome)
 }
 
 /// Returns the label that the operation would have with `outcome`.
-pub fn label_with_outcome(operation_view: &OperationView, outcome: Outcome) -> String {
+pub fn label_with_outcome(operation: &OperationView, outcome: Outcome) -> String {
     match outcome {
-        Outcome::Ok if operation_view.response.is_empty() => operation_view.request.clone(),
-        Outcome::Ok => format!("{} → {}", operation_view.request, operation_view.response),
-        Outcome::Failed => format!("✕ {}", operation_view.request),
-        Outcome::Indeterminate => format!("{} → ?", operation_view.request),
-        Outcome::Pending => format!("{} …", operation_view.request),
+        Outcome::Ok if operation.response.is_empty() => operation.request.clone(),
+        Outcome::Ok => format!("{} → {}", operation.request, operation.response),
+        Outcome::Failed => format!("✕ {}", operation.request),
+        Outcome::Indeterminate => format!("{} → ?", operation.request),
+        Outcome::Pending => format!("{} …", operation.request),
     }
 }
 
@@ -63,21 +63,21 @@ impl HistoryLayout {
         let spans: Vec<Interval> = history
             .operations
             .iter()
-            .map(|operation_view| {
-                let chars = operation_label(operation_view).chars().count() as f64;
+            .map(|operation| {
+                let chars = operation_label(operation).chars().count() as f64;
                 let min_width = (chars * CHAR_WIDTH_PX + LABEL_PADDING_PX).clamp(MIN_BAR_WIDTH_PX, MAX_BAR_WIDTH_PX);
                 Interval {
-                    invoked: operation_view.invoked_at.time.0,
-                    completed: operation_view.completed_at.map(|at| at.time.0),
+                    invoked: operation.invoked_at.time.0,
+                    completed: operation.completed_at.map(|at| at.time.0),
                     min_width,
                 }
             })
             .collect();
         let warp = TimeWarp::new(scale, &spans);
         let mut operations_by_row: Vec<Vec<u32>> = vec![Vec::new(); history.rows.len()];
-        for (operation_view, operation) in history.operations.iter().zip(0..) {
-            if let Some(row) = operations_by_row.get_mut(operation_view.row as usize) {
-                row.push(operation);
+        for (operation, index) in history.operations.iter().zip(0..) {
+            if let Some(row) = operations_by_row.get_mut(operation.row as usize) {
+                row.push(index);
             }
         }
         let length = warp.length() + END_MARGIN_PX;
@@ -121,9 +121,9 @@ impl HistoryLayout {
     pub fn operations_in(&self, lane: usize, from: f64, to: f64) -> &[u32] {
         let Some(all) = self.lanes.get(lane) else { return &[] };
         let bar = |operation: &u32| &self.bars[*operation as usize];
-        let begins = all.partition_point(|operation| bar(operation).limit < from);
-        let ends = all.partition_point(|operation| bar(operation).from <= to);
-        &all[begins..ends.max(begins)]
+        let start = all.partition_point(|operation| bar(operation).limit < from);
+        let end = all.partition_point(|operation| bar(operation).from <= to);
+        &all[start..end.max(start)]
     }
 
     /// Returns the operation of `lane` nearest to `offset`, within `radius`. An open operation extends to its `limit`.
@@ -147,10 +147,10 @@ impl HistoryLayout {
         let row = self.row_of(current.lane);
         let row = if down { row + 1 } else { row.checked_sub(1)? };
         let lanes = *self.rows.get(row)? as usize..*self.rows.get(row + 1)? as usize;
-        let distance = |one: &u32| (self.bars[*one as usize].from - current.from).abs();
+        let distance = |other: &u32| (self.bars[*other as usize].from - current.from).abs();
         let nearest = lanes.flat_map(|lane| {
             let all = &self.lanes[lane];
-            let next = all.partition_point(|one| self.bars[*one as usize].from < current.from);
+            let next = all.partition_point(|other| self.bars[*other as usize].from < current.from);
             all[next.saturating_sub(1)..(next + 1).min(all.len())].iter().copied()
         });
         nearest.min_by(|a, b| distance(a).total_cmp(&distance(b)))
@@ -193,7 +193,10 @@ mod tests {
         let layout = HistoryLayout::new(&history, TimeScale::Paced);
         assert_eq!(layout.bars[4].to, None);
         assert_eq!(layout.bars[4].end(), layout.length());
-        assert!(layout.bars[0].to.is_some_and(|to| to < layout.bars[0].limit), "the next of its lane comes later");
+        assert!(
+            layout.bars[0].to.is_some_and(|to| to < layout.bars[0].limit),
+            "the next operation in its lane starts later"
+        );
     }
 
     #[test]
@@ -209,11 +212,11 @@ mod tests {
         let middle = (bar.from + bar.end()) / 2.0;
         assert_eq!(layout.hit_test(0, middle, 3.0, |_| false), Some(5_000));
         assert_eq!(layout.hit_test(0, bar.end() + 2.0, 3.0, |_| false), Some(5_000));
-        assert_eq!(layout.hit_test(0, (bar.end() + bar.limit) / 2.0, 3.0, |_| false), None, "between two");
+        assert_eq!(layout.hit_test(0, (bar.end() + bar.limit) / 2.0, 3.0, |_| false), None, "between two operations");
         assert_eq!(
             layout.hit_test(0, (bar.end() + bar.limit) / 2.0, 3.0, |_| true),
             Some(5_000),
-            "open until the next"
+            "an open operation extends to the next"
         );
         assert_eq!(layout.hit_test(1, middle, 3.0, |_| false), None);
     }

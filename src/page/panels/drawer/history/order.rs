@@ -31,10 +31,10 @@ impl OrderIndex {
         let mut order_by_operation = vec![None; history.operations.len()];
         let orders = history.check.as_ref().map(|report| report.orders.as_slice()).unwrap_or_default();
         // The orders that come closest to explaining a violation are first, longest first.
-        for (number, order_for) in orders.iter().enumerate() {
-            for &operation in order_for {
-                if let Some(place @ None) = order_by_operation.get_mut(operation as usize) {
-                    *place = Some(number as u32);
+        for (number, order) in orders.iter().enumerate() {
+            for &operation in order {
+                if let Some(slot @ None) = order_by_operation.get_mut(operation as usize) {
+                    *slot = Some(number as u32);
                 }
             }
         }
@@ -54,29 +54,28 @@ impl OrderIndex {
     }
 
     pub fn placement(&self, history: &HistoryView, operation: u32) -> Placement {
-        let Some(operation_view) = history.operations.get(operation as usize) else { return Placement::Unchecked };
+        let Some(view) = history.operations.get(operation as usize) else { return Placement::Unchecked };
         let Some(report) = &history.check else { return Placement::Unchecked };
         if report.failure.is_some_and(|violation| violation.operation == operation) {
             return Placement::Unexplained;
         }
-        if operation_view.outcome == Outcome::Failed {
+        if view.outcome == Outcome::Failed {
             return Placement::Failed;
         }
-        let order_for = self.order_for(history, operation);
-        if let Some((place, order_for)) =
-            order_for.and_then(|order_for| Some((order_for.iter().position(|one| *one == operation)?, order_for)))
+        let order = self.order_for(history, operation);
+        if let Some((index, order)) =
+            order.and_then(|order| Some((order.iter().position(|other| *other == operation)?, order)))
         {
-            return Placement::Ordered { position: place as u32 + 1, total: order_for.len() as u32 };
+            return Placement::Ordered { position: index as u32 + 1, total: order.len() as u32 };
         }
         match (report.verdict, report.failure) {
             (Verdict::Violated, Some(violation))
-                if operation_view.invoked_at > violation.at
-                    || operation_view.completed_at.is_some_and(|at| at > violation.at) =>
+                if view.invoked_at > violation.at || view.completed_at.is_some_and(|at| at > violation.at) =>
             {
                 Placement::AfterViolation
             }
             (Verdict::Unknown, _) => Placement::Unchecked,
-            _ if matches!(operation_view.outcome, Outcome::Indeterminate | Outcome::Pending) => Placement::Omitted,
+            _ if matches!(view.outcome, Outcome::Indeterminate | Outcome::Pending) => Placement::Omitted,
             _ => Placement::Unchecked,
         }
     }
@@ -132,9 +131,17 @@ pub(super) mod tests {
         Position::at(Time(time))
     }
 
-    pub fn operation_view(row: u32, called: u64, ended: Option<u64>, outcome: Outcome) -> OperationView {
+    pub fn operation_view(row: u32, invoked: u64, completed: Option<u64>, outcome: Outcome) -> OperationView {
         let (request, response) = ("get x".to_owned(), "1".into());
-        OperationView { row, request, response, outcome, invoked_at: at(called), completed_at: ended.map(at), entry: 7 }
+        OperationView {
+            row,
+            request,
+            response,
+            outcome,
+            invoked_at: at(invoked),
+            completed_at: completed.map(at),
+            entry: 7,
+        }
     }
 
     /// Two clients. Operation 3 is unexplained, operation 4 is pending at that time, and operation 5 comes later.
@@ -170,14 +177,12 @@ pub(super) mod tests {
 
     #[test]
     fn each_operation_uses_the_first_order_that_contains_it() {
-        let sample_history = sample_history();
-        let orders_index = OrderIndex::new(&sample_history);
-        let orders: Vec<Option<&[u32]>> =
-            (0..6).map(|operation| orders_index.order_for(&sample_history, operation)).collect();
+        let history = sample_history();
+        let index = OrderIndex::new(&history);
+        let orders: Vec<Option<&[u32]>> = (0..6).map(|operation| index.order_for(&history, operation)).collect();
         let (first, second): (&[u32], &[u32]) = (&[1, 0], &[0, 1, 4]);
         assert_eq!(orders, [Some(first), Some(first), None, Some(first), Some(second), None]);
-        let placements: Vec<Placement> =
-            (0..6).map(|operation| orders_index.placement(&sample_history, operation)).collect();
+        let placements: Vec<Placement> = (0..6).map(|operation| index.placement(&history, operation)).collect();
         assert_eq!(
             placements,
             [
@@ -189,22 +194,22 @@ pub(super) mod tests {
                 Placement::AfterViolation,
             ]
         );
-        assert_eq!(orders_index.placement(&sample_history, 99), Placement::Unchecked);
+        assert_eq!(index.placement(&history, 99), Placement::Unchecked);
     }
 
     #[test]
     fn an_unexplained_operation_without_a_partial_order_has_none() {
-        let mut sample_history = sample_history();
-        if let Some(report) = &mut sample_history.check {
+        let mut history = sample_history();
+        if let Some(report) = &mut history.check {
             (report.partial_orders, report.orders) = (0, vec![vec![0]]);
         }
-        assert_eq!(OrderIndex::new(&sample_history).order_for(&sample_history, 3), None);
+        assert_eq!(OrderIndex::new(&history).order_for(&history, 3), None);
     }
 
     #[test]
     fn linearization_points_lie_within_their_operations() {
-        let places = [(0.0, 100.0), (40.0, 60.0), (0.0, 45.0), (200.0, 300.0)];
-        let place = |operation: u32| places[operation as usize];
+        let intervals = [(0.0, 100.0), (40.0, 60.0), (0.0, 45.0), (200.0, 300.0)];
+        let interval = |operation: u32| intervals[operation as usize];
         // An order and its expected points.
         for (order, expected) in [
             (&[][..], &[][..]),
@@ -215,16 +220,16 @@ pub(super) mod tests {
             // Only sequentially consistent: the second point goes back in time.
             (&[3, 0], &[200.0, 100.0]),
         ] {
-            assert_eq!(linearization_points(order, 7.0, place), expected, "{order:?}");
+            assert_eq!(linearization_points(order, 7.0, interval), expected, "{order:?}");
         }
     }
 
     #[test]
     fn the_verdict_depends_on_the_playhead() {
-        let sample_history = sample_history();
-        assert_eq!(HistoryVerdict::of(&sample_history, Some(at(39))), HistoryVerdict::HoldsUntil(at(40)));
-        assert_eq!(HistoryVerdict::of(&sample_history, Some(at(40))), HistoryVerdict::Violated(3));
-        assert_eq!(HistoryVerdict::of(&sample_history, None), HistoryVerdict::Violated(3));
+        let history = sample_history();
+        assert_eq!(HistoryVerdict::of(&history, Some(at(39))), HistoryVerdict::HoldsUntil(at(40)));
+        assert_eq!(HistoryVerdict::of(&history, Some(at(40))), HistoryVerdict::Violated(3));
+        assert_eq!(HistoryVerdict::of(&history, None), HistoryVerdict::Violated(3));
         assert_eq!(HistoryVerdict::of(&HistoryView::default(), None), HistoryVerdict::NoModel);
     }
 }

@@ -123,8 +123,8 @@ impl<'a> Scene<'a> {
             + ROW_GAP_PX
     }
 
-    pub fn x(&self, offset_at: f64) -> f64 {
-        self.gutter + offset_at * self.zoom - self.left
+    pub fn x(&self, offset: f64) -> f64 {
+        self.gutter + offset * self.zoom - self.left
     }
 
     pub fn offset_at(&self, x: f64) -> f64 {
@@ -288,7 +288,7 @@ mod tests {
                     assert_ne!(scene.hit_test(x, y + LANE_HEIGHT_PX), Some(operation));
                 }
             }
-            assert_eq!(scene.hit_test(10.0, 100.0), None, "the names are no operation");
+            assert_eq!(scene.hit_test(10.0, 100.0), None, "the column of row names has no operation");
         });
     }
 

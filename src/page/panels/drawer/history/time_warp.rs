@@ -52,7 +52,7 @@ impl TimeWarp {
             return TimeWarp { knots, typical_gap, is_linear: true };
         }
         let mut knots: Vec<Knot> = vec![Knot { time: 0.0, offset: 0.0 }];
-        let mut begins = vec![0.0; intervals.len()];
+        let mut start_offsets = vec![0.0; intervals.len()];
         let mut calls = 0..intervals.len();
         for simultaneous in events.chunk_by(|one, other| one.0 == other.0) {
             let (time, before) = (simultaneous[0].0 as f64, knots[knots.len() - 1]);
@@ -60,11 +60,11 @@ impl TimeWarp {
             let mut offset = before.offset + if gap > 0.0 { gap_width(gap, typical_gap) } else { 0.0 };
             for returned in simultaneous.iter().filter_map(|(_, returned)| *returned) {
                 if intervals[returned].invoked < simultaneous[0].0 {
-                    offset = offset.max(begins[returned] + intervals[returned].min_width);
+                    offset = offset.max(start_offsets[returned] + intervals[returned].min_width);
                 }
             }
             for call in calls.by_ref().take(simultaneous.iter().filter(|(_, returned)| returned.is_none()).count()) {
-                begins[call] = offset;
+                start_offsets[call] = offset;
             }
             knots.push(Knot { time, offset });
         }
@@ -114,8 +114,8 @@ impl TimeWarp {
 
     /// Returns the most compressed gaps between the offsets `from` and `to`, as `(start offset, end offset, duration)`.
     pub fn idle_gaps(&self, from: f64, to: f64) -> Vec<(f64, f64, u64)> {
-        let begins = self.knots.partition_point(|knot| knot.offset < from).max(1);
-        let pairs = self.knots.windows(2).skip(begins - 1).take_while(|pair| pair[0].offset <= to);
+        let first = self.knots.partition_point(|knot| knot.offset < from).max(1);
+        let pairs = self.knots.windows(2).skip(first - 1).take_while(|pair| pair[0].offset <= to);
         pairs
             .filter(|pair| !self.is_linear && gap_width(pair[1].time - pair[0].time, self.typical_gap) >= MAX_GAP_PX)
             .map(|pair| (pair[0].offset, pair[1].offset, (pair[1].time - pair[0].time) as u64))

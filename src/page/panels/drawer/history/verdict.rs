@@ -15,10 +15,8 @@ use crate::strings::{Strings, fill};
 pub fn verdict_text(strings: &'static Strings, history: &HistoryView, verdict: HistoryVerdict, is_run: bool) -> String {
     let name = |operation: u32| history.operations.get(operation as usize).map(operation_label).unwrap_or_default();
     let row = |operation: u32| {
-        let row = history
-            .operations
-            .get(operation as usize)
-            .and_then(|operation_view| history.rows.get(operation_view.row as usize));
+        let row =
+            history.operations.get(operation as usize).and_then(|operation| history.rows.get(operation.row as usize));
         row.map(|row| row.name.clone()).unwrap_or_default()
     };
     let is_checked_linearizable = checks_linearizability(history);
@@ -113,9 +111,9 @@ pub fn anomaly_steps(strings: &'static Strings, history: &HistoryView, anomaly: 
             <p><b>{ anomaly.name.as_str() }</b></p>
             <ol>
                 { for anomaly.steps.iter().filter_map(|step| {
-                    let operation_view = history.operations.get(step.operation as usize)?;
-                    let location = recording_location(strings, history, operation_view);
-                    Some(html! { <li><span class="dim">{ location }</span>{ " " }<code>{ operation_label(operation_view) }</code>{ " " }{ &step.description }</li> })
+                    let operation = history.operations.get(step.operation as usize)?;
+                    let location = recording_location(strings, history, operation);
+                    Some(html! { <li><span class="dim">{ location }</span>{ " " }<code>{ operation_label(operation) }</code>{ " " }{ &step.description }</li> })
                 }) }
             </ol>
         </div>
@@ -144,17 +142,17 @@ pub fn operation_details(
     on_show_messages: &Callback<u32>,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let operation_view = active.and_then(|active| Some((active, history.operations.get(active as usize)?)));
-    let Some(((active, operation_view), placement)) = operation_view.zip(placement) else {
+    let operation = active.and_then(|active| Some((active, history.operations.get(active as usize)?)));
+    let Some(((active, operation), placement)) = operation.zip(placement) else {
         return html! { <div class="particulars dim" role="status">{ strings.history_hint }</div> };
     };
-    let row = history.rows.get(operation_view.row as usize).map(|row| row.name.clone());
-    let when = match operation_view.completed_at {
+    let row = history.rows.get(operation.row as usize).map(|row| row.name.clone());
+    let when = match operation.completed_at {
         Some(ended) if is_run => {
-            format!("{} – {} s", position_text(operation_view.invoked_at, true), position_text(ended, true))
+            format!("{} – {} s", position_text(operation.invoked_at, true), position_text(ended, true))
         }
-        None if is_run => format!("{} s –", position_text(operation_view.invoked_at, true)),
-        _ => recording_location(strings, history, operation_view),
+        None if is_run => format!("{} s –", position_text(operation.invoked_at, true)),
+        _ => recording_location(strings, history, operation),
     };
     let sentence = match placement {
         Placement::Unexplained => strings.unexplained_response.to_owned(),
@@ -164,10 +162,10 @@ pub fn operation_details(
         Placement::AfterViolation => strings.after_the_error.to_owned(),
         Placement::Unchecked => String::new(),
     };
-    let to = operation_view.invoked_at;
+    let to = operation.invoked_at;
     html! {
         <div class={if placement == Placement::Unexplained { "particulars bad" } else { "particulars" }} role="status">
-            <p><b>{ row }</b><code>{ operation_label(operation_view) }</code><span class="dim mono">{ when }</span></p>
+            <p><b>{ row }</b><code>{ operation_label(operation) }</code><span class="dim mono">{ when }</span></p>
             if !sentence.is_empty() { <p>{ sentence }</p> }
             if is_run {
                 <p class="drawer-row">
@@ -180,8 +178,8 @@ pub fn operation_details(
 }
 
 /// Returns the operation's line or entry number in the imported file, such as `line 12`.
-pub fn recording_location(strings: &'static Strings, history: &HistoryView, operation_view: &OperationView) -> String {
-    fill(if history.uses_entry_numbers { strings.in_entry } else { strings.in_line }, &[&operation_view.entry])
+pub fn recording_location(strings: &'static Strings, history: &HistoryView, operation: &OperationView) -> String {
+    fill(if history.uses_entry_numbers { strings.in_entry } else { strings.in_line }, &[&operation.entry])
 }
 
 /// Formats a position: a time for a run, or an event index for an imported history.

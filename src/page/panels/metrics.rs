@@ -20,32 +20,32 @@ fn value_and_unit(value: &MetricValue) -> (String, String) {
 }
 
 /// Formats a value with its unit.
-pub fn figure_text(value: &MetricValue) -> String {
+pub fn metric_text(value: &MetricValue) -> String {
     let (number, unit) = value_and_unit(value);
     format!("{number} {unit}").trim_end().to_string()
 }
 
-fn is_violation(figure: &MetricFrame) -> bool {
-    figure.is_bad && !matches!(figure.value, MetricValue::Count(0) | MetricValue::Text(_))
+fn is_violation(metric: &MetricFrame) -> bool {
+    metric.is_bad && !matches!(metric.value, MetricValue::Count(0) | MetricValue::Text(_))
 }
 
-pub fn figures(view: &SharedView) -> Html {
-    let figures = &view.frame.stats.metrics;
-    let (main, rest): (Vec<_>, Vec<_>) = figures.iter().partition(|figure| figure.is_main);
-    let big = |figure: &&MetricFrame| {
-        let (number, unit) = value_and_unit(&figure.value);
-        let class = if matches!(figure.value, MetricValue::Text(_)) { "figure said" } else { "figure" };
+pub fn metric_list(view: &SharedView) -> Html {
+    let metrics = &view.frame.stats.metrics;
+    let (main, rest): (Vec<_>, Vec<_>) = metrics.iter().partition(|metric| metric.is_main);
+    let big = |metric: &&MetricFrame| {
+        let (number, unit) = value_and_unit(&metric.value);
+        let class = if matches!(metric.value, MetricValue::Text(_)) { "figure said" } else { "figure" };
         html! {
             <div {class}>
-                <dt class="caption">{ figure.label.as_str() }</dt>
+                <dt class="caption">{ metric.label.as_str() }</dt>
                 <dd class="big">{ number }if !unit.is_empty() { <small>{ format!(" {unit}") }</small> }</dd>
             </div>
         }
     };
-    let small = |figure: &&MetricFrame| {
-        let (number, unit) = value_and_unit(&figure.value);
-        let class = if is_violation(figure) { "bad-text" } else { "" };
-        html! { <div><dt>{ figure.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
+    let small = |metric: &&MetricFrame| {
+        let (number, unit) = value_and_unit(&metric.value);
+        let class = if is_violation(metric) { "bad-text" } else { "" };
+        html! { <div><dt>{ metric.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
     };
     html! {
         <>
@@ -56,12 +56,12 @@ pub fn figures(view: &SharedView) -> Html {
 }
 
 /// The main metrics, one per row.
-pub fn main_figure_rows(view: &SharedView, class: &'static str) -> Html {
-    let main = view.frame.stats.metrics.iter().filter(|figure| figure.is_main);
-    let row = |figure: &MetricFrame| {
-        let (number, unit) = value_and_unit(&figure.value);
-        let text_class = matches!(figure.value, MetricValue::Text(_)).then_some("said");
-        html! { <div {class}><span class="who">{ figure.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
+pub fn main_metric_rows(view: &SharedView, class: &'static str) -> Html {
+    let main = view.frame.stats.metrics.iter().filter(|metric| metric.is_main);
+    let row = |metric: &MetricFrame| {
+        let (number, unit) = value_and_unit(&metric.value);
+        let text_class = matches!(metric.value, MetricValue::Text(_)).then_some("said");
+        html! { <div {class}><span class="who">{ metric.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
     };
     html! { <>{ for main.map(row) }</> }
 }

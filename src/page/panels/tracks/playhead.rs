@@ -1,0 +1,86 @@
+//! The playhead on a timeline, and dragging on the timeline to move it.
+
+use std::rc::Rc;
+
+use describe::Time;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement, PointerEvent};
+use yew::{Callback, NodeRef, hook, use_effect_with, use_mut_ref, use_node_ref};
+
+use crate::axis::TimeAxis;
+use crate::driver::Driver;
+use crate::driver::instruments::bind;
+
+/// Returns references for the playhead and its flag, which the driver moves on every frame without a render.
+#[hook]
+pub fn use_playhead(driver: &Rc<Driver>, axis: &TimeAxis) -> (NodeRef, NodeRef) {
+    let (playhead, flag) = (use_node_ref(), use_node_ref());
+    *driver.renderer.instruments.axis.borrow_mut() = Some(axis.clone());
+    {
+        let (driver, playhead, flag) = (driver.clone(), playhead.clone(), flag.clone());
+        use_effect_with((), move |()| {
+            bind(&driver.renderer.instruments.playhead, &playhead);
+            bind(&driver.renderer.instruments.playhead_label, &flag);
+        });
+    }
+    (playhead, flag)
+}
+
+/// Returns the time under the pointer, where `field` is the element that spans the axis.
+pub fn time_at_pointer(field: &NodeRef, event: &PointerEvent, axis: &TimeAxis) -> Option<Time> {
+    let bounds = field.cast::<HtmlElement>()?.get_bounding_client_rect();
+    let fraction = (f64::from(event.client_x()) - bounds.left()) / bounds.width().max(1.0);
+    Some(axis.time_at(fraction))
+}
+
+/// The pointer event handlers to attach to a timeline. `on_up` also serves for a cancelled pointer.
+pub struct ScrubHandlers {
+    pub on_down: Callback<PointerEvent>,
+    pub on_move: Callback<PointerEvent>,
+    pub on_up: Callback<PointerEvent>,
+}
+
+/// Handles dragging on `field`. `on_scrub` gets the time under the pointer, and whether the drag has just started.
+/// A press inside an element that matches the selector `ignored` starts no drag.
+#[hook]
+pub fn use_scrubbing(
+    field: &NodeRef,
+    axis: &TimeAxis,
+    ignored: Option<&'static str>,
+    on_scrub: Callback<(Time, bool)>,
+) -> ScrubHandlers {
+    let is_dragging = use_mut_ref(|| false);
+    let scrub = {
+        let (field, axis) = (field.clone(), axis.clone());
+        move |event: &PointerEvent, is_start: bool| {
+            if let Some(time) = time_at_pointer(&field, event, &axis) {
+                on_scrub.emit((time, is_start));
+            }
+        }
+    };
+    let on_down = {
+        let (is_dragging, scrub, field) = (is_dragging.clone(), scrub.clone(), field.clone());
+        Callback::from(move |event: PointerEvent| {
+            let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+            let ignored_element = target.zip(ignored).and_then(|(target, selector)| target.closest(selector).ok()?);
+            if event.button() != 0 || ignored_element.is_some() {
+                return;
+            }
+            *is_dragging.borrow_mut() = true;
+            if let Some(field) = field.cast::<Element>() {
+                let _ = field.set_pointer_capture(event.pointer_id());
+            }
+            scrub(&event, true);
+        })
+    };
+    let on_move = {
+        let is_dragging = is_dragging.clone();
+        Callback::from(move |event: PointerEvent| {
+            if *is_dragging.borrow() {
+                scrub(&event, false);
+            }
+        })
+    };
+    let on_up = Callback::from(move |_: PointerEvent| *is_dragging.borrow_mut() = false);
+    ScrubHandlers { on_down, on_move, on_up }
+}
