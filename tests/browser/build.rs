@@ -3,7 +3,7 @@
 use std::{env, fmt::Write as _, fs, path::Path};
 
 fn main() {
-    let src = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo says it")).join("../../src");
+    let src = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo sets this variable")).join("../../src");
     println!("cargo:rerun-if-changed={}", src.display());
     let mut list = String::from("&[");
     let mut folders = vec![src];
@@ -13,13 +13,13 @@ fn main() {
             if path.is_dir() {
                 folders.push(path);
             } else if has_scenarios {
-                let path = path.canonicalize().expect("it is there");
+                let path = path.canonicalize().expect("the file exists");
                 let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
-                write!(list, "({name:?}, include_str!({path:?})),").expect("a string takes it");
+                write!(list, "({name:?}, include_str!({path:?})),").expect("writing to a string cannot fail");
             }
         }
     }
     list.push(']');
-    fs::write(Path::new(&env::var("OUT_DIR").expect("cargo says it")).join("scenarios.rs"), list)
-        .expect("it is written");
+    fs::write(Path::new(&env::var("OUT_DIR").expect("cargo sets this variable")).join("scenarios.rs"), list)
+        .expect("OUT_DIR is writable");
 }

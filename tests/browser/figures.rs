@@ -3,10 +3,10 @@
 use wasm_bindgen_test::{console_log, wasm_bindgen_test};
 
 #[wasm_bindgen_test]
-#[ignore = "judges nothing: `cargo xtask bench`"]
-fn figures() {
+#[ignore = "asserts nothing: `cargo xtask bench`"]
+fn benchmarks() {
     let performance = web_sys::window().and_then(|window| window.performance()).expect("a browser has a clock");
-    for figure in bench::figures(&|| (performance.now() * 1_000.0) as u64) {
-        console_log!("{figure}");
+    for measurement in bench::measurements(&|| (performance.now() * 1_000.0) as u64) {
+        console_log!("{measurement}");
     }
 }

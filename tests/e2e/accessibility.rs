@@ -14,7 +14,7 @@ pub fn assert_accessible(page: &Page, state: &str) {
     page.run_js(&fs::read_to_string(&file).unwrap_or_else(|error| panic!("{file}: {error}")));
     let found = page.run_js_async(
         "const done = arguments[arguments.length - 1];
-         // What is still fading in has not the contrast that it will have.
+         // An element that is still fading in has not reached its final contrast.
          const fading = document.getAnimations().filter((one) => one.effect.getComputedTiming().iterations !== Infinity);
          Promise.allSettled(fading.map((one) => one.finished)).then(() =>
              axe.run(document, { resultTypes: ['violations'] })).then(

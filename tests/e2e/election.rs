@@ -26,7 +26,7 @@ fn a_crashed_leader_is_replaced() {
     let page = Page::open_at(Device::DESKTOP, "").with_timeout_secs(60);
     page.wait_until("votes are cast", |page| node_with_status(page, "looking, round 1, votes").is_some());
     page.screenshot("election-1-votes");
-    page.wait_until("somebody leads", |page| leader(page).is_some());
+    page.wait_until("a leader is elected", |page| leader(page).is_some());
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     let first = leader(&page).expect("a leader");
     page.screenshot("election-2-a-leader");
@@ -36,14 +36,14 @@ fn a_crashed_leader_is_replaced() {
     page.wait_until("it is down", |page| status_contains(page, &first, "down"));
     page.screenshot("election-3-it-is-down");
     page.press("Escape");
-    page.wait_until("another one leads", |page| leader(page).is_some_and(|now| now != first));
+    page.wait_until("another node is the leader", |page| leader(page).is_some_and(|now| now != first));
     let second = leader(&page).expect("a leader");
     assert!(status_contains(&page, &second, "epoch 2"), "a new leader has a new epoch");
 
     page.click("button", &format!("{first}, …"));
     page.click("button", "Restart");
     page.press("Escape");
-    page.wait_until("the first one follows", |page| {
+    page.wait_until("the old leader is a follower", |page| {
         status_contains(page, &first, &format!("following {second}, epoch 2"))
     });
     page.screenshot("election-4-it-follows");
@@ -58,13 +58,13 @@ fn an_isolated_leader_rejoins_as_a_follower() {
     page.click("button", &format!("{first}, …"));
     page.click("button", "Isolate");
     page.press("Escape");
-    page.wait_until("another one leads", |page| leader(page).is_some_and(|now| now != first));
+    page.wait_until("another node is the leader", |page| leader(page).is_some_and(|now| now != first));
     let second = leader(&page).expect("a leader");
     page.screenshot("election-5-two-sides");
     page.click("button", &format!("{first}, …"));
     page.click("button", "Reconnect");
     page.press("Escape");
-    page.wait_until("the first one follows", |page| {
+    page.wait_until("the old leader is a follower", |page| {
         status_contains(page, &first, &format!("following {second}, epoch 2"))
     });
     assert!(page.text().contains("0 lost"), "no acknowledged write was lost");

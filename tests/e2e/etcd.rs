@@ -9,7 +9,7 @@ fn an_election_shows_votes_and_replication_progress() {
     let page = Page::open_at(Device::DESKTOP, "#raft/opening").with_timeout_secs(60);
     page.wait_for_text("vote requested");
     page.screenshot("raft-1-petals");
-    page.wait_until("somebody leads", |page| node_with_status(page, "leading, term 1").is_some());
+    page.wait_until("a leader is elected", |page| node_with_status(page, "leading, term 1").is_some());
     page.wait_for_text("replicating");
     page.screenshot("raft-2-a-leader");
 }
@@ -21,8 +21,8 @@ fn a_rejoining_node_deposes_the_leader_without_pre_vote() {
         let page = Page::open_at(Device::DESKTOP, scenario).with_timeout_secs(60);
         page.wait_until("the run is open", |page| page.has("button", "r1, …"));
         page.press("End");
-        page.wait_until("the guest is back", |page| page.clock() > 9.0);
-        page.wait_until("somebody leads", |page| node_with_status(page, "leading, term").is_some());
+        page.wait_until("the isolated node has rejoined", |page| page.clock() > 9.0);
+        page.wait_until("a leader is elected", |page| node_with_status(page, "leading, term").is_some());
         assert_eq!(status_contains(&page, "n1", "leading, term 1"), keeps_leader, "{scenario}");
     }
 }

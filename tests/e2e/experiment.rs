@@ -99,7 +99,7 @@ fn faults_are_injected_by_keyboard() {
     page.press("i");
     page.wait_until("n1 is cut off", |page| page.has("button", "link n1 n2, cut"));
     page.press("h");
-    page.wait_until("all is mended", |page| !page.has("button", "link n1 n2, cut"));
+    page.wait_until("all faults are healed", |page| !page.has("button", "link n1 n2, cut"));
     page.press("Escape");
     // The focus is still on n1, where Space would click it.
     page.find("button", "Play").focus();

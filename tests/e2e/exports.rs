@@ -22,7 +22,7 @@ fn a_presentation_is_shared_as_a_link_and_stepped_through() {
     page.press("Enter");
     page.wait_until("the second scene", |page| page.address().ends_with("two_primaries") && page.clock() > 0.001);
     page.press("Space");
-    page.wait_until("it stands", |page| page.has("button", "Play"));
+    page.wait_until("the run is paused", |page| page.has("button", "Play"));
     let second = page.clock();
     add(&page, "Now it is two");
     page.click("button", "Scenarios");
@@ -36,12 +36,12 @@ fn a_presentation_is_shared_as_a_link_and_stepped_through() {
     page.wait_until("it is presented", |page| page.run_js("return !!document.querySelector('.presenting')") == true);
     page.press("PageDown");
     page.press("PageDown");
-    page.wait_until("the first stop", |page| page.clock() == first && page.has("button", "Play"));
+    page.wait_until("the first slide", |page| page.clock() == first && page.has("button", "Play"));
     page.press("PageDown");
     page.wait_until("the second scene begins", |page| page.clock() == 0.0 && page.address().ends_with("two_primaries"));
     page.press("PageDown");
     page.press("PageDown");
-    page.wait_until("its stop", |page| page.clock() == second);
+    page.wait_until("the second scene's slide", |page| page.clock() == second);
     page.press("PageUp");
     page.wait_until("and back", |page| page.clock() == 0.0);
 }

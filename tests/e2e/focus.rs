@@ -31,7 +31,10 @@ fn an_action_keeps_the_focus() {
     page.press("Enter");
     wait_for_focus(&page, "More");
     page.press("Tab");
-    assert!(!["", "Crash", "Select"].contains(&focused(&page).as_str()), "what is more comes after it");
+    assert!(
+        !["", "Crash", "Select"].contains(&focused(&page).as_str()),
+        "the additional actions follow it in tab order"
+    );
     page.find("button", "Clock drift +10%").focus();
     page.press("Enter");
     wait_for_focus(&page, "Stop clock drift");
@@ -90,7 +93,7 @@ fn several_nodes_are_isolated_together() {
         page.press("g");
     }
     page.press("i");
-    page.wait_until("both are apart", |page| {
+    page.wait_until("both nodes are isolated", |page| {
         page.has("button", "link n1 n2, cut") && page.has("button", "link n1 n3, cut")
     });
     assert!(page.has("button", "link n2 n3"), "and not from each other");
@@ -106,11 +109,11 @@ fn the_live_region_announces_the_current_state() {
             .unwrap_or_default()
             .to_string()
     };
-    page.wait_until("how things stand", |page| announcement(page).contains("n1 leads. "));
+    page.wait_until("the leader is announced", |page| announcement(page).contains("n1 leads. "));
     assert!(!announcement(&page).contains(".."), "{}", announcement(&page));
     page.click("button", "n1, …");
     page.press("k");
-    page.wait_until("nobody leads", |page| !announcement(page).contains("leads"));
+    page.wait_until("no leader is announced", |page| !announcement(page).contains("leads"));
     page.click("button", "中文");
     page.wait_until("the other language", |page| announcement(page).starts_with("暂停于"));
 }

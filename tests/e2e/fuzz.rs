@@ -37,12 +37,12 @@ fn a_counterexample_is_found_replayed_and_shared() {
     thread::sleep(THEME_TRANSITION);
     page.screenshot("hunt-2-found-dark");
     page.emulate(Device::DESKTOP);
-    assert_eq!(statistic(&page, "Runs"), 43, "the smallest seed is the answer, however many hunt");
+    assert_eq!(statistic(&page, "Runs"), 43, "the smallest failing seed wins with any number of workers");
     assert!(page.text().contains("Found with seed 43."), "{}", page.text());
 
     page.click("button", "Replay");
     page.wait_for_text("counterexample from seed 43");
-    assert!(page.has("button", "Play"), "it stands still");
+    assert!(page.has("button", "Play"), "the run is paused");
     assert!(!page.text().contains("invariants violated"), "and before the violation:\n{}", page.text());
     page.screenshot("hunt-3-watched");
     page.click("button", "Share");
@@ -115,6 +115,6 @@ fn fuzzing_on_a_phone_keeps_the_current_options() {
     page.wait_until("the stage is seen again", |page| !page.has("button", "Replay"));
     page.screenshot("hunt-phone-watched");
     page.click("button", "Play");
-    page.wait_until("the promise is broken", |page| page.text().contains("violated"));
+    page.wait_until("the property is violated", |page| page.text().contains("violated"));
     page.screenshot("hunt-phone-violated");
 }

@@ -29,8 +29,8 @@ fn dragging_a_node_moves_it_without_injecting_a_fault() {
     let from = centre(&page, "n2, …");
     let to = (from.0 - 130, from.1 + 60);
     page.drag(from, to);
-    page.wait_until("n2 stands where it was put", |page| is_near(centre(page, "n2, …"), to));
-    assert_eq!(script(&page), before, "moving is no line of script");
+    page.wait_until("n2 is at the drop position", |page| is_near(centre(page, "n2, …"), to));
+    assert_eq!(script(&page), before, "moving a node does not change the script");
     page.double_click_at(to);
     page.wait_until("n2 is back in its place", |page| is_near(centre(page, "n2, …"), from));
     page.drag(from, to);
@@ -88,7 +88,7 @@ fn the_cut_tool_cuts_the_links_it_crosses() {
     assert!(script(&page).contains("cut n1 n2"), "{}", script(&page));
     page.click("button", "Select");
     page.press("h");
-    page.wait_until("all is mended", |page| page.has("button", "link n1 n2"));
+    page.wait_until("all faults are healed", |page| page.has("button", "link n1 n2"));
     // Holding the key works like the tool. A stroke around a node is a partition.
     let (x, y) = (x1, y1);
     page.stroke_with("x", &[(x - 150, y + 10), (x - 90, y + 100), (x, y + 120), (x + 90, y + 100), (x + 150, y + 10)]);
@@ -109,9 +109,9 @@ fn cut_buttons_appear_on_a_hovered_or_focused_link() {
     // The cut key applies to the focused link as it does to the hovered one.
     page.find("button", "link n1 n3, …").focus();
     page.press("x");
-    page.wait_until("the other one, too", |page| page.has("button", "link n1 n3, cut"));
+    page.wait_until("both directions are cut", |page| page.has("button", "link n1 n3, cut"));
     page.press("x");
-    page.wait_until("the same place mends", |page| page.has("button", "link n1 n3"));
+    page.wait_until("the same key heals the link", |page| page.has("button", "link n1 n3"));
     let script = script(&page);
     for line in ["cut n1 -> n3", "cut n1 n3", "heal n1 n3"] {
         assert!(script.contains(line), "{line} in {script}");
@@ -130,7 +130,7 @@ fn ctrl_wheel_and_keys_zoom() {
     page.wait_until("it is as before", |page| (width(page) - before).abs() < 1.0);
     page.wheel(plain, -300, false);
     page.press("+");
-    page.wait_until("a step nearer", |page| (width(page) - 14.0) > (before - 14.0) * 1.2);
+    page.wait_until("it is zoomed in by a step", |page| (width(page) - 14.0) > (before - 14.0) * 1.2);
     assert!(width(&page) < before * 1.35, "the plain wheel did nothing");
     page.press("-");
     page.wait_until("and back", |page| (width(page) - before).abs() < 1.0);
@@ -187,7 +187,7 @@ fn tapping_a_link_selects_it_without_cutting() {
     page.press("Escape");
     // A focused link shows its cut button.
     page.run_js("document.activeElement.blur()");
-    page.wait_until("nothing is at hand", |page| !page.has("button", "Cut n1 n3"));
+    page.wait_until("the cut button is gone", |page| !page.has("button", "Cut n1 n3"));
     page.long_press(snip);
     page.wait_until("it is selected", is_selected);
     assert!(!script(&page).contains("cut"), "{}", script(&page));
@@ -203,7 +203,7 @@ fn touch_gestures_move_zoom_and_cut() {
     let from = centre(&page, "n2, …");
     let to = (from.0 - 20, from.1 - 60);
     page.swipe(&[from, to]);
-    page.wait_until("n2 stands where it was put", |page| is_near(centre(page, "n2, …"), to));
+    page.wait_until("n2 is at the drop position", |page| is_near(centre(page, "n2, …"), to));
     let width = |page: &Page| page.find("button", "n1, …").bounds()[2];
     let before = width(&page);
     let middle = (195, 250);
@@ -282,7 +282,7 @@ fn an_operation_is_selected_by_pointer_or_keyboard_and_kept_in_a_link() {
     page.click_at(centre(&page, operation));
     page.wait_until("it is selected", |page| is_pressed(page, operation) && !is_pressed(page, pending));
     let inspector = |page: &Page| page.find("region", "c1@1").text();
-    page.wait_until("its messages are told", |page| inspector(page).contains("c1 → n1"));
+    page.wait_until("its messages are listed", |page| inspector(page).contains("c1 → n1"));
     page.screenshot("operation");
     let details = inspector(&page);
     for text in ["put x 1", "c1, ok", "Response", "ok", "Latency", "n1 → n2", "n2 → n1", "n1 → c1"] {
@@ -293,18 +293,18 @@ fn an_operation_is_selected_by_pointer_or_keyboard_and_kept_in_a_link() {
     page.find("button", operation).focus();
     page.press("Enter");
     page.wait_until("it is selected by keyboard", |page| is_pressed(page, operation));
-    assert_eq!(script(&page), before, "looking harms nobody");
+    assert_eq!(script(&page), before, "selecting does not change the script");
     let opened = page.address();
     page.click("button", "Share");
     page.wait_until("a link was made", |page| page.address() != opened);
     let fragment = page.address().split_once('#').map(|(_, fragment)| format!("#{fragment}")).unwrap_or_default();
     let other = Page::open_at(Device::DESKTOP, &fragment).with_timeout_secs(40);
     other.wait_until("the link selects it", |page| is_pressed(page, operation));
-    other.wait_until("its messages are told there, too", |page| inspector(page).contains("n1 → c1"));
+    other.wait_until("its messages are listed in the other tab", |page| inspector(page).contains("n1 → c1"));
     // The causal chain leads from the completion back to the invocation.
     other.click("button", "Why?");
     other.find("application", "Space-time diagram…");
-    other.wait_until("its causes are told", |page| page.text().contains("complete"));
+    other.wait_until("its causes are listed", |page| page.text().contains("complete"));
     other.screenshot("operation-why");
     other.click("button", "History");
     other.wait_for_text("Position 1 of");
@@ -313,7 +313,7 @@ fn an_operation_is_selected_by_pointer_or_keyboard_and_kept_in_a_link() {
     other.click_at(centre(&other, "c1, …"));
     other.find("region", "c1");
     other.click("button", "put x 1…");
-    other.wait_until("its client leads to it", |page| is_pressed(page, operation));
+    other.wait_until("it is selected from its client's list", |page| is_pressed(page, operation));
 }
 
 #[test]
@@ -356,9 +356,9 @@ fn messages_of_the_selected_operation_play_slowly() {
     page.find("button", operation);
     let usual = slower(&page);
     page.click_at(centre(&page, operation));
-    page.wait_until("it flies slowly", |page| slower(page) > usual * 4.0);
+    page.wait_until("playback slows down", |page| slower(page) > usual * 4.0);
     page.press("Escape");
-    page.wait_until("it flies as all others do", |page| slower(page) == usual);
+    page.wait_until("playback returns to its usual speed", |page| slower(page) == usual);
 }
 
 #[test]

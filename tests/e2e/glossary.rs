@@ -21,18 +21,18 @@ fn visible_term_position(page: &Page, selector: &str) -> (i32, i32) {
 fn terms_have_tooltips_everywhere() {
     let page = Page::open_script(Device::DESKTOP, "system zab\nuntil synced x4\nc1 put x 1\nrun 1ms");
     page.find("button", "n5, …");
-    page.wait_until("the stage explains its words", |page| {
+    page.wait_until("the stage's labels have glossary terms", |page| {
         page.run_js("return !!document.querySelector('.stage .written')") == true
     });
     for part in [".stage .overlay", ".legend", ".sentences"] {
         page.hover_at(visible_term_position(&page, part));
         page.wait_until(&format!("{part} explains"), |page| !tooltip_text(page).is_empty());
         page.hover_at((720, 880));
-        page.wait_until("and is quiet again", |page| tooltip_text(page).is_empty());
+        page.wait_until("the tooltip closes", |page| tooltip_text(page).is_empty());
     }
     page.press("4");
     page.run_js("document.querySelector('.promises dfn').focus()");
-    page.wait_until("the keyboard reads it", |page| !tooltip_text(page).is_empty());
+    page.wait_until("focus opens the tooltip", |page| !tooltip_text(page).is_empty());
     page.screenshot("meaning");
     page.press("Escape");
     page.wait_until("Escape closes it", |page| tooltip_text(page).is_empty());

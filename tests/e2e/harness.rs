@@ -96,7 +96,7 @@ fn console_errors_are_collected() {
     page.run_js("console.error('on purpose'); fetch('no-such-file'); new Image().src = 'http://127.0.0.1:1/elsewhere'");
     page.run_js("new Worker('start.js', { type: 'module' })");
     let errors = RefCell::new(String::new());
-    page.wait_until("an error, a missing file, a breach of the policy and a failing worker are heard", |page| {
+    page.wait_until("an error, a missing file, a CSP violation and a failing worker are logged", |page| {
         errors.borrow_mut().push_str(&page.console_errors().join("\n"));
         ["on purpose", "404", "Content Security Policy", "document is not defined"]
             .iter()

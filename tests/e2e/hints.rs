@@ -55,7 +55,7 @@ fn opening_another_run_ends_the_hints() {
     page.press("6");
     page.fill("textbox", "Script of this branch", "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\nrun 1s");
     page.click("button", "Run");
-    page.wait_until("another story is open", |page| {
+    page.wait_until("another run is open", |page| {
         !page.text().contains("Leader election in a five-server ZooKeeper ensemble")
     });
     page.click("button", "Play");

@@ -11,11 +11,11 @@ use crate::page::{Device, Page};
 /// Opens the history of a run that loses an acknowledged write, which makes a later read non-linearizable.
 fn open_non_linearizable_run(view: Device) -> Page {
     let page = Page::open_at(view, "#replication/ack_before_sync").with_timeout_secs(40);
-    page.wait_until("the run is known", |page| page.has("button", "Pause") || page.has("button", "Play"));
+    page.wait_until("the run has loaded", |page| page.has("button", "Pause") || page.has("button", "Play"));
     if page.has("button", "Pause") {
         page.press("Space");
     }
-    page.wait_until("it stands", |page| page.has("button", "Play"));
+    page.wait_until("the run is paused", |page| page.has("button", "Play"));
     page.press("8");
     page.wait_for_text("First error");
     page
@@ -60,7 +60,7 @@ fn transactions_locks_and_registries_are_checked() {
         ("nacos/own_registration", "Checked for: linearizable", "Not linearizable: no order explains c2"),
     ] {
         let page = Page::open_at(Device::DESKTOP, &format!("#{scenario}")).with_timeout_secs(40);
-        page.wait_until("it plays or stands", |page| page.has("button", "Pause") || page.has("button", "Play"));
+        page.wait_until("the run has loaded", |page| page.has("button", "Pause") || page.has("button", "Play"));
         page.press("8");
         page.wait_for_text(model);
         page.press("End");
@@ -104,7 +104,7 @@ fn the_history_fits_every_size_and_theme() {
         page.go("#zab/two_partitions_in_turn");
         page.wait_for_text("by 3 clients");
         page.press("End");
-        page.wait_until("it stands at the end", |page| page.has("button", "Pause"));
+        page.wait_until("the run plays at its end", |page| page.has("button", "Pause"));
         page.press("Space");
         page.screenshot(&format!("history-long-{size}-dark"));
         page.emulate(view);
@@ -251,7 +251,7 @@ fn ten_thousand_operations_are_checked_and_scrolled() {
          };
          requestAnimationFrame(step);",
     );
-    page.wait_until("it was walked through", |page| {
+    page.wait_until("the scrolling has finished", |page| {
         page.run_js("return 'walked' in document.body.dataset").as_bool() == Some(true)
     });
     println!("ten thousand operations: the longest of sixty frames took {} ms", page.run_js("return window.worst"));
@@ -320,7 +320,7 @@ fn a_recording_fills_the_page_and_pauses_the_run() {
         );
         let margins: Vec<f64> = shown.as_array().expect("four").iter().filter_map(|side| side.as_f64()).collect();
         assert!(margins.iter().all(|margins| margins.abs() < 1.5), "all below the bar: {margins:?}");
-        assert!(!page.has("button", "Pause") && !page.has("button", "Play"), "the run is not to be seen");
+        assert!(!page.has("button", "Pause") && !page.has("button", "Play"), "the run is hidden");
         assert!(!page.text().contains("No invariant violated"), "{}", page.text());
         let reading = || page.run_js("return document.querySelector('.reading').textContent");
         let before = reading();
@@ -328,16 +328,13 @@ fn a_recording_fills_the_page_and_pauses_the_run() {
         page.press("Space");
         page.press("End");
         std::thread::sleep(std::time::Duration::from_millis(1_200));
-        assert_eq!(reading(), before, "the clock stands");
+        assert_eq!(reading(), before, "the clock is paused");
         page.assert_fits_width();
         page.screenshot(if view.is_phone { "history-11-whole-phone" } else { "history-11-whole" });
         page.click("button", "Back to the simulation");
         page.wait_until("it plays on", |page| page.has("button", "Pause"));
         page.wait_until("time goes by", |_| reading() != before);
-        assert!(
-            page.run_js("return document.querySelector('.app > .drawer')").is_null(),
-            "nothing lay beside the stage"
-        );
+        assert!(page.run_js("return document.querySelector('.app > .drawer')").is_null(), "the drawer is closed again");
     }
 }
 
@@ -352,7 +349,7 @@ fn a_recording_is_shared_as_a_link() {
     page.find("textbox", "Initial value").focus();
     page.type_text("4");
     page.press("Enter");
-    page.wait_until("it is judged again", |page| !page.text().contains("inferred from the history"));
+    page.wait_until("the history is checked again", |page| !page.text().contains("inferred from the history"));
     page.run_js("navigator.clipboard.writeText = () => Promise.reject(new Error('refused'))");
     page.click("button", "Share");
     let link = page.find("textbox", "Link to this history").value();

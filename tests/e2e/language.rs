@@ -53,7 +53,7 @@ fn an_election_is_shown_in_chinese() {
     page.press("Escape");
     for key in ["1", "2", "3", "4", "5", "7", "8", "9"] {
         page.press(key);
-        page.wait_until("all is fetched", |page| !page.text().contains("加载中"));
+        page.wait_until("the view has loaded", |page| !page.text().contains("加载中"));
         assert_no_english(&page, &format!("view {key}"));
     }
     page.press("4");
@@ -91,6 +91,6 @@ fn a_lock_is_shown_in_chinese() {
     assert_no_english(&page, "the inspector");
     page.screenshot("chinese-lock");
     page.press("3");
-    page.wait_until("all is fetched", |page| !page.text().contains("加载中"));
+    page.wait_until("the view has loaded", |page| !page.text().contains("加载中"));
     assert_no_english(&page, "the events");
 }

@@ -37,7 +37,10 @@ fn playback_controls_stay_visible_below_the_sheet() {
             page.click("button", "More");
             page.run_js("document.querySelector('.sheet').scrollTop = 1e4");
             let actions = page.find("toolbar", if selected.starts_with("link") { "n1 n3" } else { "n2" }).bounds();
-            assert!(actions[1] + actions[3] <= right_and_bottom(&page, ".sheet").1, "the last verb is reached: {here}");
+            assert!(
+                actions[1] + actions[3] <= right_and_bottom(&page, ".sheet").1,
+                "the last action is reachable: {here}"
+            );
             page.run_js("document.querySelector('.sheet').scrollTop = 0");
             page.click("button", "More");
         }

@@ -26,14 +26,14 @@ fn each_run_is_an_entry_of_the_browsers_history() {
     page.wait_for_text("Opened another run; yours is saved");
     assert!(page.address().ends_with("#replication/two_primaries") && title(&page) != mine);
     page.back();
-    page.wait_until("one's own run is back", |page| title(page) == mine && is_down(page, "n3"));
+    page.wait_until("the user's run is back", |page| title(page) == mine && is_down(page, "n3"));
     assert_eq!(page.clock(), instant);
     page.run_js("history.forward()");
-    page.wait_until("and the other", |page| title(page) == "Split brain: two primaries accept writes");
+    page.wait_until("the other run is back", |page| title(page) == "Split brain: two primaries accept writes");
     page.back();
-    page.wait_until("as often as one likes", |page| is_down(page, "n3"));
+    page.wait_until("the user's run is back again", |page| is_down(page, "n3"));
     page.reload();
-    page.wait_until("and after a reload", |page| is_down(page, "n3") && title(page) == mine);
+    page.wait_until("the run survives a reload", |page| is_down(page, "n3") && title(page) == mine);
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn undo_returns_to_the_users_run() {
     page.press("Enter");
     page.wait_until("another run is open", |page| title(page) == "Split brain: two primaries accept writes");
     page.press("Control+z");
-    page.wait_until("one's own is back", |page| is_down(page, "n2"));
+    page.wait_until("the user's run is back", |page| is_down(page, "n2"));
 }
 
 #[test]

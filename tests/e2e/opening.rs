@@ -14,7 +14,7 @@ use crate::site::dist;
 fn the_cluster_is_drawn_before_any_wasm_loads() {
     let page = fs::read_to_string(dist().join("index.html")).expect("index.html is text");
     let (_, first) = page.split_once("id=\"first\"").expect("it has a place for the first picture");
-    let (first, _) = first.split_once("id=\"loading\"").expect("and says that more comes");
+    let (first, _) = first.split_once("id=\"loading\"").expect("index.html has a loading notice");
     let system = catalogue::find(OPENING.0).expect("it is there");
     let frame = system.start(&Settings::defaults(system.options()), RecordOptions::default()).frame();
     assert!(frame.nodes.len() > 3);

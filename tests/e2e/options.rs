@@ -18,7 +18,7 @@ fn a_latency_preset_creates_a_branch_that_can_be_undone() {
     page.click("button", "Options");
     page.click("button", "Three continents…");
     page.press("Escape");
-    page.wait_until("the script says it", |page| {
+    page.wait_until("the script has the option", |page| {
         page.find("textbox", "Script of this branch").value().contains("option latency 60ms")
     });
 }

@@ -79,7 +79,7 @@ fn a_blocked_transaction_shows_how_to_unblock_it() {
     page.click("button", "Restart");
     page.press("Escape");
     page.press("Space");
-    page.wait_until("nobody is blocked", |page| !page.text().contains("cannot decide unilaterally"));
+    page.wait_until("no transaction is blocked", |page| !page.text().contains("cannot decide unilaterally"));
 }
 
 #[test]

@@ -1,4 +1,5 @@
-//! The test harness. Tests find elements by ARIA role and accessible name, and use real mouse, keyboard and touch input.
+//! The test harness. Tests find elements by ARIA role and accessible name, and use real mouse, keyboard and touch
+//! input.
 
 use std::{
     fmt::Write as _,
@@ -17,7 +18,7 @@ use worker_api::share;
 
 use crate::{
     site::{Site, is_published},
-    webdriver::{Session, screenshot_folder},
+    webdriver::{Session, WebDriverError, screenshot_folder},
 };
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(15);
@@ -26,8 +27,8 @@ const POLL_INTERVAL: (Duration, Duration) = (Duration::from_millis(40), Duration
 /// The JSON key of a WebDriver element reference.
 const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
 
-/// Limits animation to about 20 frames per second. Without a GPU, drawing takes most of the tests' CPU time; the page's clock
-/// does not depend on the frame rate. The published site is tested at the full rate.
+/// Limits animation to about 20 frames per second. Without a GPU, drawing takes most of the tests' CPU time; the page's
+/// clock does not depend on the frame rate. The published site is tested at the full rate.
 const THROTTLE_FRAMES_JS: &str = "{
     const request = window.requestAnimationFrame.bind(window);
     window.requestAnimationFrame = (draw) => setTimeout(() => request(draw), 36);
@@ -90,7 +91,7 @@ impl Page {
         let page = Page::open(device).with_timeout_secs(40);
         page.find("button", "n1, …");
         page.click("button", "Pause");
-        page.wait_until("it stands still", |page| page.has("button", "Play"));
+        page.wait_until("the run is paused", |page| page.has("button", "Play"));
         let is_written = |page: &Page| page.text().contains("1 kept") || device.is_phone;
         page.wait_until("a write is acknowledged", |page| {
             is_written(page) || {
@@ -256,7 +257,8 @@ impl Page {
     #[track_caller]
     pub fn click(&self, role: &str, name: &str) {
         let mut last_error = String::new();
-        let clicked = self.wait(|| self.find(role, name).try_click().map_err(|error| last_error = error).ok());
+        let clicked =
+            self.wait(|| self.find(role, name).try_click().map_err(|error| last_error = error.to_string()).ok());
         assert!(clicked.is_some(), "{role} \"{name}\" cannot be clicked: {last_error}");
     }
 
@@ -390,9 +392,9 @@ impl Page {
 
     /// Saves a screenshot as `target/e2e/<name>.png`.
     pub fn screenshot(&self, name: &str) {
-        let screenshot = self.session.get("screenshot").expect("a page can be pictured");
-        let bytes = STANDARD.decode(screenshot.as_str().unwrap_or_default()).expect("a picture comes as base64");
-        fs::write(screenshot_folder().join(format!("{name}.png")), bytes).expect("a picture can be written");
+        let screenshot = self.session.get("screenshot").expect("the driver takes a screenshot");
+        let bytes = STANDARD.decode(screenshot.as_str().unwrap_or_default()).expect("a screenshot is base64");
+        fs::write(screenshot_folder().join(format!("{name}.png")), bytes).expect("the screenshot can be saved");
     }
 
     /// Returns the console errors since the last call, including failed requests and CSP violations.
@@ -419,7 +421,7 @@ impl Page {
         }
     }
 
-    fn try_all(&self, role: &str) -> Result<Vec<Element<'_>>, String> {
+    fn try_all(&self, role: &str) -> Result<Vec<Element<'_>>, WebDriverError> {
         let document = self.session.cdp("DOM.getDocument", &json!({ "depth": 0 }))?;
         let root = &document["root"]["backendNodeId"];
         let tree = self.session.cdp("Accessibility.queryAXTree", &json!({ "backendNodeId": root, "role": role }))?;
@@ -493,12 +495,12 @@ impl Element<'_> {
         ((left + width / 2.0) as i32, (top + height / 2.0) as i32)
     }
 
-    fn try_click(&self) -> Result<(), String> {
+    fn try_click(&self) -> Result<(), WebDriverError> {
         self.page.session.post(&format!("element/{}/click", self.webdriver_id()?), &json!({})).map(drop)
     }
 
     /// Converts the DevTools node id into a WebDriver element id, by passing the element through a global variable.
-    fn webdriver_id(&self) -> Result<String, String> {
+    fn webdriver_id(&self) -> Result<String, WebDriverError> {
         let session = &self.page.session;
         let object = session.cdp("DOM.resolveNode", &json!({ "backendNodeId": self.node }))?;
         let hand_over = json!({
@@ -506,8 +508,8 @@ impl Element<'_> {
         });
         session.cdp("Runtime.callFunctionOn", &hand_over)?;
         let take = json!({ "script": "return window.__found", "args": [] });
-        let webdriver_id = session.post("execute/sync", &take)?;
-        Ok(webdriver_id[ELEMENT_KEY].as_str().ok_or("it is no element")?.to_string())
+        let reference = session.post("execute/sync", &take)?;
+        Ok(reference[ELEMENT_KEY].as_str().ok_or(WebDriverError::NotAnElement)?.to_string())
     }
 
     #[track_caller]
@@ -543,10 +545,10 @@ impl Drop for Page {
                 eprintln!("the page as it was: {}", file.display());
             }
             for error in console_errors {
-                eprintln!("the page complained: {error}");
+                eprintln!("console errors: {error}");
             }
         } else if !self.expects_console_errors && !console_errors.is_empty() {
-            let mut text = String::from("the page complained:");
+            let mut text = String::from("console errors:");
             for error in console_errors {
                 let _ = write!(text, "\n  {error}");
             }

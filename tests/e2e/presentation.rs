@@ -19,7 +19,7 @@ fn page_keys_step_through_a_presentation() {
     page.screenshot("present");
     let before = page.clock();
     page.press("PageDown");
-    page.wait_until("the next beat was played, and it stands still", |page| {
+    page.wait_until("the next step was played and the run is paused", |page| {
         page.has("button", "Play") && page.clock() > before
     });
     let after = page.clock();
@@ -49,7 +49,7 @@ fn stepping_stops_at_the_end_of_the_scenario() {
     page.press("r");
     page.wait_until("the scene is as it was opened", |page| page.clock() < 0.001);
     page.press("PageDown");
-    page.wait_until("the story is told again", |page| page.has("button", "Play") && page.clock() > 0.001);
+    page.wait_until("the scenario plays again", |page| page.has("button", "Play") && page.clock() > 0.001);
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn the_future_is_hidden() {
     page.press("p");
     page.find("button", "Exit");
     let bars = page.run_js("return document.querySelectorAll('.present-dock .leader').length");
-    assert_eq!(bars, 0, "who will lead is not told");
+    assert_eq!(bars, 0, "the future leader is hidden");
     let labels = page.run_js("return document.querySelectorAll('.present-ruler span').length");
     assert!(labels.as_u64().is_some_and(|count| count <= 6), "{labels}");
     let sizes = page.run_js(

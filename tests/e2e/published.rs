@@ -55,5 +55,5 @@ fn fonts_are_within_their_budget() {
     let fonts = list_folder(&dist().join("fonts")).into_iter();
     let sizes = fonts.filter(|file| file.extension().is_some_and(|kind| kind == "woff2"));
     let bytes: u64 = sizes.map(|file| file.metadata().map_or(0, |data| data.len())).sum();
-    assert!(bytes > 0 && bytes <= FONT_BUDGET_BYTES, "{bytes} bytes of letters, more than {FONT_BUDGET_BYTES}");
+    assert!(bytes > 0 && bytes <= FONT_BUDGET_BYTES, "{bytes} bytes of fonts, more than {FONT_BUDGET_BYTES}");
 }

@@ -8,7 +8,7 @@ use crate::page::{Device, Page};
 const SETTLE_TIME: Duration = Duration::from_millis(1500);
 
 #[test]
-#[ignore = "judges nothing: `cargo xtask shots`"]
+#[ignore = "asserts nothing: `cargo xtask shots`"]
 fn pictures() {
     let address = env::var("NETSPLIT_SHOTS").unwrap_or_default();
     for (size, view) in [("desktop", Device::DESKTOP), ("phone", Device::PHONE)] {
@@ -105,7 +105,7 @@ const SCENES: &[(&str, &str)] = &[
 const VISION_DEFICIENCIES: [(&str, &str); 2] = [("grey", "achromatopsia"), ("deuteranopia", "deuteranopia")];
 
 #[test]
-#[ignore = "judges nothing: `cargo xtask shots --scenes`"]
+#[ignore = "asserts nothing: `cargo xtask shots --scenes`"]
 fn pictures_of_scenes() {
     let wanted = env::var("NETSPLIT_SHOTS").unwrap_or_default();
     for (name, text) in SCENES.iter().filter(|(name, _)| name.contains(&wanted)) {

@@ -14,7 +14,7 @@ fn open_paused_at_end(view: Device, address: &str) -> Page {
     });
     page.press("End");
     page.press("Space");
-    page.wait_until("it stands still", |page| page.has("button", "Play") || page.has("button", "播放"));
+    page.wait_until("the run is paused", |page| page.has("button", "Play") || page.has("button", "播放"));
     page
 }
 
@@ -54,12 +54,12 @@ fn a_fault_is_mirrored_and_a_link_has_both_runs() {
     let page = open_paused_at_end(Device::DESKTOP, "#both=etcd/opening~consul/opening");
     page.find("button", "n1, …").focus();
     page.press("k");
-    page.wait_until("whoever leads is down in both", |page| down_count(page) == 2);
+    page.wait_until("the leader is down in both runs", |page| down_count(page) == 2);
     page.press("Control+z");
-    page.wait_until("and is back", |page| down_count(page) == 0);
+    page.wait_until("undo restores both leaders", |page| down_count(page) == 0);
     page.find("button", "n1, …").focus();
     page.press("k");
-    page.wait_until("and down again", |page| down_count(page) == 2);
+    page.wait_until("both leaders are down again", |page| down_count(page) == 2);
     page.click("button", "Share");
     page.wait_until("the address has both", |page| page.address().contains("~v1."));
     let (address, clock) = (page.address(), page.clock());
@@ -80,11 +80,11 @@ fn from_one_run_to_two_and_back() {
     page.click("link", "Compare side by side");
     page.wait_until("the run is there twice", |page| down_count(page) == 2);
     page.click("link", "Open separately");
-    page.wait_until("and once", |page| page.has("main", "Cluster") && down_count(page) == 1);
+    page.wait_until("the single-run page is open", |page| page.has("main", "Cluster") && down_count(page) == 1);
     page.back();
-    page.wait_until("and twice", |page| down_count(page) == 2);
+    page.wait_until("the side-by-side page is back", |page| down_count(page) == 2);
     page.back();
-    page.wait_until("and as it was at first", |page| page.has("main", "Cluster") && down_count(page) == 1);
+    page.wait_until("the original page is back", |page| page.has("main", "Cluster") && down_count(page) == 1);
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn the_cap_comparison_measures_every_system() {
     assert_accessible(&page, "one partition");
     page.screenshot("pair-4-partition");
     page.find("link", "20 / 40").click();
-    page.wait_until("the run stands where the first write is missed", |page| {
+    page.wait_until("the run opens at the first missed write", |page| {
         page.has("main", "Cluster") && page.text().contains("105.000 s")
     });
 }
@@ -125,7 +125,7 @@ fn two_runs_on_a_phone_and_in_chinese() {
     page.wait_for_text("Up to ");
     page.find("region", "Differences").focus();
     page.press("ArrowRight");
-    page.wait_until("the keys scroll what differs", |page| {
+    page.wait_until("the arrow keys scroll the table of differences", |page| {
         page.run_js("return document.querySelector('.differs').scrollLeft > 0") == true
     });
     let page = open_paused_at_end(Device::DESKTOP.dark(), LOCKS);

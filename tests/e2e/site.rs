@@ -36,7 +36,7 @@ impl Site {
     /// Serves until the process ends.
     pub fn start() -> Site {
         let mut site = netsplit::site_server::Site::from_folder(&dist()).expect("dist/ can be read");
-        site.add(GIVEN_FILE.0.to_owned(), GIVEN_FILE.1).expect("memory takes it");
+        site.add(GIVEN_FILE.0.to_owned(), GIVEN_FILE.1).expect("the file can be added");
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
         let port = listener.local_addr().expect("a bound socket has an address").port();
         thread::spawn(move || site.serve(listener, BASE_PATH));

@@ -7,11 +7,11 @@ use crate::page::{Device, Page};
 /// Opens a run with a healed partition, waits until it is computed, and pauses near its start.
 fn open_partitioned_run(view: Device) -> Page {
     let page = Page::open_at(view, "#replication/two_primaries").with_timeout_secs(40);
-    page.wait_until("the run is known", |page| page.has("button", "partition n1 c1 | n2 n3 c2, …"));
+    page.wait_until("the run has loaded", |page| page.has("button", "partition n1 c1 | n2 n3 c2, …"));
     if page.has("button", "Pause") {
         page.press("Space");
     }
-    page.wait_until("it stands", |page| page.has("button", "Play"));
+    page.wait_until("the run is paused", |page| page.has("button", "Play"));
     page
 }
 
@@ -70,9 +70,9 @@ fn a_selected_fault_is_deselected_or_removed() {
     let is_selected = |page: &Page| page.has("button", "Remove this fault");
     let select = || {
         page.click_at(middle);
-        page.wait_until("it is picked out", is_selected);
+        page.wait_until("the fault is selected", is_selected);
     };
-    let wait_for_deselection = || page.wait_until("it is let go of", |page| !is_selected(page));
+    let wait_for_deselection = || page.wait_until("the fault is deselected", |page| !is_selected(page));
     select();
     page.screenshot("timeline-7-a-picked-fault");
     page.press("Escape");
@@ -85,7 +85,7 @@ fn a_selected_fault_is_deselected_or_removed() {
     wait_for_deselection();
     select();
     page.press("Delete");
-    page.wait_until("it is taken out", |page| !page.has("button", "partition n1 c1 | n2 n3 c2, …"));
+    page.wait_until("the fault is removed", |page| !page.has("button", "partition n1 c1 | n2 n3 c2, …"));
     assert!(!is_selected(&page));
     page.press("Control+z");
     page.wait_for_text("Undone");
@@ -117,7 +117,7 @@ fn branches_have_lanes_in_a_dock_that_keeps_its_height() {
     }
     for name in ["A original", "B n3 is paused", "C n2 crashes", "D n1 is paused"] {
         let [_, top, _, height] = page.find("button", name).bounds();
-        assert!(top + height <= 900.0, "{name} is in sight");
+        assert!(top + height <= 900.0, "{name} is visible");
     }
     page.screenshot("timeline-8-branches");
     assert_eq!(height(), before);
@@ -163,7 +163,7 @@ fn a_script_draft_is_kept() {
         page.find("textbox", "Script of this branch").value().ends_with("crsh n1\n")
     });
     page.fill("textbox", "Script of this branch", &format!("{script}crash n1\n"));
-    page.wait_until("the mistake is gone", |page| !page.text().contains("unknown command"));
+    page.wait_until("the error is gone", |page| !page.text().contains("unknown command"));
 }
 
 #[test]
@@ -182,12 +182,12 @@ fn the_newest_sentence_stays_visible_until_the_user_scrolls() {
     page.press("Space");
     let sentences = "document.querySelector('.sentences')";
     assert!(page.run_js(&format!("return {sentences}.scrollHeight > {sentences}.clientHeight")) == true);
-    page.wait_until("the newest is in sight", is_visible);
+    page.wait_until("the newest sentence is visible", is_visible);
     page.screenshot("timeline-9-the-newest-sentence");
     page.run_js(&format!("{sentences}.scrollTop = -60"));
     page.press("ArrowLeft");
     page.press("ArrowRight");
-    assert!(!is_visible(&page), "it stays where somebody scrolled to");
+    assert!(!is_visible(&page), "the user's scroll position is kept");
     page.run_js(&format!("{sentences}.scrollTop = 0"));
     assert!(is_visible(&page));
 }
@@ -204,12 +204,12 @@ fn the_timeline_seeks_steps_and_measures() {
     page.wait_until("the clock went there", |page| page.clock() != before);
     let there = page.clock();
     page.press("Shift+ArrowRight");
-    page.wait_until("a beat ahead", |page| page.clock() != there);
+    page.wait_until("the playhead moved one step", |page| page.clock() != there);
     page.press("Shift+ArrowLeft");
     page.press("Shift+ArrowLeft");
     page.wait_until("and back", |page| page.clock() <= there);
     page.press("a");
-    page.wait_until("the axis is the clock's", |page| {
+    page.wait_until("the axis is linear", |page| {
         page.find("button", "Linear").attribute("aria-pressed").as_deref() == Some("true")
     });
     page.press("a");
@@ -228,7 +228,7 @@ fn the_timeline_seeks_steps_and_measures() {
     let measured = || page.run_js("return document.querySelector('.measured span').textContent");
     let first = measured();
     page.drag(over(0.6), over(0.9));
-    page.wait_until("the second cursor was carried", |_| measured() != first);
+    page.wait_until("the second cursor moved", |_| measured() != first);
     assert_eq!(bar(&page).0, before, "the fault stays where it is");
     page.press("Escape");
     page.wait_until("the cursors are gone", |page| !page.text().contains("messages,"));
@@ -285,7 +285,9 @@ fn scale_measuring_and_run_until_are_in_the_phone_menu() {
 fn events_are_filtered_and_clicking_one_seeks() {
     let page = open_partitioned_run(Device::DESKTOP);
     page.press("3");
-    page.wait_until("the trace is read", |page| !page.all("option").is_empty() && !page.text().contains("Loading …"));
+    page.wait_until("the trace has loaded", |page| {
+        !page.all("option").is_empty() && !page.text().contains("Loading …")
+    });
     page.fill("searchbox", "Filter events", "promote");
     page.wait_until("few are left", |page| {
         let counted = page.run_js("return document.querySelector('.events .caption').textContent.match(/\\d+/g)");
@@ -305,10 +307,10 @@ fn the_diagram_selects_events_by_keyboard_and_click() {
     let page = open_partitioned_run(Device::DESKTOP);
     page.press("1");
     let canvas = page.find("application", "Space-time diagram…");
-    page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
+    page.wait_until("the trace has loaded", |page| !page.text().contains("Loading …"));
     page.press("End");
     page.press("Space");
-    page.wait_until("it stands", |page| page.has("button", "Play"));
+    page.wait_until("the run is paused", |page| page.has("button", "Play"));
     canvas.focus();
     page.press("ArrowUp");
     page.wait_for_text("Why?");
@@ -341,10 +343,10 @@ const CHANGED_PIXELS_JS: &str = "const canvas = document.querySelector('.diagram
 fn cached_diagram_tiles_match_a_fresh_drawing() {
     let page = open_partitioned_run(Device::DESKTOP);
     page.press("1");
-    page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
+    page.wait_until("the trace has loaded", |page| !page.text().contains("Loading …"));
     let changed = || {
         thread::sleep(Duration::from_millis(300));
-        page.run_js(CHANGED_PIXELS_JS).as_f64().expect("a share")
+        page.run_js(CHANGED_PIXELS_JS).as_f64().expect("a fraction")
     };
     for keys in [&["Home", "ArrowRight", "ArrowRight"][..], &["End", "Space"], &["Home", "Space", "Space"]] {
         for key in keys {
@@ -355,7 +357,7 @@ fn cached_diagram_tiles_match_a_fresh_drawing() {
         page.press("1");
         page.wait_until("it is closed", |page| page.all("application").len() < 2);
         page.press("1");
-        page.wait_until("the trace is read", |page| !page.text().contains("Loading …"));
+        page.wait_until("the trace has loaded", |page| !page.text().contains("Loading …"));
         let fraction = changed();
         assert!(fraction < 0.001, "{fraction} of it after {keys:?}");
     }
@@ -367,12 +369,12 @@ fn charts_properties_and_a_seed_sweep_are_shown() {
     let page = open_partitioned_run(Device::DESKTOP);
     page.press("End");
     page.press("Space");
-    page.wait_until("it stands", |page| page.has("button", "Play"));
+    page.wait_until("the run is paused", |page| page.has("button", "Play"));
     page.press("4");
     page.wait_for_text(" · checked ");
     page.press("5");
     page.wait_for_text("Does it always happen?");
-    page.wait_until("the trace is read", |page| page.text().contains(" ok, "));
+    page.wait_until("the trace has loaded", |page| page.text().contains(" ok, "));
     page.click("button", "Run 100 seeds");
     page.wait_for_text("Show seed");
     page.wait_until("all have run", |page| page.has("button", "Run 100 seeds"));
@@ -412,7 +414,7 @@ fn every_drawer_view_fits_every_size_and_theme() {
         let page = open_partitioned_run(view);
         for key in ["1", "2", "3", "4", "5", "6", "7", "8", "9"] {
             page.press(key);
-            page.wait_until("nothing is being read", |page| !page.text().contains("Loading …"));
+            page.wait_until("the view has loaded", |page| !page.text().contains("Loading …"));
             page.screenshot(&format!("drawer-{size}-{key}-light"));
             page.emulate(view.dark());
             page.screenshot(&format!("drawer-{size}-{key}-dark"));

@@ -14,6 +14,17 @@ use std::{
 
 use serde_json::{Value, json};
 
+#[derive(Debug, thiserror::Error)]
+pub enum WebDriverError {
+    #[error("{request}: {source}")]
+    Transport { request: String, source: std::io::Error },
+    /// The driver answered with an error. `message` is only the first line.
+    #[error("{code}: {message}")]
+    Command { code: String, message: String },
+    #[error("the accessibility node is not an element")]
+    NotAnElement,
+}
+
 /// A browser for the exclusive use of one test, with one new tab and empty storage.
 pub struct Session {
     port: u16,
@@ -63,7 +74,7 @@ impl Session {
     }
 
     /// Replaces all tabs by a blank one, and clears the input state, the storage and the log. The HTTP cache is kept.
-    fn reset(&self) -> Result<(), String> {
+    fn reset(&self) -> Result<(), WebDriverError> {
         self.delete("actions")?;
         let old = self.get("window/handles")?;
         let new = self.post("window/new", &json!({ "type": "tab" }))?;
@@ -78,30 +89,32 @@ impl Session {
         self.post("se/log", &json!({ "type": "browser" })).map(drop)
     }
 
-    fn delete(&self, command: &str) -> Result<Value, String> {
+    fn delete(&self, command: &str) -> Result<Value, WebDriverError> {
         self.call("DELETE", &format!("/session/{}/{command}", self.id), None)
     }
 
-    pub fn post(&self, command: &str, body: &Value) -> Result<Value, String> {
+    pub fn post(&self, command: &str, body: &Value) -> Result<Value, WebDriverError> {
         self.call("POST", &format!("/session/{}/{command}", self.id), Some(body))
     }
 
-    pub fn get(&self, command: &str) -> Result<Value, String> {
+    pub fn get(&self, command: &str) -> Result<Value, WebDriverError> {
         self.call("GET", &format!("/session/{}/{command}", self.id), None)
     }
 
     /// Runs a Chrome DevTools Protocol command, such as for emulation or the accessibility tree.
-    pub fn cdp(&self, command: &str, params: &Value) -> Result<Value, String> {
+    pub fn cdp(&self, command: &str, params: &Value) -> Result<Value, WebDriverError> {
         self.post("goog/cdp/execute", &json!({ "cmd": command, "params": params }))
     }
 
-    fn call(&self, method: &str, path: &str, body: Option<&Value>) -> Result<Value, String> {
-        let response = self.exchange(method, path, body).map_err(|error| format!("{method} {path}: {error}"))?;
+    fn call(&self, method: &str, path: &str, body: Option<&Value>) -> Result<Value, WebDriverError> {
+        let response = self
+            .exchange(method, path, body)
+            .map_err(|source| WebDriverError::Transport { request: format!("{method} {path}"), source })?;
         let value = response["value"].clone();
         match value["error"].as_str() {
-            Some(error) => {
-                let message = value["message"].as_str().unwrap_or_default();
-                Err(format!("{error}: {}", message.lines().next().unwrap_or_default()))
+            Some(code) => {
+                let message = value["message"].as_str().and_then(|message| message.lines().next()).unwrap_or_default();
+                Err(WebDriverError::Command { code: code.to_owned(), message: message.to_owned() })
             }
             None => Ok(value),
         }

@@ -13,12 +13,12 @@ fn an_outage_is_shown_first_and_healed_by_a_button() {
         let page = Page::open_script(view, OUTAGE).with_timeout_secs(40);
         page.wait_for_text("No leader: n1 and n2 would be a quorum but cannot reach each other; n3 is down");
         page.wait_for_text("The link between n1 and n2 is cut");
-        page.wait_until("it is known what a mend brings", |page| page.text().contains("leader after"));
+        page.wait_until("the effect of healing is predicted", |page| page.text().contains("leader after"));
         page.find("button", "Restart");
         page.screenshot(picture);
         page.click("button", "Heal");
         page.press("Space");
-        page.wait_until("somebody leads", |page| !page.text().contains("No leader"));
+        page.wait_until("a leader is elected", |page| !page.text().contains("No leader"));
     }
 }
 
@@ -34,7 +34,7 @@ fn a_cause_is_tested_and_its_rerun_opens_as_a_branch() {
     page.screenshot("why-2-proven");
     page.click("button", "If the link between n1 and n2 had not been cut…");
     page.wait_for_text("Created a new branch; the previous one is kept");
-    page.wait_until("nothing is to be mended there", |page| !page.has("button", "Heal"));
+    page.wait_until("the branch has no fault to heal", |page| !page.has("button", "Heal"));
     page.press("Escape");
-    page.wait_until("the answer is put away", |page| !page.has("region", "Why?"));
+    page.wait_until("the answer is closed", |page| !page.has("region", "Why?"));
 }
