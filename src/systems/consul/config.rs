@@ -2,14 +2,13 @@
 
 use machines::key_value::Word;
 use raft::Raft;
-use sim::concat;
-use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices};
 use swim::Swim;
 
 use crate::rpc::Datacenter;
 use crate::{Ctx, Output};
 
-const OWN_OPTIONS: [OptionSpec; 21] = [
+const OWN_OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("servers", "3", 3, 7, "Number of servers"),
     OptionSpec::number("spares", "0", 0, 3, "Number of spare servers, which start powered off"),
     OptionSpec::number("clients", "3", 0, 30, "Number of client agents, not counting service instances and callers"),
@@ -117,10 +116,9 @@ const OWN_OPTIONS: [OptionSpec; 21] = [
     ),
 ];
 
-pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
-    concat(&OWN_OPTIONS, &services::config::OPTIONS);
+pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, services::config::OPTIONS];
 
-const OWN_SEEDED_BUGS: [SeededBug; 7] = [
+const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_lock_delay",
         title: "No lock-delay: a key can be acquired as soon as its session is invalidated",
@@ -165,8 +163,7 @@ const OWN_SEEDED_BUGS: [SeededBug; 7] = [
     },
 ];
 
-pub const SEEDED_BUGS: [SeededBug; OWN_SEEDED_BUGS.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&OWN_SEEDED_BUGS, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: &[SeededBug] = concat_slices![OWN_SEEDED_BUGS, services::config::SEEDED_BUGS];
 
 pub const CATALOG_CORRECTED: &str = "catalog corrected";
 pub const SERF_CRITICAL: &str = "serfHealth critical";
@@ -185,7 +182,7 @@ pub const SESSION_EXPIRED: &str = "session expired";
 pub const WRITE_ACCEPTED: &str = "write accepted";
 pub const WRITE_REJECTED: &str = "write rejected";
 
-const OWN_MILESTONES: [Milestone; 14] = [
+const OWN_MILESTONES: &[Milestone] = &[
     Milestone { name: LOCK_ACQUIRED, title: "An agent learned that it acquired a lock" },
     Milestone { name: LOCK_RELEASED, title: "An agent released its lock" },
     Milestone { name: LOCK_LOST, title: "An agent learned that it lost its lock" },
@@ -217,15 +214,8 @@ const OWN_MILESTONES: [Milestone; 14] = [
     Milestone { name: SWITCHED_SERVER, title: "An agent switched to another server" },
 ];
 
-const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
-const GOSSIP_MILESTONES: &[Milestone] = swim::config::MILESTONES;
-const EMBEDDED_MILESTONES: [Milestone; RAFT_MILESTONES.len() + GOSSIP_MILESTONES.len()] =
-    concat(RAFT_MILESTONES, GOSSIP_MILESTONES);
-const MILESTONES_WITHOUT_SERVICES: [Milestone; EMBEDDED_MILESTONES.len() + OWN_MILESTONES.len()] =
-    concat(&EMBEDDED_MILESTONES, &OWN_MILESTONES);
-
-pub const MILESTONES: [Milestone; MILESTONES_WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
-    concat(&MILESTONES_WITHOUT_SERVICES, &services::config::MILESTONES);
+pub const MILESTONES: &[Milestone] =
+    concat_slices![raft::config::MILESTONES, swim::config::MILESTONES, OWN_MILESTONES, services::config::MILESTONES];
 
 /// The enabled seeded bugs. [`SEEDED_BUGS`] describes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -279,7 +269,7 @@ impl Config {
     /// The roster has the servers first, then the client agents, the nodes of services, and the resource.
     pub fn new(settings: &Settings) -> Config {
         let names = [("voters", "servers"), ("spares", "spares"), ("pre_vote", "pre_vote")];
-        let mut raft = raft::Config::new(&settings.for_child(Raft::options(), &names));
+        let mut raft = raft::Config::new(&settings.for_child(Raft::OPTIONS, &names));
         raft.use_hashicorp_rules(settings.number("raft_multiplier"));
         raft.has_two_clusters = settings.number("datacenters") == 2;
         if raft.has_two_clusters {
@@ -297,7 +287,7 @@ impl Config {
             outsiders_form_cluster: raft.has_two_clusters,
             reconnect_timeout: RECONNECT_TIMEOUT,
             leave_propagate_delay: LEAVE_PROPAGATE_DELAY,
-            ..swim::Config::new(&settings.for_child(Swim::options(), &names))
+            ..swim::Config::new(&settings.for_child(Swim::OPTIONS, &names))
         };
         let wan = raft.has_two_clusters.then(|| swim::Config {
             agents: raft.server_count(),

@@ -1,12 +1,12 @@
 //! The data directory: Raft's files on a server, and the registered services on a client agent.
 
-use sim::{ProtocolTypes, concat};
+use sim::{ProtocolTypes, concat_slices};
 
 use crate::StoreRaft;
 use crate::store::{Registration, Store};
 
 pub const SERVICES_FILE: u8 = StoreRaft::FILES.len() as u8;
-pub const FILES: [&str; StoreRaft::FILES.len() + 1] = concat(StoreRaft::FILES, &["services"]);
+pub const FILES: &[&str] = concat_slices![StoreRaft::FILES, ["services"]];
 
 /// One write to the data directory.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]

@@ -1,9 +1,10 @@
-//! The gossip pools. Every agent is in its datacenter's LAN pool; with two datacenters, servers are also in the WAN pool.
+//! The gossip pools. Every agent is in its datacenter's LAN pool; with two datacenters, servers are also in the WAN
+//! pool.
 
-use sim::{Context, Embeds, Event, NodeId, ProtocolTypes, Route};
+use sim::{Context, Event, NodeId, ProtocolTypes, Route};
 use swim::{Agent, Swim};
 
-use crate::{Config, Consul, Ctx, Input, Message, Operation, Outcome, Record, Timer};
+use crate::{Config, Consul, Ctx, Input, Message, Operation, Outcome, Timer};
 
 /// Each pool uses four channels, after those of Raft and of services.
 pub const LAN_CHANNEL: u8 = services::message::CHANNEL + 1;
@@ -91,7 +92,8 @@ pub fn exit(ctx: &mut Ctx<'_>) {
     ctx.exit();
 }
 
-/// An adapter with the same types as [`Swim`]. A protocol can be embedded only once directly, so the WAN pool goes through it.
+/// An adapter with the same types as [`Swim`]. A protocol can be embedded only once directly, so the WAN pool goes
+/// through it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Wan;
 
@@ -119,54 +121,34 @@ impl ProtocolTypes for Wan {
     }
 }
 
-impl Embeds<Swim> for Wan {
-    fn wrap_message(child: swim::Message) -> swim::Message {
-        child
-    }
-
-    fn wrap_timer(child: swim::Timer) -> swim::Timer {
-        child
-    }
-
-    fn wrap_record((): ()) {}
-
-    fn wrap_operation(child: swim::Operation) -> swim::Operation {
-        child
-    }
-
-    fn wrap_response(child: swim::Response) -> swim::Response {
-        child
+sim::embed! {
+    impl Embeds<Swim> for Wan {
+        message: same,
+        timer: same,
+        record: same,
+        operation: same,
+        response: same,
     }
 }
 
-/// Embeds a pool with its channels and its variants of [`Message`] and [`Timer`].
-macro_rules! embed_pool {
-    ($pool:ty, $channel:expr, $variant:ident) => {
-        impl Embeds<$pool> for Consul {
-            const CHANNEL_BASE: u8 = $channel;
-
-            fn wrap_message(child: swim::Message) -> Message {
-                Message::$variant(child)
-            }
-
-            fn wrap_timer(child: swim::Timer) -> Timer {
-                Timer::$variant(child)
-            }
-
-            fn wrap_record((): ()) -> Record {
-                unreachable!("gossip writes nothing to disk")
-            }
-
-            fn wrap_operation(child: swim::Operation) -> Operation {
-                Operation::Gossip(child)
-            }
-
-            fn wrap_response(child: swim::Response) -> Outcome {
-                Outcome::Gossip(child)
-            }
-        }
-    };
+sim::embed! {
+    impl Embeds<Swim> for Consul {
+        channel_base: LAN_CHANNEL,
+        message: Message::Gossip,
+        timer: Timer::Gossip,
+        record: unused,
+        operation: Operation::Gossip,
+        response: Outcome::Gossip,
+    }
 }
 
-embed_pool!(Swim, LAN_CHANNEL, Gossip);
-embed_pool!(Wan, WAN_CHANNEL, WanGossip);
+sim::embed! {
+    impl Embeds<Wan> for Consul {
+        channel_base: WAN_CHANNEL,
+        message: Message::WanGossip,
+        timer: Timer::WanGossip,
+        record: unused,
+        operation: Operation::Gossip,
+        response: Outcome::Gossip,
+    }
+}

@@ -1,7 +1,7 @@
 //! Messages: those of Raft, gossip and services, Consul's RPCs, and writes to the resource.
 
 use machines::key_value::Word;
-use sim::{ProtocolTypes, Route, concat};
+use sim::{ProtocolTypes, Route, concat_slices};
 
 use crate::rpc::{Method, Response, Rpc, RpcError};
 use crate::store::{ReplyBody, Request, Store};
@@ -46,20 +46,19 @@ pub enum Frame {
 
 const RAFT_MESSAGES: &[&str] = <StoreRaft as ProtocolTypes>::MESSAGES;
 const GOSSIP_MESSAGES: &[&str] = <swim::Swim as ProtocolTypes>::MESSAGES;
-const OWN_MESSAGES: [&str; 9] =
-    ["Query", "QueryResp", "RpcError", "KeepAlive", "KeepAliveResp", "Renew", "Renewed", "Write", "Written"];
+const OWN_MESSAGES: &[&str] =
+    &["Query", "QueryResp", "RpcError", "KeepAlive", "KeepAliveResp", "Renew", "Renewed", "Write", "Written"];
 
 /// RPCs that write use the names of Raft's client messages.
 const CLIENT_REQUEST: u8 = 15;
 const CLIENT_RESPONSE: u8 = 16;
 
-const EMBEDDED_MESSAGES: [&str; RAFT_MESSAGES.len() + GOSSIP_MESSAGES.len()] = concat(RAFT_MESSAGES, GOSSIP_MESSAGES);
-const MESSAGES_WITHOUT_SERVICES: [&str; EMBEDDED_MESSAGES.len() + OWN_MESSAGES.len()] =
-    concat(&EMBEDDED_MESSAGES, &OWN_MESSAGES);
-
 /// The message names, indexed by [`Message::kind`].
-pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
+pub const MESSAGES: &[&str] = concat_slices![RAFT_MESSAGES, GOSSIP_MESSAGES, OWN_MESSAGES, services::message::MESSAGES];
+
+/// The index of the first of [`OWN_MESSAGES`].
+const FIRST_OWN_KIND: u8 = (RAFT_MESSAGES.len() + GOSSIP_MESSAGES.len()) as u8;
+const FIRST_SERVICE_KIND: u8 = FIRST_OWN_KIND + OWN_MESSAGES.len() as u8;
 
 impl Message {
     /// Returns the index of the message's name.
@@ -69,12 +68,12 @@ impl Message {
             Message::Gossip(message) | Message::WanGossip(message) => {
                 return RAFT_MESSAGES.len() as u8 + message.body.kind();
             }
-            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Service(message) => return FIRST_SERVICE_KIND + message.kind(),
             Message::Rpc { frame, .. } => match frame {
                 Frame::Request { rpc: Rpc { method: Method::RenewSession(_), .. }, .. } => 5,
                 Frame::Request { rpc, .. } if rpc.is_read() => 0,
                 Frame::Request { .. } => return CLIENT_REQUEST,
-                Frame::Response { response, .. } => match response.answer.body {
+                Frame::Response { response, .. } => match response.reply.body {
                     ReplyBody::Found(_)
                     | ReplyBody::Instances(_)
                     | ReplyBody::NodeServices(_)
@@ -89,7 +88,7 @@ impl Message {
             Message::Write { .. } => 7,
             Message::Written { .. } => 8,
         };
-        EMBEDDED_MESSAGES.len() as u8 + offset
+        FIRST_OWN_KIND + offset
     }
 
     pub fn route(&self) -> Route {
@@ -121,7 +120,7 @@ impl Message {
                         || matches!(rpc.method, Method::RenewSession(_) | Method::Store(Request::NodeServices(_)))
                 }
                 Frame::Response { response, .. } => {
-                    matches!(response.answer.body, ReplyBody::NodeServices(_) | ReplyBody::Renewed { exists: true })
+                    matches!(response.reply.body, ReplyBody::NodeServices(_) | ReplyBody::Renewed { exists: true })
                 }
                 Frame::Error { .. } => false,
                 Frame::Ping | Frame::Pong => true,

@@ -9,7 +9,7 @@ use super::disk::Stable;
 use super::resource::Resource;
 use super::server::{Replica, Server};
 use super::store::Store;
-use super::{Config, Consul, Ctx, Ghost, Input, Message, Output, Role, Timer};
+use super::{Config, Consul, Ctx, Ghost, Role};
 
 /// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -84,27 +84,6 @@ impl RaftSystem for Consul {
         &stable.raft
     }
 
-    fn as_raft_output(output: &Output) -> Option<&raft::Output<Store>> {
-        match output {
-            Output::Raft(output) => Some(output),
-            _ => None,
-        }
-    }
-
-    fn as_raft_message(message: &Message) -> Option<&raft::Message<Store>> {
-        match message {
-            Message::Raft(message) => Some(message),
-            _ => None,
-        }
-    }
-
-    fn as_raft_timer(timer: &Timer) -> Option<&raft::Timer> {
-        match timer {
-            Timer::Raft(timer) => Some(timer),
-            _ => None,
-        }
-    }
-
     fn current_server(node: &Node) -> Option<NodeId> {
         match node {
             Node::Client(client) => Some(client.server),
@@ -127,37 +106,5 @@ impl ServiceSystem for Consul {
 
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
-    }
-
-    fn as_service_message(message: &Message) -> Option<&services::Message> {
-        match message {
-            Message::Service(message) => Some(message),
-            _ => None,
-        }
-    }
-
-    fn as_service_timer(timer: &Timer) -> Option<&services::Timer> {
-        match timer {
-            Timer::Service(timer) => Some(timer),
-            _ => None,
-        }
-    }
-
-    fn as_service_input(input: &Input) -> Option<&services::Input> {
-        match input {
-            Input::Service(input) => Some(input),
-            _ => None,
-        }
-    }
-
-    fn as_service_output(output: &Output) -> Option<&services::Output> {
-        match output {
-            Output::Service(output) => Some(output),
-            _ => None,
-        }
-    }
-
-    fn wrap_service_output(output: services::Output) -> Output {
-        Output::Service(output)
     }
 }

@@ -3,7 +3,7 @@
 
 use machines::Machine;
 use raft::embedding::{leader, servers};
-use sim::{Expectation, NodeId, Property, PropertyResult, Span, World};
+use sim::{NodeId, Property, PropertyResult, Span, World, concat_slices};
 use text::{Text, text};
 
 use super::client::Client;
@@ -31,8 +31,8 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
         if world.config().datacenter(id) == Datacenter::Dc2 || world.node(id).is_some_and(|node| node.lan().is_none()) {
             continue;
         }
-        // Serf lists a new member as leaving if it has buffered a leave intent for it (`handleNodeJoin`). Unless the member
-        // sends a later join intent, that lasts, and the leader does not reconcile it.
+        // Serf lists a new member as leaving if it has buffered a leave intent for it (`handleNodeJoin`). Unless the
+        // member sends a later join intent, that lasts, and the leader does not reconcile it.
         let status = world.node(leader.me).and_then(Node::lan).map(|lan| lan.peer(id).status);
         if status == Some(swim::Status::Leaving) && world.host(id).is_up() {
             continue;
@@ -125,22 +125,6 @@ fn healthy_clients_keep_sessions(world: &World<Consul>) -> PropertyResult {
     }
 }
 
-const fn eventually(
-    name: &'static str,
-    description: &'static str,
-    check: fn(&World<Consul>) -> PropertyResult,
-) -> Property<Consul> {
-    Property { name, description, expectation: Expectation::Eventually, check }
-}
-
-const fn always(
-    name: &'static str,
-    description: &'static str,
-    check: fn(&World<Consul>) -> PropertyResult,
-) -> Property<Consul> {
-    Property { name, description, expectation: Expectation::Always, check }
-}
-
 fn result(world: &World<Consul>, invariant: Invariant) -> PropertyResult {
     world.ghost().checks.result(invariant as u8, world.roster())
 }
@@ -172,69 +156,71 @@ fn no_lock_is_orphaned(world: &World<Consul>) -> PropertyResult {
     result
 }
 
-const OWN_PROPERTIES: [Property<Consul>; 13] = [
-    always("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
+const OWN_PROPERTIES: &[Property<Consul>] = &[
+    Property::always("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
         result(world, Invariant::OneHolder)
     }),
-    always("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions),
-    always(
+    Property::always("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions),
+    Property::always(
         "lock_indexes_only_grow",
         "A key's LockIndex never decreases, unless the key is deleted or overwritten by a plain put",
         |world| result(world, Invariant::LockIndex),
     ),
-    always(
+    Property::always(
         "freed_keys_are_left_alone",
         "Under one leader, a key is not acquired during the lock-delay after its session is invalidated",
         |world| result(world, Invariant::LockDelay),
     ),
-    always(
+    Property::always(
         "earlier_holders_are_refused",
         "The resource never accepts a write from an earlier lock holder after one from a later holder",
         |world| result(world, Invariant::WriteAccepted),
     ),
-    always(
+    Property::always(
         "later_holders_are_taken",
         "The resource rejects a write only if a later lock holder has already written",
         |world| result(world, Invariant::WriteRejected),
     ),
-    always(
+    Property::always(
         "healthy_clients_keep_sessions",
         "A session's TTL does not run out while all running servers follow one leader and the only faults are crashed processes",
         healthy_clients_keep_sessions,
     ),
-    always(
+    Property::always(
         "watches_miss_no_result",
         "A watch blocks from an index only after it has delivered the result at that index",
         watches_miss_no_result,
     ),
-    always(
+    Property::always(
         "stale_reads_need_leader_contact",
         "A server serves stale reads only after it has heard from a leader since it started",
         |world| result(world, Invariant::StaleRead),
     ),
-    eventually(
+    Property::eventually(
         "no_lock_is_forgotten",
         "After faults heal, no key stays locked by an orphaned session",
         no_lock_is_orphaned,
     ),
-    eventually(
+    Property::eventually(
         "gossip_reaches_the_catalog",
         "After faults heal, serfHealth is passing for exactly the nodes that are running",
         gossip_reaches_the_catalog,
     ),
-    eventually(
+    Property::eventually(
         "agents_are_right",
         "After faults heal, the catalog matches each agent's local services",
         catalog_matches_local_services,
     ),
-    eventually("watches_come_right", "After faults heal, every watch has the store's current result", watches_converge),
+    Property::eventually(
+        "watches_come_right",
+        "After faults heal, every watch has the store's current result",
+        watches_converge,
+    ),
 ];
 
 /// All properties: Raft's, then Consul's own, then those of the services.
-pub const PROPERTIES: [Property<Consul>;
-    raft::properties::PROPERTY_COUNT + OWN_PROPERTIES.len() + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::properties::properties();
-    let [n, o, p, q, r, s, t, u, v, w, x, y, z] = OWN_PROPERTIES;
-    let [s1, s2, s3, s4, s5] = services::properties::properties();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r, s, t, u, v, w, x, y, z, s1, s2, s3, s4, s5]
-};
+pub const PROPERTIES: &[Property<Consul>] = concat_slices![
+    raft::properties::properties::<Consul>(),
+    OWN_PROPERTIES,
+    services::properties::properties::<Consul>()
+];

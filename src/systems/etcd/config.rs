@@ -1,7 +1,8 @@
 //! Options, seeded bugs and milestones.
 
-use sim::concat;
-use sim::{InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
+use sim::{
+    InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices,
+};
 use text::text;
 
 use raft::Raft;
@@ -13,7 +14,7 @@ const MIN_KEEPALIVE_TIME: Span = Span::seconds(10);
 
 const ON_OFF: &[&str] = &["on", "off"];
 
-const OWN_OPTIONS: [OptionSpec; 17] = [
+const OWN_OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("members", "3", 1, 7, "Initial number of members"),
     OptionSpec::number("spares", "0", 0, 3, "Number of spare servers that can be added"),
     OptionSpec {
@@ -53,10 +54,9 @@ const OWN_OPTIONS: [OptionSpec; 17] = [
     ),
 ];
 
-pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
-    concat(&OWN_OPTIONS, &services::config::OPTIONS);
+pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, services::config::OPTIONS];
 
-const OWN_SEEDED_BUGS: [SeededBug; 7] = [
+const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
@@ -101,8 +101,7 @@ const OWN_SEEDED_BUGS: [SeededBug; 7] = [
     },
 ];
 
-pub const SEEDED_BUGS: [SeededBug; OWN_SEEDED_BUGS.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&OWN_SEEDED_BUGS, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: &[SeededBug] = concat_slices![OWN_SEEDED_BUGS, services::config::SEEDED_BUGS];
 
 pub const LOCK_ACQUIRED: &str = "lock acquired";
 pub const LOCK_RELEASED: &str = "lock released";
@@ -117,7 +116,7 @@ pub const WRITE_REJECTED: &str = "write rejected";
 pub const ENDPOINT_SWITCHED: &str = "endpoint switched";
 pub const MEMBER_STOPPED: &str = "member stopped";
 
-const OWN_MILESTONES: [Milestone; 12] = [
+const OWN_MILESTONES: &[Milestone] = &[
     Milestone { name: LOCK_ACQUIRED, title: "A client acquires a lock" },
     Milestone { name: LOCK_RELEASED, title: "A client releases a lock" },
     Milestone { name: SESSION_EXPIRED, title: "A client finds that its session lease has expired" },
@@ -135,13 +134,8 @@ const OWN_MILESTONES: [Milestone; 12] = [
     Milestone { name: MEMBER_STOPPED, title: "A member exits after a shutdown or after its removal" },
 ];
 
-const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
-
-const MILESTONES_WITHOUT_SERVICES: [Milestone; RAFT_MILESTONES.len() + OWN_MILESTONES.len()] =
-    concat(RAFT_MILESTONES, &OWN_MILESTONES);
-
-pub const MILESTONES: [Milestone; MILESTONES_WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
-    concat(&MILESTONES_WITHOUT_SERVICES, &services::config::MILESTONES);
+pub const MILESTONES: &[Milestone] =
+    concat_slices![raft::config::MILESTONES, OWN_MILESTONES, services::config::MILESTONES];
 
 /// The enabled seeded bugs. [`SEEDED_BUGS`] describes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -176,7 +170,7 @@ impl Config {
     /// Members come first in the roster, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
         let raft_settings = settings.for_child(
-            Raft::options(),
+            Raft::OPTIONS,
             &[
                 ("voters", "members"),
                 ("spares", "spares"),

@@ -21,7 +21,8 @@ pub enum Input {
         call: Call<Store>,
         require_leader: bool,
     },
-    /// Puts a key under the session lease. With an empty value, the client registers its own name under the prefix `key`.
+    /// Puts a key under the session lease. With an empty value, the client registers its own name under the prefix
+    /// `key`.
     Register {
         key: Word,
         value: Word,

@@ -42,8 +42,8 @@ use machines::key_value::Word;
 use raft::{Call, Raft};
 use services::Services;
 use sim::{
-    BootInfo, Context, Embeds, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property,
-    Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings,
+    BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 use text::{Text, text};
 
@@ -172,8 +172,8 @@ impl ProtocolTypes for Etcd {
     type Operation = Operation;
     type Response = Outcome;
 
-    const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = &disk::FILES;
+    const MESSAGES: &'static [&'static str] = message::MESSAGES;
+    const FILES: &'static [&'static str] = disk::FILES;
 
     fn message_kind(message: &Message) -> u8 {
         message.kind()
@@ -240,47 +240,26 @@ impl ProtocolTypes for Etcd {
     }
 }
 
-impl Embeds<StoreRaft> for Etcd {
-    fn wrap_message(child: raft::Message<Store>) -> Message {
-        Message::Raft(child)
-    }
-
-    fn wrap_timer(child: raft::Timer) -> Timer {
-        Timer::Raft(child)
-    }
-
-    fn wrap_record(child: raft::Record<Store>) -> Record {
-        Record::Raft(child)
-    }
-
-    fn wrap_operation(child: Call<Store>) -> Operation {
-        Operation::Call(child)
-    }
-
-    fn wrap_response(child: Response) -> Outcome {
-        Outcome::Store(child)
+sim::embed! {
+    impl Embeds<StoreRaft> for Etcd {
+        message: Message::Raft,
+        timer: Timer::Raft,
+        record: Record::Raft,
+        operation: Operation::Call,
+        response: Outcome::Store,
+        output: Output::Raft,
     }
 }
 
-impl Embeds<Services> for Etcd {
-    fn wrap_message(child: services::Message) -> Message {
-        Message::Service(child)
-    }
-
-    fn wrap_timer(child: services::Timer) -> Timer {
-        Timer::Service(child)
-    }
-
-    fn wrap_record(child: services::Nothing) -> Record {
-        match child {}
-    }
-
-    fn wrap_operation(child: services::Operation) -> Operation {
-        Operation::Service(child)
-    }
-
-    fn wrap_response(child: services::Response) -> Outcome {
-        Outcome::Service(child)
+sim::embed! {
+    impl Embeds<Services> for Etcd {
+        message: Message::Service,
+        timer: Timer::Service,
+        record: never,
+        operation: Operation::Service,
+        response: Outcome::Service,
+        input: Input::Service,
+        output: Output::Service,
     }
 }
 
@@ -297,21 +276,11 @@ impl Protocol for Etcd {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        &config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        &config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        &properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         config::validate(settings)
@@ -336,8 +305,8 @@ impl Protocol for Etcd {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
-        Node::boot(setup.role, *setup.config, stable, ctx)
+    fn boot(info: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(info.role, *info.config, stable, ctx)
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
@@ -370,8 +339,6 @@ impl Protocol for Etcd {
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
         input::workload(kind, client, ordinal, bits)
     }
-
-    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

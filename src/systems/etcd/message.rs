@@ -2,8 +2,7 @@
 
 use machines::key_value::Word;
 use raft::Call;
-use sim::NodeId;
-use sim::concat;
+use sim::{NodeId, concat_slices};
 use text::Inspect;
 
 use super::StoreRaft;
@@ -109,7 +108,7 @@ pub enum Message {
 
 const RAFT_MESSAGES: &[&str] = <StoreRaft as sim::ProtocolTypes>::MESSAGES;
 
-const OWN_MESSAGES: [&str; 20] = [
+const OWN_MESSAGES: &[&str] = &[
     "Watch",
     "Unwatch",
     "Events",
@@ -132,19 +131,19 @@ const OWN_MESSAGES: [&str; 20] = [
     "GoAway",
 ];
 
-const MESSAGES_WITHOUT_SERVICES: [&str; RAFT_MESSAGES.len() + OWN_MESSAGES.len()] =
-    concat(RAFT_MESSAGES, &OWN_MESSAGES);
-
 /// The message names, indexed by [`Message::kind`].
-pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
+pub const MESSAGES: &[&str] = concat_slices![RAFT_MESSAGES, OWN_MESSAGES, services::message::MESSAGES];
+
+/// The index of the first of [`OWN_MESSAGES`].
+const FIRST_OWN_KIND: u8 = RAFT_MESSAGES.len() as u8;
+const FIRST_SERVICE_KIND: u8 = FIRST_OWN_KIND + OWN_MESSAGES.len() as u8;
 
 impl Message {
     /// Returns the index of the message's name.
     pub fn kind(&self) -> u8 {
         let offset = match self {
             Message::Raft(message) => return message.kind(),
-            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Service(message) => return FIRST_SERVICE_KIND + message.kind(),
             Message::Watch { .. } => 0,
             Message::Unwatch { .. } => 1,
             Message::Events { .. } => 2,
@@ -166,6 +165,6 @@ impl Message {
             Message::PingAck => 18,
             Message::GoAway => 19,
         };
-        RAFT_MESSAGES.len() as u8 + offset
+        FIRST_OWN_KIND + offset
     }
 }

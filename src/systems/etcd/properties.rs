@@ -1,21 +1,12 @@
 //! The properties: Raft's, and those that the store's clients rely on.
 
 use raft::embedding::leader;
-use raft::properties::{PROPERTY_COUNT, properties};
-use sim::{Expectation, Property, PropertyResult, Span, World};
+use sim::{Property, PropertyResult, Span, World, concat_slices};
 use text::text;
 
 use super::client::watch::WatchKind;
 use super::ghost::Invariant;
 use super::{Etcd, Node};
-
-const fn always(
-    name: &'static str,
-    description: &'static str,
-    check: fn(&World<Etcd>) -> PropertyResult,
-) -> Property<Etcd> {
-    Property { name, description, expectation: Expectation::Always, check }
-}
 
 fn ghost_result(world: &World<Etcd>, invariant: Invariant) -> PropertyResult {
     world.ghost().checks.result(invariant as u8, world.roster())
@@ -57,32 +48,33 @@ fn caches_converge(world: &World<Etcd>) -> PropertyResult {
     result
 }
 
-const OWN_PROPERTIES: [Property<Etcd>; 6] = [
-    Property {
-        name: "caches_come_right",
-        description: "After faults heal, every list-watch cache matches the store",
-        expectation: Expectation::Eventually,
-        check: caches_converge,
-    },
-    always(
+const OWN_PROPERTIES: &[Property<Etcd>] = &[
+    Property::eventually(
+        "caches_come_right",
+        "After faults heal, every list-watch cache matches the store",
+        caches_converge,
+    ),
+    Property::always(
         "watchers_miss_nothing",
         "A watch delivers every event once and in order, or fails with a compaction error",
         |world| ghost_result(world, Invariant::WatchEvents),
     ),
-    always(
+    Property::always(
         "holders_have_their_key",
         "A client acquires a lock only if its key exists and is first in the queue",
         |world| ghost_result(world, Invariant::Holders),
     ),
-    always("accepted_revisions_never_decrease", "The fencing tokens of accepted writes never decrease", |world| {
-        ghost_result(world, Invariant::Fencing)
-    }),
-    always(
+    Property::always(
+        "accepted_revisions_never_decrease",
+        "The fencing tokens of accepted writes never decrease",
+        |world| ghost_result(world, Invariant::Fencing),
+    ),
+    Property::always(
         "healthy_clients_keep_leases",
         "A client that can reach a healthy quorum keeps its lease",
         healthy_clients_keep_leases,
     ),
-    always(
+    Property::always(
         "watches_start_at_creation",
         "A watch delivers every event from its creation on, even if it reconnects before the first",
         |world| ghost_result(world, Invariant::WatchStart),
@@ -90,9 +82,5 @@ const OWN_PROPERTIES: [Property<Etcd>; 6] = [
 ];
 
 /// All properties: Raft's, then etcd's own, then those of the services.
-pub const PROPERTIES: [Property<Etcd>; PROPERTY_COUNT + OWN_PROPERTIES.len() + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = properties();
-    let [n, o, p, q, w, x] = OWN_PROPERTIES;
-    let [r, s, t, u, v] = services::properties::properties();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, w, x, r, s, t, u, v]
-};
+pub const PROPERTIES: &[Property<Etcd>] =
+    concat_slices![raft::properties::properties::<Etcd>(), OWN_PROPERTIES, services::properties::properties::<Etcd>()];

@@ -2,13 +2,12 @@
 
 use raft::Raft;
 use services::Address;
-use sim::concat;
-use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices};
 
 /// `cacheMillis`, the poll interval of a 1.x subscriber.
 const DEFAULT_POLL_INTERVAL: Span = Span::seconds(10);
 
-const OWN_OPTIONS: [OptionSpec; 20] = [
+const OWN_OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("servers", "3", 1, 7, "Number of servers"),
     OptionSpec::number("clients", "3", 0, 8, "Number of clients"),
     OptionSpec::choice(
@@ -85,13 +84,9 @@ const OWN_OPTIONS: [OptionSpec; 20] = [
     OptionSpec::span("request_timeout", "3s", "Client request timeout"),
 ];
 
-const OPTIONS_WITHOUT_SERVICES: [OptionSpec; OWN_OPTIONS.len() + distro::config::OPTIONS.len()] =
-    concat(&OWN_OPTIONS, &distro::config::OPTIONS);
+pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, distro::config::OPTIONS, services::config::OPTIONS];
 
-pub const OPTIONS: [OptionSpec; OPTIONS_WITHOUT_SERVICES.len() + services::config::OPTIONS.len()] =
-    concat(&OPTIONS_WITHOUT_SERVICES, &services::config::OPTIONS);
-
-const OWN_SEEDED_BUGS: [SeededBug; 8] = [
+const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "loads_before_it_serves",
         title: "A server rejects clients until it has loaded a Distro snapshot (an alternative fix for Nacos #15857)",
@@ -142,11 +137,8 @@ const OWN_SEEDED_BUGS: [SeededBug; 8] = [
     },
 ];
 
-const SEEDED_BUGS_WITHOUT_SERVICES: [SeededBug; OWN_SEEDED_BUGS.len() + distro::config::SEEDED_BUGS.len()] =
-    concat(&OWN_SEEDED_BUGS, &distro::config::SEEDED_BUGS);
-
-pub const SEEDED_BUGS: [SeededBug; SEEDED_BUGS_WITHOUT_SERVICES.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&SEEDED_BUGS_WITHOUT_SERVICES, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: &[SeededBug] =
+    concat_slices![OWN_SEEDED_BUGS, distro::config::SEEDED_BUGS, services::config::SEEDED_BUGS];
 
 pub const INSTANCE_UNHEALTHY: &str = "instance unhealthy";
 pub const INSTANCE_REMOVED: &str = "instance removed";
@@ -163,7 +155,7 @@ pub const EMPTY_LIST_IGNORED: &str = "empty list ignored";
 pub const LOCAL_SNAPSHOT_USED: &str = "local snapshot used";
 pub const START_FAILED: &str = "startup failed";
 
-const OWN_MILESTONES: [Milestone; 14] = [
+const OWN_MILESTONES: &[Milestone] = &[
     Milestone {
         name: INSTANCE_UNHEALTHY,
         title: "A server marked an instance unhealthy after missed heartbeats or failed probes",
@@ -186,14 +178,8 @@ const OWN_MILESTONES: [Milestone; 14] = [
     Milestone { name: START_FAILED, title: "A server could not start because MySQL is unreachable" },
 ];
 
-const RAFT_MILESTONES: &[Milestone] = raft::config::MILESTONES;
-const RAFT_AND_OWN_MILESTONES: [Milestone; RAFT_MILESTONES.len() + OWN_MILESTONES.len()] =
-    concat(RAFT_MILESTONES, &OWN_MILESTONES);
-const MILESTONES_WITHOUT_SERVICES: [Milestone; RAFT_AND_OWN_MILESTONES.len() + distro::config::MILESTONES.len()] =
-    concat(&RAFT_AND_OWN_MILESTONES, &distro::config::MILESTONES);
-
-pub const MILESTONES: [Milestone; MILESTONES_WITHOUT_SERVICES.len() + services::config::MILESTONES.len()] =
-    concat(&MILESTONES_WITHOUT_SERVICES, &services::config::MILESTONES);
+pub const MILESTONES: &[Milestone] =
+    concat_slices![raft::config::MILESTONES, OWN_MILESTONES, distro::config::MILESTONES, services::config::MILESTONES];
 
 /// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -247,7 +233,7 @@ impl Config {
             ("request_timeout", "request_timeout"),
             ("snapshot_count", "snapshot_count"),
         ];
-        let mut raft = raft::Config::new(&settings.for_child(Raft::options(), &raft_options));
+        let mut raft = raft::Config::new(&settings.for_child(Raft::OPTIONS, &raft_options));
         raft.use_jraft_rules();
         let clients = settings.number("clients") as u16;
         let servers = raft.server_count();

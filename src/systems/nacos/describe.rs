@@ -1,74 +1,27 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
 mod locks;
+mod messages;
 mod nodes;
 mod registry;
 
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, Fill, Guarantee, LegendLine,
-    MessageView, NodeAction, NodeGroup, NodeView, Requirement, Row, Shape, StoreMode, Table, TimeSeries, TimerPurpose,
-    WaitsFor, deadlines, scenario,
+    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, Fill,
+    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
+    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, Translation, WaitsFor, deadlines,
+    scenarios,
 };
 use machines::key_value;
-use raft::describe::{cluster, has_enough_bandwidth, messages as raft_tags, term};
-use raft::embedding::leader;
-use sim::concat;
-use sim::{NodeId, Settings, Span, World};
+use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
+use sim::{NodeId, Settings, Span, World, concat_slices};
 use text::{Text, text};
 
 use super::client::calls::ApiRequest;
 use super::client::rpc::Task;
-use super::message::{MESSAGES, Reply, Request, Sql};
 use super::node::servers;
 use super::{Message, Nacos, Node, Operation, Outcome, Timer};
-
-const SCENARIOS: &[(&str, &str)] = &[
-    ("opening", scenario!("scenarios/opening.txt")),
-    ("whole_cluster_restarts", scenario!("scenarios/whole_cluster_restarts.txt")),
-    ("own_clients_stay", scenario!("scenarios/own_clients_stay.txt")),
-    ("loads_before_it_serves", scenario!("scenarios/loads_before_it_serves.txt")),
-    ("counts_differ", scenario!("scenarios/counts_differ.txt")),
-    ("compared", scenario!("scenarios/compared.txt")),
-    ("never_compared", scenario!("scenarios/never_compared.txt")),
-    ("ap_and_cp", scenario!("scenarios/ap_and_cp.txt")),
-    ("kind_of_service", scenario!("scenarios/kind_of_service.txt")),
-    ("served_for_fifteen", scenario!("scenarios/served_for_fifteen.txt")),
-    ("instance_dies", scenario!("scenarios/instance_dies.txt")),
-    ("third_cut_off", scenario!("scenarios/third_cut_off.txt")),
-    ("dead_with_its_server", scenario!("scenarios/dead_with_its_server.txt")),
-    ("ghost_instance", scenario!("scenarios/ghost_instance.txt")),
-    ("crushed", scenario!("scenarios/crushed.txt")),
-    ("protected", scenario!("scenarios/protected.txt")),
-    ("two_lists", scenario!("scenarios/two_lists.txt")),
-    ("heartbeats_to_the_dead", scenario!("scenarios/heartbeats_to_the_dead.txt")),
-    ("blinking", scenario!("scenarios/blinking.txt")),
-    ("registered_elsewhere", scenario!("scenarios/registered_elsewhere.txt")),
-    ("own_registration", scenario!("scenarios/own_registration.txt")),
-    ("offline_and_back", scenario!("scenarios/offline_and_back.txt")),
-    ("gone_after_the_restart", scenario!("scenarios/gone_after_the_restart.txt")),
-    ("configuration", scenario!("scenarios/configuration.txt")),
-    ("long_polling", scenario!("scenarios/long_polling.txt")),
-    ("listener_late", scenario!("scenarios/listener_late.txt")),
-    ("configuration_missed", scenario!("scenarios/configuration_missed.txt")),
-    ("lock_in_line", scenario!("scenarios/lock_in_line.txt")),
-    ("anyone_unlocks", scenario!("scenarios/anyone_unlocks.txt")),
-    ("clock_in_the_lock", scenario!("scenarios/clock_in_the_lock.txt")),
-    ("local_cache", scenario!("scenarios/local_cache.txt")),
-    ("redo", scenario!("scenarios/redo.txt")),
-    ("registration_forgotten", scenario!("scenarios/registration_forgotten.txt")),
-    ("subscription_forgotten", scenario!("scenarios/subscription_forgotten.txt")),
-    ("needless_switch", scenario!("scenarios/needless_switch.txt")),
-    ("weights", scenario!("scenarios/weights.txt")),
-    ("database_down", scenario!("scenarios/database_down.txt")),
-    ("orderly_shutdown", scenario!("scenarios/orderly_shutdown.txt")),
-    ("empty_push_protection", scenario!("scenarios/empty_push_protection.txt")),
-    ("known_for_ever", scenario!("scenarios/known_for_ever.txt")),
-    ("retry_storm", scenario!("scenarios/retry_storm.txt")),
-    ("cold_instance", scenario!("scenarios/cold_instance.txt")),
-    ("rolling_restart_loses", scenario!("scenarios/rolling_restart_loses.txt")),
-];
 
 const fn store_profile(data_kind: &'static str, write: &'static str, read: &'static str) -> StoreMode {
     StoreMode {
@@ -86,8 +39,7 @@ const STORES: &[StoreMode] = &[
     store_profile("configurations", "put KEY VALUE", "get KEY"),
 ];
 
-impl Describe for Nacos {
-    const ELECTION_RULE: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
+impl ClusterView for Nacos {
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -102,59 +54,61 @@ impl Describe for Nacos {
         "scaler",
         "mysql",
     ];
-    const FUZZ_STOP: bool = true;
-    const FUZZ_FORGET: bool = true;
-    const TTL_OPTION: &'static str = "lock_ttl";
-    const CHINESE: &'static [&'static str] =
-        &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], distro::describe::CHINESE, services::describe::CHINESE];
-    const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[
-        include_str!("released.txt"),
-        raft::Raft::LEGACY_SPELLINGS[0],
-        distro::describe::LEGACY_SPELLINGS,
-        services::describe::LEGACY_SPELLINGS,
-    ];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
-    const STORES: &'static [StoreMode] = STORES;
-
-    const GLOSSARY: &'static [(&'static str, &'static str)] = &GLOSSARY;
-
-    fn response_text(answer: &Outcome) -> Text {
-        answer.text()
-    }
+    const ELECTION_RULE: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::node_view(world, id)
     }
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        message_view(body)
+        messages::message_view(body)
     }
 
     fn legend() -> Vec<LegendLine> {
-        let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
-        let mut lines = raft_tags::legend();
+        let mut lines = raft_messages::legend();
         lines.push(distro::describe::legend());
-        lines.push(line(Shape::Decision, Fill::Reply { positive: true }, "push, response"));
-        lines.push(line(Shape::Decision, Fill::Reply { positive: false }, "error response"));
+        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "push, response"));
+        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "error response"));
         lines
     }
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        let leader = leader(world)?;
-        cluster::has_reachable_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
-    }
-
-    fn acked_writes(world: &World<Self>) -> AckedWrites {
-        cluster::acked_writes(world)
+        cluster::quorum_leader(world)
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         cluster::node_groups(world)
     }
+}
+
+impl Panels for Nacos {
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
+        cluster::acked_writes(world)
+    }
+
+    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
+        services::describe::time_series(world)
+    }
+
+    fn tables(world: &World<Self>) -> Vec<Table> {
+        registry::table(world).into_iter().chain(services::describe::tables(world)).collect()
+    }
+
+    fn response_text(response: &Outcome) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Nacos {
+    const TTL_OPTION: &'static str = "lock_ttl";
+
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        let waits = world.roster().ids().filter_map(|id| node_wait(id, world.node(id)?));
+        waits.chain(locks::waits(world)).chain(cluster::server_waits(world)).collect()
+    }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world, Self::leader(world).is_some())
+        cluster::requirements(world)
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
@@ -167,11 +121,96 @@ impl Describe for Nacos {
             _ => None,
         })
     }
+}
 
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let own = world.roster().ids().filter_map(|id| node_wait(id, world.node(id)?));
-        own.chain(locks::waits(world)).chain(cluster::server_waits(world)).collect()
+impl Controls for Nacos {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "whole_cluster_restarts",
+        "own_clients_stay",
+        "loads_before_it_serves",
+        "counts_differ",
+        "compared",
+        "never_compared",
+        "ap_and_cp",
+        "kind_of_service",
+        "served_for_fifteen",
+        "instance_dies",
+        "third_cut_off",
+        "dead_with_its_server",
+        "ghost_instance",
+        "crushed",
+        "protected",
+        "two_lists",
+        "heartbeats_to_the_dead",
+        "blinking",
+        "registered_elsewhere",
+        "own_registration",
+        "offline_and_back",
+        "gone_after_the_restart",
+        "configuration",
+        "long_polling",
+        "listener_late",
+        "configuration_missed",
+        "lock_in_line",
+        "anyone_unlocks",
+        "clock_in_the_lock",
+        "local_cache",
+        "redo",
+        "registration_forgotten",
+        "subscription_forgotten",
+        "needless_switch",
+        "weights",
+        "database_down",
+        "orderly_shutdown",
+        "empty_push_protection",
+        "known_for_ever",
+        "retry_storm",
+        "cold_instance",
+        "rolling_restart_loses"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
+    const GLOSSARY: &'static [(&'static str, &'static str)] =
+        concat_slices![OWN_GLOSSARY, distro::describe::GLOSSARY, services::describe::GLOSSARY];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[
+        include_str!("released.txt"),
+        raft::Raft::LEGACY_SPELLINGS[0],
+        distro::describe::LEGACY_SPELLINGS,
+        services::describe::LEGACY_SPELLINGS,
+    ];
+    const STORES: &'static [StoreMode] = STORES;
+
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
+        servers(world).map(|(_, server)| server.fingerprint()).collect()
     }
+
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        let service_actions = services::describe::node_actions(world, id);
+        match world.node(id) {
+            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
+                ("Register", "register orders"),
+                ("Deregister", "deregister orders"),
+                ("Register persistent", "register ledger --persistent"),
+                ("List instances", "lookup orders"),
+                ("Subscribe", "subscribe orders"),
+                ("Publish", "put app.yaml 1"),
+                ("Listen", "listen app.yaml"),
+                ("Lock", "lock printer"),
+                ("Unlock", "unlock printer"),
+            ]),
+            _ => service_actions,
+        }
+    }
+}
+
+impl Translation for Nacos {
+    const CHINESE: &'static [&'static str] =
+        &[include_str!("chinese.txt"), raft::Raft::CHINESE[0], distro::describe::CHINESE, services::describe::CHINESE];
+}
+
+impl FuzzHints for Nacos {
+    const FUZZ_STOP: bool = true;
+    const FUZZ_FORGET: bool = true;
 
     /// Excludes settings under which Nacos itself violates a property. Dead persistent instances stay listed under a
     /// protection threshold, and dead instances of either kind under empty-push protection. Nacos is not linearizable.
@@ -188,18 +227,12 @@ impl Describe for Nacos {
             && expires_in_time
             && has_enough_bandwidth(settings)
     }
+}
 
-    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
-        services::describe::time_series(world)
-    }
+impl ModelCheckHints for Nacos {}
 
-    fn tables(world: &World<Self>) -> Vec<Table> {
-        registry::table(world).into_iter().chain(services::describe::tables(world)).collect()
-    }
-
-    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
-        servers(world).map(|(_, server)| server.fingerprint()).collect()
-    }
+impl HistoryChecking for Nacos {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::KeyValue);
 
     /// Nacos does not guarantee linearizability. `option judged on` checks it anyway, to show where it fails.
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
@@ -211,42 +244,17 @@ impl Describe for Nacos {
         world.config().checks_linearizability.then_some(guarantee)
     }
 
-    fn checker_op(operation: &Operation, answer: Option<&Outcome>) -> Option<CheckerOp> {
-        let value_read = match answer {
+    fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        let value_read = match response {
             Some(Outcome::Value(Some(value))) => Some(key_value::Response::Value(value.clone())),
             _ => None,
         };
         let (function, value) = key_value_operation(&operation.as_key_value()?, value_read.as_ref());
         Some(CheckerOp { function, value })
     }
-
-    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        let service_actions = services::describe::node_actions(world, id);
-        if !service_actions.is_empty() {
-            return service_actions;
-        }
-        let commands: &[(&str, &str)] = match world.node(id) {
-            Some(Node::Client(_)) => &[
-                ("Register", "register orders"),
-                ("Deregister", "deregister orders"),
-                ("Register persistent", "register ledger --persistent"),
-                ("List instances", "lookup orders"),
-                ("Subscribe", "subscribe orders"),
-                ("Publish", "put app.yaml 1"),
-                ("Listen", "listen app.yaml"),
-                ("Lock", "lock printer"),
-                ("Unlock", "unlock printer"),
-            ],
-            _ => &[],
-        };
-        commands
-            .iter()
-            .map(|(label, input)| NodeAction { label, input: (*input).to_owned(), disabled_reason: None })
-            .collect()
-    }
 }
 
-const OWN_GLOSSARY: [(&str, &str); 16] = [
+const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("ephemeral instance", "Registered only while its client is alive; replicated by Distro"),
     ("persistent instance", "Registered until it is explicitly deregistered; replicated by Raft"),
     (
@@ -267,12 +275,6 @@ const OWN_GLOSSARY: [(&str, &str); 16] = [
     ("majority", "More than half of the servers"),
     ("term", "A numbered election period, such as t4, with at most one leader"),
 ];
-
-const GLOSSARY_WITHOUT_SERVICES: [(&str, &str); OWN_GLOSSARY.len() + distro::describe::GLOSSARY.len()] =
-    concat(&OWN_GLOSSARY, &distro::describe::GLOSSARY);
-
-const GLOSSARY: [(&str, &str); GLOSSARY_WITHOUT_SERVICES.len() + services::describe::GLOSSARY.len()] =
-    concat(&GLOSSARY_WITHOUT_SERVICES, &services::describe::GLOSSARY);
 
 /// Returns the script command that corresponds to a request, or `None` for background traffic.
 fn command_text(api: &ApiRequest) -> Option<String> {
@@ -315,64 +317,4 @@ fn node_wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
         Node::Mysql(_) => return None,
     };
     Some(WaitsFor::new(id, text!("a response from MySQL"), [datasource.mysql]))
-}
-
-fn message_view(body: &Message) -> MessageView {
-    let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
-    let name = || MESSAGES[usize::from(body.kind())].to_owned();
-    let (label, shape, fill) = match body {
-        Message::Raft(body) => return raft_tags::message_view(body),
-        Message::Distro(body) => return distro::describe::message_view(body),
-        Message::Service(body) => return services::describe::message_view(body),
-        Message::Request { request, .. } => match request {
-            Request::Register { service, .. } => (format!("Register {service}"), Shape::Proposal, Fill::Request),
-            Request::Deregister { service, .. } => (format!("Deregister {service}"), Shape::Proposal, Fill::Request),
-            Request::Subscribe { service } => (format!("Subscribe {service}"), Shape::Proposal, Fill::Request),
-            Request::Query { service } => (format!("Query {service}"), Shape::Routine, Fill::Request),
-            Request::Read { key } => (format!("Read {key}"), Shape::Proposal, Fill::Request),
-            Request::Publish { key, .. } => (format!("Publish {key}"), Shape::Proposal, Fill::Request),
-            Request::Listen { digests, .. } => (format!("Listen {}", digests.len()), Shape::Routine, Fill::Request),
-        },
-        Message::Response { reply: Reply::Failed(_), .. } | Message::BeatAck { error: Some(_), .. } => {
-            ("Rejected".to_owned(), Shape::Decision, no)
-        }
-        Message::Response { reply: Reply::Instances(info), .. } => {
-            (format!("Instances {}", info.selected().count()), Shape::Decision, yes)
-        }
-        Message::Response { reply: Reply::Modified(keys), .. } if keys.is_empty() => {
-            ("Unchanged".to_owned(), Shape::Routine, yes)
-        }
-        Message::Response { reply: Reply::Modified(keys), .. } => {
-            (format!("Modified {}", keys.join(" ")), Shape::Decision, yes)
-        }
-        Message::Response { .. } => ("OK".to_owned(), Shape::Decision, yes),
-        Message::Push { info, .. } => (format!("Push {}", info.selected().count()), Shape::Decision, yes),
-        Message::ServerCheck
-        | Message::HealthCheck
-        | Message::ClientDetection
-        | Message::Beat(_)
-        | Message::Probe { .. } => (name(), Shape::Routine, Fill::Request),
-        Message::ProbeAck { is_open: false, .. } => (name(), Shape::Routine, no),
-        Message::PushAck { .. }
-        | Message::ServerCheckResponse
-        | Message::HealthCheckResponse
-        | Message::ClientDetectionResponse
-        | Message::BeatAck { .. }
-        | Message::ProbeAck { .. }
-        | Message::DumpAck { .. } => (name(), Shape::Routine, yes),
-        Message::ConfigChanged { key, .. } => (format!("ConfigChanged {key}"), Shape::Decision, yes),
-        Message::Dump { key, .. } => (format!("Dump {key}"), Shape::Proposal, Fill::Request),
-        Message::Sql { sql: Sql::Upsert { key, .. }, .. } => (format!("UPDATE {key}"), Shape::Proposal, Fill::Request),
-        Message::Sql { .. } => ("SELECT".to_owned(), Shape::Proposal, Fill::Request),
-        Message::SqlResult { .. } => (name(), Shape::Decision, yes),
-        Message::LockGranted { token, .. } => (format!("LockGranted #{token}"), Shape::Decision, yes),
-        Message::Renew { token, .. } => (format!("Renew #{token}"), Shape::Routine, Fill::Request),
-        Message::Renewed { token, is_held: true, .. } => (format!("Renewed #{token}"), Shape::Routine, yes),
-        Message::Renewed { token, .. } => (format!("Expired #{token}"), Shape::Decision, no),
-    };
-    let rows = match body {
-        Message::Push { service, info, .. } => vec![Row::new(Text::verbatim(service), info.text())],
-        _ => Vec::new(),
-    };
-    MessageView { label, shape, fill, epoch: None, rows }
 }

@@ -2,7 +2,7 @@
 
 use litemap::LiteMap;
 use machines::key_value::Word;
-use sim::{ProtocolTypes, concat};
+use sim::{ProtocolTypes, concat_slices};
 use text::Inspect;
 
 use super::NacosRaft;
@@ -10,7 +10,7 @@ use super::state_machine::StateMachine;
 
 const RAFT_FILES: &[&str] = <NacosRaft as ProtocolTypes>::FILES;
 pub const CONFIG_FILE: u8 = RAFT_FILES.len() as u8;
-pub const FILES: [&str; RAFT_FILES.len() + 1] = concat(RAFT_FILES, &["config"]);
+pub const FILES: &[&str] = concat_slices![RAFT_FILES, ["config"]];
 
 /// Configurations by dataId.
 pub type Configurations = LiteMap<Word, Word>;

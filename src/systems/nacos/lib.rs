@@ -44,8 +44,8 @@ use distro::Distro;
 use raft::{Call, Raft};
 use services::Services;
 use sim::{
-    BootInfo, Context, Embeds, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
-    ProtocolTypes, Roster, Route, SeededBug, Settings,
+    BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
+    Roster, Route, SeededBug, Settings,
 };
 
 pub use config::Config;
@@ -208,8 +208,8 @@ impl ProtocolTypes for Nacos {
     type Operation = Operation;
     type Response = Outcome;
 
-    const MESSAGES: &'static [&'static str] = &message::MESSAGES;
-    const FILES: &'static [&'static str] = &disk::FILES;
+    const MESSAGES: &'static [&'static str] = message::MESSAGES;
+    const FILES: &'static [&'static str] = disk::FILES;
 
     fn message_kind(message: &Message) -> u8 {
         message.kind()
@@ -262,69 +262,37 @@ impl ProtocolTypes for Nacos {
     }
 }
 
-impl Embeds<NacosRaft> for Nacos {
-    fn wrap_message(child: raft::Message<StateMachine>) -> Message {
-        Message::Raft(child)
-    }
-
-    fn wrap_timer(child: raft::Timer) -> Timer {
-        Timer::Raft(child)
-    }
-
-    fn wrap_record(child: raft::Record<StateMachine>) -> Record {
-        Record::Raft(child)
-    }
-
-    fn wrap_operation(child: Call<StateMachine>) -> Operation {
-        Operation::Raft(child)
-    }
-
-    fn wrap_response(child: state_machine::Response) -> Outcome {
-        Outcome::Raft(child)
+sim::embed! {
+    impl Embeds<NacosRaft> for Nacos {
+        message: Message::Raft,
+        timer: Timer::Raft,
+        record: Record::Raft,
+        operation: Operation::Raft,
+        response: Outcome::Raft,
+        output: Output::Raft,
     }
 }
 
-impl Embeds<NacosDistro> for Nacos {
-    fn wrap_message(child: distro::Message<PublishedInstances>) -> Message {
-        Message::Distro(child)
-    }
-
-    fn wrap_timer(child: distro::Timer) -> Timer {
-        Timer::Distro(child)
-    }
-
-    fn wrap_record(child: distro::Nothing) -> Record {
-        match child {}
-    }
-
-    fn wrap_operation(child: distro::Nothing) -> Operation {
-        match child {}
-    }
-
-    fn wrap_response(child: distro::Nothing) -> Outcome {
-        match child {}
+sim::embed! {
+    impl Embeds<NacosDistro> for Nacos {
+        message: Message::Distro,
+        timer: Timer::Distro,
+        record: never,
+        operation: never,
+        response: never,
+        output: Output::Distro,
     }
 }
 
-impl Embeds<Services> for Nacos {
-    fn wrap_message(child: services::Message) -> Message {
-        Message::Service(child)
-    }
-
-    fn wrap_timer(child: services::Timer) -> Timer {
-        Timer::Service(child)
-    }
-
-    fn wrap_record(child: services::Nothing) -> Record {
-        match child {}
-    }
-
-    fn wrap_operation(child: services::Operation) -> Operation {
-        Operation::Service(child)
-    }
-
-    fn wrap_response(child: services::Response) -> Outcome {
-        Outcome::Service(child)
+sim::embed! {
+    impl Embeds<Services> for Nacos {
+        message: Message::Service,
+        timer: Timer::Service,
+        record: never,
+        operation: Operation::Service,
+        response: Outcome::Service,
+        input: Input::Service,
+        output: Output::Service,
     }
 }
 
@@ -341,21 +309,11 @@ impl Protocol for Nacos {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        &config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        &config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        &properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)
@@ -376,8 +334,8 @@ impl Protocol for Nacos {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
-        Node::boot(setup.role, *setup.config, stable, ctx)
+    fn boot(info: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(info.role, *info.config, stable, ctx)
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
@@ -407,8 +365,6 @@ impl Protocol for Nacos {
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
         input::workload(kind, client, ordinal, bits)
     }
-
-    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

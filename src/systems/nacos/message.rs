@@ -2,7 +2,7 @@
 
 use distro::ClientId;
 use machines::key_value::Word;
-use sim::{NodeId, ProtocolTypes, Route, concat};
+use sim::{NodeId, ProtocolTypes, Route, concat_slices};
 use text::Inspect;
 
 use super::disk::Configurations;
@@ -175,7 +175,7 @@ pub enum Sql {
 
 const RAFT_MESSAGES: &[&str] = <NacosRaft as ProtocolTypes>::MESSAGES;
 const DISTRO_MESSAGES: &[&str] = <NacosDistro as ProtocolTypes>::MESSAGES;
-const OWN_MESSAGES: [&str; 22] = [
+const OWN_MESSAGES: &[&str] = &[
     "Request",
     "Response",
     "Push",
@@ -200,13 +200,12 @@ const OWN_MESSAGES: [&str; 22] = [
     "Renewed",
 ];
 
-const EMBEDDED_MESSAGES: [&str; RAFT_MESSAGES.len() + DISTRO_MESSAGES.len()] = concat(RAFT_MESSAGES, DISTRO_MESSAGES);
-const MESSAGES_WITHOUT_SERVICES: [&str; EMBEDDED_MESSAGES.len() + OWN_MESSAGES.len()] =
-    concat(&EMBEDDED_MESSAGES, &OWN_MESSAGES);
-
 /// The message names, indexed by [`Message::kind`].
-pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
+pub const MESSAGES: &[&str] = concat_slices![RAFT_MESSAGES, DISTRO_MESSAGES, OWN_MESSAGES, services::message::MESSAGES];
+
+/// The index of the first of [`OWN_MESSAGES`].
+const FIRST_OWN_KIND: u8 = (RAFT_MESSAGES.len() + DISTRO_MESSAGES.len()) as u8;
+const FIRST_SERVICE_KIND: u8 = FIRST_OWN_KIND + OWN_MESSAGES.len() as u8;
 
 impl Message {
     /// Returns the index of the message's name.
@@ -214,7 +213,7 @@ impl Message {
         let offset = match self {
             Message::Raft(message) => return message.kind(),
             Message::Distro(message) => return RAFT_MESSAGES.len() as u8 + message.kind(),
-            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Service(message) => return FIRST_SERVICE_KIND + message.kind(),
             Message::Request { .. } => 0,
             Message::Response { .. } => 1,
             Message::Push { .. } => 2,
@@ -238,10 +237,11 @@ impl Message {
             Message::Renew { .. } => 20,
             Message::Renewed { .. } => 21,
         };
-        EMBEDDED_MESSAGES.len() as u8 + offset
+        FIRST_OWN_KIND + offset
     }
 
-    /// Naming, configuration and lock requests share one connection. A server's connection to MySQL uses the same channel.
+    /// Naming, configuration and lock requests share one connection. A server's connection to MySQL uses the same
+    /// channel.
     pub fn route(&self) -> Route {
         match self {
             Message::Raft(message) => message.route(),

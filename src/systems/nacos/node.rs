@@ -14,7 +14,7 @@ use super::naming::PublishedInstances;
 use super::server::datasource::Startup;
 use super::server::{Replica, Server};
 use super::state_machine::StateMachine;
-use super::{Config, Ctx, Ghost, Input, Message, Nacos, Output, Role, Timer};
+use super::{Config, Ctx, Ghost, Nacos, Role};
 
 /// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -112,27 +112,6 @@ impl RaftSystem for Nacos {
         &stable.raft
     }
 
-    fn as_raft_output(output: &Output) -> Option<&raft::Output<StateMachine>> {
-        match output {
-            Output::Raft(output) => Some(output),
-            _ => None,
-        }
-    }
-
-    fn as_raft_message(message: &Message) -> Option<&raft::Message<StateMachine>> {
-        match message {
-            Message::Raft(message) => Some(message),
-            _ => None,
-        }
-    }
-
-    fn as_raft_timer(timer: &Timer) -> Option<&raft::Timer> {
-        match timer {
-            Timer::Raft(timer) => Some(timer),
-            _ => None,
-        }
-    }
-
     fn current_server(node: &Node) -> Option<NodeId> {
         match node {
             Node::Client(client) => Some(client.server),
@@ -158,13 +137,6 @@ impl DistroSystem for Nacos {
     fn distro_ghost(ghost: &Ghost) -> &distro::Ghost {
         &ghost.distro
     }
-
-    fn as_distro_output(output: &Output) -> Option<&distro::Output> {
-        match output {
-            Output::Distro(output) => Some(output),
-            _ => None,
-        }
-    }
 }
 
 impl ServiceSystem for Nacos {
@@ -181,37 +153,5 @@ impl ServiceSystem for Nacos {
 
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
-    }
-
-    fn as_service_message(message: &Message) -> Option<&services::Message> {
-        match message {
-            Message::Service(message) => Some(message),
-            _ => None,
-        }
-    }
-
-    fn as_service_timer(timer: &Timer) -> Option<&services::Timer> {
-        match timer {
-            Timer::Service(timer) => Some(timer),
-            _ => None,
-        }
-    }
-
-    fn as_service_input(input: &Input) -> Option<&services::Input> {
-        match input {
-            Input::Service(input) => Some(input),
-            _ => None,
-        }
-    }
-
-    fn as_service_output(output: &Output) -> Option<&services::Output> {
-        match output {
-            Output::Service(output) => Some(output),
-            _ => None,
-        }
-    }
-
-    fn wrap_service_output(output: services::Output) -> Output {
-        Output::Service(output)
     }
 }

@@ -1,7 +1,7 @@
 //! The properties of Nacos, together with those of Raft, Distro and the services.
 
 use raft::embedding::leader;
-use sim::{Expectation, Property, PropertyResult, World};
+use sim::{Property, PropertyResult, World, concat_slices};
 use text::{Text, text};
 
 use super::client::registrations::Registration;
@@ -97,60 +97,46 @@ fn result(world: &World<Nacos>, invariant: Invariant) -> PropertyResult {
     world.ghost().checks.result(invariant as u8, world.roster())
 }
 
-const OWN_PROPERTIES: [Property<Nacos>; 7] = [
-    Property {
-        name: "registrations_last",
-        description: "After faults heal, every server has the registrations of all live clients",
-        expectation: Expectation::Eventually,
-        check: registrations_are_kept,
-    },
-    Property {
-        name: "every_server_answers",
-        description: "Availability: a running server handles requests about ephemeral instances, even when partitioned",
-        expectation: Expectation::Always,
-        check: |world| result(world, Invariant::Availability),
-    },
-    Property {
-        name: "configurations_come_right",
-        description: "After faults heal, all servers and listeners have the latest configuration",
-        expectation: Expectation::Eventually,
-        check: configurations_converge,
-    },
-    Property {
-        name: "only_the_holder_gives_back",
-        description: "A lock is released only by its holder or by expiry",
-        expectation: Expectation::Always,
-        check: |world| result(world, Invariant::LockOwner),
-    },
-    Property {
-        name: "reachable_clients_keep_instances",
-        description: "A 2.x client that can reach its server keeps its connection, and so its ephemeral instances",
-        expectation: Expectation::Always,
-        check: |world| result(world, Invariant::KeepsInstances),
-    },
-    Property {
-        name: "ephemeral_instances_are_restored",
-        description: "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed",
-        expectation: Expectation::Eventually,
-        check: ephemeral_instances_are_restored,
-    },
-    Property {
-        name: "subscribers_converge",
-        description: "After faults heal, every subscriber has its server's current instance list, with the weights",
-        expectation: Expectation::Eventually,
-        check: subscribers_converge,
-    },
+const OWN_PROPERTIES: &[Property<Nacos>] = &[
+    Property::eventually(
+        "registrations_last",
+        "After faults heal, every server has the registrations of all live clients",
+        registrations_are_kept,
+    ),
+    Property::always(
+        "every_server_answers",
+        "Availability: a running server handles requests about ephemeral instances, even when partitioned",
+        |world| result(world, Invariant::Availability),
+    ),
+    Property::eventually(
+        "configurations_come_right",
+        "After faults heal, all servers and listeners have the latest configuration",
+        configurations_converge,
+    ),
+    Property::always("only_the_holder_gives_back", "A lock is released only by its holder or by expiry", |world| {
+        result(world, Invariant::LockOwner)
+    }),
+    Property::always(
+        "reachable_clients_keep_instances",
+        "A 2.x client that can reach its server keeps its connection, and so its ephemeral instances",
+        |world| result(world, Invariant::KeepsInstances),
+    ),
+    Property::eventually(
+        "ephemeral_instances_are_restored",
+        "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed",
+        ephemeral_instances_are_restored,
+    ),
+    Property::eventually(
+        "subscribers_converge",
+        "After faults heal, every subscriber has its server's current instance list, with the weights",
+        subscribers_converge,
+    ),
 ];
 
 /// All properties: Raft's, Distro's, Nacos's own, then those of the services.
-pub const PROPERTIES: [Property<Nacos>;
-    raft::properties::PROPERTY_COUNT
-        + distro::properties::PROPERTY_COUNT
-        + OWN_PROPERTIES.len()
-        + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = raft::properties::properties();
-    let [n, o, p] = distro::properties::properties();
-    let [q1, q2, q3, q4, q5, q6, q7] = OWN_PROPERTIES;
-    let [u, v, w, x, y] = services::properties::properties();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q1, q2, q3, q4, q5, q6, q7, u, v, w, x, y]
-};
+pub const PROPERTIES: &[Property<Nacos>] = concat_slices![
+    raft::properties::properties::<Nacos>(),
+    distro::properties::properties::<Nacos>(),
+    OWN_PROPERTIES,
+    services::properties::properties::<Nacos>()
+];

@@ -1,12 +1,11 @@
 //! Options, seeded bugs and milestones.
 
-use sim::concat;
-use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span};
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices};
 use zab::Zab;
 
 use super::tree::Rules;
 
-const OWN_OPTIONS: [OptionSpec; 18] = [
+const OWN_OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("servers", "3", 1, 7, "Number of voting servers"),
     OptionSpec::number("observers", "0", 0, 5, "Number of observers (non-voting servers)"),
     OptionSpec::number("spares", "0", 0, 3, "Number of spare servers that reconfig can add"),
@@ -80,10 +79,9 @@ const OWN_OPTIONS: [OptionSpec; 18] = [
     },
 ];
 
-pub const OPTIONS: [OptionSpec; OWN_OPTIONS.len() + services::config::OPTIONS.len()] =
-    concat(&OWN_OPTIONS, &services::config::OPTIONS);
+pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, services::config::OPTIONS];
 
-const OWN_SEEDED_BUGS: [SeededBug; 12] = [
+const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_fencing",
         title: "The resource does not check fencing tokens",
@@ -161,8 +159,7 @@ const OWN_SEEDED_BUGS: [SeededBug; 12] = [
     },
 ];
 
-pub const SEEDED_BUGS: [SeededBug; OWN_SEEDED_BUGS.len() + services::config::SEEDED_BUGS.len()] =
-    concat(&OWN_SEEDED_BUGS, &services::config::SEEDED_BUGS);
+pub const SEEDED_BUGS: &[SeededBug] = concat_slices![OWN_SEEDED_BUGS, services::config::SEEDED_BUGS];
 
 pub const CONNECTED: &str = "connected";
 pub const CONNECTED_READ_ONLY: &str = "connected, read-only";
@@ -177,7 +174,7 @@ pub const LOCK_RELEASED: &str = "lock released";
 pub const WRITE_ACCEPTED: &str = "write accepted";
 pub const WRITE_REJECTED: &str = "write rejected";
 
-const OWN_MILESTONES: [Milestone; 23] = [
+const OWN_MILESTONES: &[Milestone] = &[
     Milestone { name: zab::config::ELECTED, title: "A server won the election; it has no new epoch yet" },
     Milestone { name: zab::config::EPOCH_ACCEPTED, title: "A quorum accepted the new epoch" },
     Milestone { name: zab::config::ESTABLISHED, title: "A quorum synchronized with the leader, which starts serving" },
@@ -212,8 +209,7 @@ const OWN_MILESTONES: [Milestone; 23] = [
     Milestone { name: WRITE_REJECTED, title: "The resource rejected a write with a stale fencing token" },
 ];
 
-pub const MILESTONES: [Milestone; OWN_MILESTONES.len() + services::config::MILESTONES.len()] =
-    concat(&OWN_MILESTONES, &services::config::MILESTONES);
+pub const MILESTONES: &[Milestone] = concat_slices![OWN_MILESTONES, services::config::MILESTONES];
 
 /// The enabled seeded bugs of clients, servers and the resource. [`Rules`] has those of the data tree, and
 /// [`SEEDED_BUGS`] describes all.
@@ -253,7 +249,7 @@ impl Config {
     /// The roster lists servers first, then clients, the resource, and the nodes of the service.
     pub fn new(settings: &Settings) -> Config {
         let zab_settings = settings.for_child(
-            Zab::options(),
+            Zab::OPTIONS,
             &[
                 ("voters", "servers"),
                 ("observers", "observers"),

@@ -46,8 +46,8 @@ use std::fmt;
 use machines::key_value::Word;
 use services::Services;
 use sim::{
-    BootInfo, Context, Embeds, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property,
-    Protocol, ProtocolTypes, Roster, Route, SeededBug, Settings,
+    BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
+    ProtocolTypes, Roster, Route, SeededBug, Settings,
 };
 use text::{Text, text};
 use zab::{Call, Zab, Zxid};
@@ -175,7 +175,7 @@ impl ProtocolTypes for ZooKeeper {
     type Operation = Operation;
     type Response = Outcome;
 
-    const MESSAGES: &'static [&'static str] = &message::MESSAGES;
+    const MESSAGES: &'static [&'static str] = message::MESSAGES;
     const FILES: &'static [&'static str] = <TreeZab as ProtocolTypes>::FILES;
 
     fn message_kind(message: &Message) -> u8 {
@@ -228,47 +228,25 @@ impl ProtocolTypes for ZooKeeper {
     }
 }
 
-impl Embeds<TreeZab> for ZooKeeper {
-    fn wrap_message(child: zab::Message<DataTree>) -> Message {
-        Message::Zab(child)
-    }
-
-    fn wrap_timer(child: zab::Timer) -> Timer {
-        Timer::Zab(child)
-    }
-
-    fn wrap_record(child: zab::Record<DataTree>) -> zab::Record<DataTree> {
-        child
-    }
-
-    fn wrap_operation(child: Call<DataTree>) -> Operation {
-        Operation::Call(child)
-    }
-
-    fn wrap_response(child: Response) -> Outcome {
-        Outcome::Tree(child)
+sim::embed! {
+    impl Embeds<TreeZab> for ZooKeeper {
+        message: Message::Zab,
+        timer: Timer::Zab,
+        record: same,
+        operation: Operation::Call,
+        response: Outcome::Tree,
     }
 }
 
-impl Embeds<Services> for ZooKeeper {
-    fn wrap_message(child: services::Message) -> Message {
-        Message::Service(child)
-    }
-
-    fn wrap_timer(child: services::Timer) -> Timer {
-        Timer::Service(child)
-    }
-
-    fn wrap_record(child: services::Nothing) -> zab::Record<DataTree> {
-        match child {}
-    }
-
-    fn wrap_operation(child: services::Operation) -> Operation {
-        Operation::Service(child)
-    }
-
-    fn wrap_response(child: services::Response) -> Outcome {
-        Outcome::Service(child)
+sim::embed! {
+    impl Embeds<Services> for ZooKeeper {
+        message: Message::Service,
+        timer: Timer::Service,
+        record: never,
+        operation: Operation::Service,
+        response: Outcome::Service,
+        input: Input::Service,
+        output: Output::Service,
     }
 }
 
@@ -290,7 +268,7 @@ fn zab_event(event: Event<ZooKeeper>) -> Option<Event<TreeZab>> {
         Event::Timer(Timer::Zab(timer)) => Event::Timer(timer),
         Event::Durable { file, upto } => Event::Durable { file, upto },
         Event::Connected { peer, channel } => Event::Connected { peer, channel },
-        Event::Disconnected { peer, channel, reason: error } => Event::Disconnected { peer, channel, reason: error },
+        Event::Disconnected { peer, channel, reason } => Event::Disconnected { peer, channel, reason },
         _ => return None,
     })
 }
@@ -308,21 +286,11 @@ impl Protocol for ZooKeeper {
     type Stable = zab::Stable<DataTree>;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        &config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        &config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        &properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         Config::new(settings).zab.validate()
@@ -347,8 +315,8 @@ impl Protocol for ZooKeeper {
         roster
     }
 
-    fn boot(setup: BootInfo<'_, Self>, stable: &zab::Stable<DataTree>, ctx: &mut Context<'_, Self>) -> Node {
-        Node::boot(setup.role, *setup.config, stable, ctx)
+    fn boot(info: BootInfo<'_, Self>, stable: &zab::Stable<DataTree>, ctx: &mut Context<'_, Self>) -> Node {
+        Node::boot(info.role, *info.config, stable, ctx)
     }
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
@@ -378,8 +346,6 @@ impl Protocol for ZooKeeper {
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
         input::workload(kind, client, ordinal, bits)
     }
-
-    const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

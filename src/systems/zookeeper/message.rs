@@ -2,8 +2,7 @@
 
 use machines::key_value::Word;
 use services::Services;
-use sim::concat;
-use sim::{NodeId, ProtocolTypes, Route, Span};
+use sim::{NodeId, ProtocolTypes, Route, Span, concat_slices};
 use zab::{Call, Zxid};
 
 use super::TreeZab;
@@ -77,7 +76,7 @@ pub enum Message {
 
 const ZAB_MESSAGES: &[&str] = <TreeZab as ProtocolTypes>::MESSAGES;
 
-const OWN_MESSAGES: [&str; 15] = [
+const OWN_MESSAGES: &[&str] = &[
     "RESUME",
     "RESUMED",
     "SETWATCHES",
@@ -95,11 +94,12 @@ const OWN_MESSAGES: [&str; 15] = [
     "SESSIONMOVED",
 ];
 
-const MESSAGES_WITHOUT_SERVICES: [&str; ZAB_MESSAGES.len() + OWN_MESSAGES.len()] = concat(ZAB_MESSAGES, &OWN_MESSAGES);
-
 /// The message names, indexed by [`Message::kind`].
-pub const MESSAGES: [&str; MESSAGES_WITHOUT_SERVICES.len() + services::message::MESSAGES.len()] =
-    concat(&MESSAGES_WITHOUT_SERVICES, &services::message::MESSAGES);
+pub const MESSAGES: &[&str] = concat_slices![ZAB_MESSAGES, OWN_MESSAGES, services::message::MESSAGES];
+
+/// The index of the first of [`OWN_MESSAGES`].
+const FIRST_OWN_KIND: u8 = ZAB_MESSAGES.len() as u8;
+const FIRST_SERVICE_KIND: u8 = FIRST_OWN_KIND + OWN_MESSAGES.len() as u8;
 
 impl Message {
     /// Returns the index of the message's name.
@@ -111,7 +111,7 @@ impl Message {
                 3
             }
             Message::Zab(message) => return message.kind(),
-            Message::Service(message) => return MESSAGES_WITHOUT_SERVICES.len() as u8 + message.kind(),
+            Message::Service(message) => return FIRST_SERVICE_KIND + message.kind(),
             Message::Resume { .. } => 0,
             Message::Resumed { .. } => 1,
             Message::SetWatches { .. } => 2,
@@ -127,10 +127,11 @@ impl Message {
             Message::Mode { .. } => 13,
             Message::SessionMoved { .. } => 14,
         };
-        ZAB_MESSAGES.len() as u8 + offset
+        FIRST_OWN_KIND + offset
     }
 
-    /// A client uses one connection for requests and events. Session messages between servers use Zab's quorum connection.
+    /// A client uses one connection for requests and events. Session messages between servers use Zab's quorum
+    /// connection.
     pub fn route(&self) -> Route {
         match self {
             Message::Zab(message) => Route::Stream(message.channel()),

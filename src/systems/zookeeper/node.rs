@@ -7,7 +7,7 @@ use super::client::Client;
 use super::resource::Resource;
 use super::server::{Replica, Server};
 use super::tree::DataTree;
-use super::{Config, Ctx, Ghost, Input, Message, Output, Role, Timer, ZooKeeper};
+use super::{Config, Ctx, Ghost, Role, ZooKeeper};
 
 /// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -74,37 +74,5 @@ impl ServiceSystem for ZooKeeper {
 
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
-    }
-
-    fn as_service_message(message: &Message) -> Option<&services::Message> {
-        match message {
-            Message::Service(message) => Some(message),
-            _ => None,
-        }
-    }
-
-    fn as_service_timer(timer: &Timer) -> Option<&services::Timer> {
-        match timer {
-            Timer::Service(timer) => Some(timer),
-            _ => None,
-        }
-    }
-
-    fn as_service_input(input: &Input) -> Option<&services::Input> {
-        match input {
-            Input::Service(input) => Some(input),
-            _ => None,
-        }
-    }
-
-    fn as_service_output(output: &Output) -> Option<&services::Output> {
-        match output {
-            Output::Service(output) => Some(output),
-            _ => None,
-        }
-    }
-
-    fn wrap_service_output(output: services::Output) -> Output {
-        Output::Service(output)
     }
 }

@@ -1,4 +1,5 @@
-//! A server: Zab replicating the tree, plus the state that is not replicated: connections, watches and session deadlines.
+//! A server: Zab replicating the tree, plus the state that is not replicated: connections, watches and session
+//! deadlines.
 
 mod read_only;
 
@@ -49,7 +50,7 @@ impl Server {
     pub fn boot(config: Config, stable: &zab::Stable<DataTree>, ctx: &mut Ctx<'_>) -> Server {
         let mut replica = None;
         ctx.embed::<Zab<DataTree>>(|ctx| replica = Some(Replica::boot(config.zab, stable, ctx)), |_, _| {});
-        let Some(zab) = replica else { unreachable!("a child that is embedded steps") };
+        let Some(zab) = replica else { unreachable!("`embed` runs its closure") };
         ctx.set_timer(Timer::SessionCheck, config.half_tick());
         Server {
             config,
@@ -183,8 +184,8 @@ impl Server {
         }
     }
 
-    /// Returns the session and client of a write whose session has since moved to another server (`SessionMovedException`). Only
-    /// the leader checks this.
+    /// Returns the session and client of a write whose session has since moved to another server
+    /// (`SessionMovedException`). Only the leader checks this.
     fn moved_session(&mut self, from: NodeId, body: &zab::Message<DataTree>, me: NodeId) -> Option<(u64, NodeId)> {
         let (session, client, server) = match body {
             zab::Message::Request(zab::message::Request { client, write: Write::Op(txn), .. }) => {

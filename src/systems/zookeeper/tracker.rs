@@ -1,5 +1,5 @@
-//! The leader's session deadlines, rounded up to the next tick (`SessionTrackerImpl`, `ExpiryQueue`). A new leader restarts
-//! every timeout.
+//! The leader's session deadlines, rounded up to the next tick (`SessionTrackerImpl`, `ExpiryQueue`). A new leader
+//! restarts every timeout.
 
 use litemap::LiteMap;
 use sim::{NodeId, Span, Time};
@@ -24,8 +24,8 @@ pub fn round_to_next_tick(at: Time, tick: Span) -> Time {
 }
 
 impl SessionTracker {
-    /// Whether `server` owns the session (`SessionTrackerImpl.checkSession`). The first server to use a session becomes its
-    /// owner.
+    /// Whether `server` owns the session (`SessionTrackerImpl.checkSession`). The first server to use a session becomes
+    /// its owner.
     pub fn is_owner(&mut self, session: u64, server: NodeId) -> bool {
         *self.owners.entry(session).or_insert(server) == server
     }

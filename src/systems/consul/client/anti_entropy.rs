@@ -119,7 +119,8 @@ impl Client {
         self.sync_changes(ctx);
     }
 
-    /// Saves the services that the script registered. A service instance registers itself at each start, with a new address.
+    /// Saves the services that the script registered. A service instance registers itself at each start, with a new
+    /// address.
     fn persist_services(&self, ctx: &mut Ctx<'_>) {
         let services = self.local.registered(&self.name).filter(|registration| registration.address == self.name);
         ctx.write(Record::Services(services.cloned().collect()));

@@ -1,7 +1,7 @@
 //! The lock of the `api` library (`api/lock.go`), and the application's writes to the resource.
 //!
-//! Each lock has its own session. The holder has no clock: it learns of a loss only when its blocking query on the key shows
-//! another session, or fails. The application then calls `Unlock`, as `consul lock` does.
+//! Each lock has its own session. The holder has no clock: it learns of a loss only when its blocking query on the key
+//! shows another session, or fails. The application then calls `Unlock`, as `consul lock` does.
 
 use machines::key_value::Word;
 use sim::{Completion, OperationId, Span};
@@ -202,7 +202,8 @@ impl Client {
         self.close_lock(lock.id, Completion::Failed("cancelled"), Some(operation), ctx);
     }
 
-    /// Ends a lock: completes a pending `lock` with `completion`, releases the key if it may be held, and destroys the session.
+    /// Ends a lock: completes a pending `lock` with `completion`, releases the key if it may be held, and destroys the
+    /// session.
     fn close_lock(&mut self, id: u64, completion: Completion<Outcome>, unlock: Option<OperationId>, ctx: &mut Ctx<'_>) {
         let Some(position) = self.locks.iter().position(|lock| lock.id == id) else { return };
         let lock = self.locks.remove(position);

@@ -38,7 +38,8 @@ pub struct Client {
     pub server: NodeId,
     pub pool: ConnPool,
     calls: Vec<Call>,
-    /// The last id of a call, watch or write. Ids start above those of earlier processes, whose responses may still arrive.
+    /// The last id of a call, watch or write. Ids start above those of earlier processes, whose responses may still
+    /// arrive.
     last_id: u64,
     pub local: LocalState,
     pub watches: Vec<Watch>,

@@ -1,4 +1,5 @@
-//! The agent on the node of a service instance, caller or scaler. It registers the instance, or watches the healthy ones.
+//! The agent on the node of a service instance, caller or scaler. It registers the instance, or watches the healthy
+//! ones.
 
 use services::{Address, Application, Role, ServiceHost};
 

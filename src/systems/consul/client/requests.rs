@@ -102,7 +102,7 @@ impl Client {
         let Some(position) = self.calls.iter().position(|call| call.id == id) else { return };
         let Call { rpc, purpose, .. } = self.calls.remove(position);
         let entry = result.as_ref().ok().and_then(|response| response.entry);
-        let result = result.map(|response| response.answer);
+        let result = result.map(|response| response.reply);
         match purpose {
             Purpose::User(operation) => {
                 let is_in_dc1 = rpc.datacenter.unwrap_or(self.config.datacenter(ctx.me())) == Datacenter::Dc1;

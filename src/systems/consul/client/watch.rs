@@ -1,6 +1,7 @@
 //! Watches (`Plan.Run` in `api/watch/plan.go`): a loop of blocking queries, each from the index of the previous result.
 //!
-//! A watch delivers the current result, not every change. After an error it backs off and starts with a non-blocking read.
+//! A watch delivers the current result, not every change. After an error it backs off and starts with a non-blocking
+//! read.
 
 use services::{Address, ServiceHost};
 use sim::Span;

@@ -37,15 +37,11 @@ fn base_view(world: &World<Consul>, id: NodeId) -> NodeView {
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
-            Role::Client => role_view("client"),
-            Role::Resource => role_view("resource"),
+            Role::Client => NodeView::of_role("client"),
+            Role::Resource => NodeView::of_role("resource"),
             Role::Service(role) => services::describe::role_view(role),
         },
     }
-}
-
-fn role_view(role: &'static str) -> NodeView {
-    NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
 /// The names of the members that an agent lists as failed.
@@ -121,6 +117,6 @@ fn resource_view(world: &World<Consul>, resource: &Resource) -> NodeView {
         label: text!("highest token {highest}"),
         resource_log: Some(log),
         rows: vec![Row::new("highest token", highest)],
-        ..role_view("resource")
+        ..NodeView::of_role("resource")
     }
 }

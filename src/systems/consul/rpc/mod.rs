@@ -1,4 +1,5 @@
-//! Consul's RPC layer: the requests that agents send to servers, their errors, and the retry rule that both sides share.
+//! Consul's RPC layer: the requests that agents send to servers, their errors, and the retry rule that both sides
+//! share.
 
 mod pool;
 mod router;
@@ -69,7 +70,8 @@ pub enum Datacenter {
 /// The result of a successful RPC.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Response {
-    pub answer: StoreReply,
+    #[inspect(name = "answer")]
+    pub reply: StoreReply,
     /// The log entry that the result reflects, for writes and consistent reads. Only the ghost uses it.
     pub entry: Option<EntryId>,
 }
@@ -122,8 +124,8 @@ impl RpcError {
 }
 
 impl From<StoreReply> for Response {
-    fn from(answer: StoreReply) -> Response {
-        Response { answer, entry: None }
+    fn from(reply: StoreReply) -> Response {
+        Response { reply, entry: None }
     }
 }
 

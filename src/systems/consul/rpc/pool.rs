@@ -1,7 +1,7 @@
 //! Connections to servers (`pool.ConnPool`). Each is a yamux session that carries all requests to one server.
 //!
-//! Gossip does not affect requests in flight. A request to a silent server ends only when a keep-alive fails, the transport
-//! times out, or `rpc_client_timeout` passes.
+//! Gossip does not affect requests in flight. A request to a silent server ends only when a keep-alive fails, the
+//! transport times out, or `rpc_client_timeout` passes.
 
 use sim::{DisconnectReason, Event, NodeId, Span};
 
@@ -117,7 +117,8 @@ impl ConnPool {
         }
     }
 
-    /// Handles an event of an outgoing connection and adds the attempts that it ends to `finished`. Returns any other event.
+    /// Handles an event of an outgoing connection and adds the attempts that it ends to `finished`. Returns any other
+    /// event.
     pub fn step(
         &mut self,
         event: Event<Consul>,

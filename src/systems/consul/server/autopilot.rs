@@ -52,8 +52,8 @@ impl Server {
         }
     }
 
-    /// Removes peers that Serf does not know and force-leaves failed ones, non-voters first (`pruneDeadServers`). Each group
-    /// loses at most a minority of the known servers, and `min_quorum` of them remain (`adjudicateRemoval`).
+    /// Removes peers that Serf does not know and force-leaves failed ones, non-voters first (`pruneDeadServers`). Each
+    /// group loses at most a minority of the known servers, and `min_quorum` of them remain (`adjudicateRemoval`).
     fn prune_dead_servers(&mut self, ctx: &mut Ctx<'_>) {
         let members = self.raft.members.clone();
         let mut known = members.all_members().into_iter().filter(|id| self.lan.peer(*id).is_listed()).count() as u64;

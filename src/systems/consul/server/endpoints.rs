@@ -49,8 +49,8 @@ impl Server {
             Reply::Done { response: StoreReply { body: ReplyBody::Rejected(reason), .. }, .. } => {
                 RpcError::Rejected(reason)
             }
-            Reply::Done { response: answer, at } => {
-                return self.respond_or_block(id, Response { answer, entry: Some(at) }, ctx);
+            Reply::Done { response: reply, at } => {
+                return self.respond_or_block(id, Response { reply, entry: Some(at) }, ctx);
             }
             Reply::Failed { may_apply: true, .. } | Reply::Failed { error: RequestError::LeadershipLost, .. } => {
                 RpcError::LeadershipLost
@@ -75,7 +75,8 @@ impl Server {
         self.run_query(id, ctx);
     }
 
-    /// Reads a query's result. A consistent query verifies the leadership before every run, so it fails on a deposed leader.
+    /// Reads a query's result. A consistent query verifies the leadership before every run, so it fails on a deposed
+    /// leader.
     fn run_query(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let Some(Rpc { method: Method::Store(request), consistency, .. }) =
             self.call_mut(id).map(|call| call.rpc.clone())
@@ -92,7 +93,7 @@ impl Server {
     fn respond_or_block(&mut self, id: u64, response: Response, ctx: &mut Ctx<'_>) {
         let restores = self.raft.machine.restores;
         let Some(call) = self.call_mut(id) else { return };
-        let is_unchanged = call.rpc.index > 0 && response.answer.index <= call.rpc.index;
+        let is_unchanged = call.rpc.index > 0 && response.reply.index <= call.rpc.index;
         if is_unchanged && call.restores == restores && ctx.monotonic() < call.deadline {
             call.state = CallState::Blocked(response);
         } else {
@@ -100,8 +101,8 @@ impl Server {
         }
     }
 
-    /// Runs the blocking queries again whose results have changed. A key that is still missing is no change, although its
-    /// index is that of the whole KV store (`ErrNotFound`).
+    /// Runs the blocking queries again whose results have changed. A key that is still missing is no change, although
+    /// its index is that of the whole KV store (`ErrNotFound`).
     pub(super) fn wake_queries(&mut self, ctx: &mut Ctx<'_>) {
         let store = &self.raft.machine;
         let woken = self.find_calls(&|call| {
@@ -109,8 +110,8 @@ impl Server {
                 return false;
             };
             let reply = store.read(request);
-            let is_still_missing = reply.body == ReplyBody::Found(None) && reply.body == last.answer.body;
-            call.restores != store.restores || (reply != last.answer && !is_still_missing)
+            let is_still_missing = reply.body == ReplyBody::Found(None) && reply.body == last.reply.body;
+            call.restores != store.restores || (reply != last.reply && !is_still_missing)
         });
         for id in woken {
             self.run_query(id, ctx);

@@ -1,4 +1,5 @@
-//! The leader loop (`agent/consul/leader.go`): reconciles gossip membership with the catalog and the Raft configuration.
+//! The leader loop (`agent/consul/leader.go`): reconciles gossip membership with the catalog and the Raft
+//! configuration.
 
 use litemap::LiteMap;
 use raft::members::{Change, ChangeStep};
@@ -66,7 +67,8 @@ impl Server {
         self.reroute(&CallState::AwaitingBarrier, ctx);
     }
 
-    /// Queues all members that Serf lists. A restarted server may not know all members yet, so unknown ones are left alone.
+    /// Queues all members that Serf lists. A restarted server may not know all members yet, so unknown ones are left
+    /// alone.
     pub(super) fn reconcile_all(&mut self, ctx: &mut Ctx<'_>) {
         let Some(leader) = &mut self.leader else { return };
         ctx.set_timer(Timer::Reconcile, RECONCILE_INTERVAL);

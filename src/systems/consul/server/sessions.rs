@@ -32,8 +32,8 @@ impl LockDelays {
 }
 
 impl Server {
-    /// Starts the timers of sessions that have none, and stops those of destroyed sessions. A new leader has no timers, so
-    /// every session gets its full time again (`initializeSessionTimers`).
+    /// Starts the timers of sessions that have none, and stops those of destroyed sessions. A new leader has no timers,
+    /// so every session gets its full time again (`initializeSessionTimers`).
     pub(super) fn update_session_timers(&mut self, ctx: &mut Ctx<'_>) {
         let Some(leader) = self.leader.as_mut().filter(|leader| leader.is_established) else { return };
         let sessions = &self.raft.machine.sessions;
@@ -72,7 +72,8 @@ impl Server {
         }
     }
 
-    /// Whether a key cannot be acquired because of a lock-delay (`kvsPreApply`), including one that a pending entry may start.
+    /// Whether a key cannot be acquired because of a lock-delay (`kvsPreApply`), including one that a pending entry may
+    /// start.
     pub(super) fn is_lock_delayed(&self, key: &Word, now: Time) -> bool {
         let mut may_be_held = self.raft.machine.keys.get(key).is_some_and(|entry| entry.session.is_some());
         let mut may_be_delayed = self.lock_delays.is_active(key, now);

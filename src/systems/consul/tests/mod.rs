@@ -3,7 +3,6 @@
 mod catalog;
 mod locks;
 mod requests;
-mod seeds;
 mod servers;
 mod registry;
 
@@ -63,9 +62,9 @@ fn run_until(run: &mut Run, condition: impl Fn(&Run) -> bool) -> u64 {
 
 /// The completion of a client's last operation.
 fn last_completion(run: &Run, client: u16) -> Option<&Completion<Outcome>> {
-    let own = || run.trace.history.iter().filter(|(operation, _)| operation.client == NodeId(client));
-    let last = own().map(|(operation, _)| operation.number).max()?;
-    own().find_map(|(operation, event)| match event {
+    let events = || run.trace.history.iter().filter(|(operation, _)| operation.client == NodeId(client));
+    let last = events().map(|(operation, _)| operation.number).max()?;
+    events().find_map(|(operation, event)| match event {
         HistoryEvent::Completed(completion) if operation.number == last => Some(completion),
         _ => None,
     })

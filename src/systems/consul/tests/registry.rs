@@ -13,7 +13,7 @@ fn dead_instance_is_listed_until_gossip_detects_it() {
     assert_eq!(testing::total_outcomes(&run).to_dead_instance, 0, "{run}");
     run.crash(4, CrashKind::PowerLoss);
     run.run_for(Span::seconds(40));
-    let crash = run.world.ghost().services.crashes.first().expect("one died");
+    let crash = run.world.ghost().services.crashes.first().expect("an instance crashed");
     let [registration, servers, lists, balancers] = crash.stage_durations(run.world.now());
     assert!(registration > Span::seconds(4) && registration < Span::seconds(26), "{crash:?}");
     assert!(servers + lists + balancers < Span::seconds(1), "{crash:?}");
@@ -26,11 +26,6 @@ fn draining_loses_no_requests() {
 }
 
 #[test]
-fn properties_hold() {
-    testing::assert_properties_hold::<Consul>(20);
-}
-
-#[test]
-fn seeded_bugs_are_found() {
-    testing::assert_seeded_bugs_are_found::<Consul>(60);
+fn stopping_without_draining_is_detected() {
+    testing::assert_abrupt_stop_is_detected::<Consul>();
 }

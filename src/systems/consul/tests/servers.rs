@@ -9,7 +9,8 @@ fn is_voter(run: &Run, id: u16) -> bool {
     server(run, leader(run).expect("a leader")).raft.members.is_voter(NodeId(id))
 }
 
-/// Measured without pre-vote: a median of 16.1 s, and the dead leader is removed 10.0 s later. Computed with pre-vote: 10.0 s.
+/// Measured without pre-vote: a median of 16.1 s, and the dead leader is removed 10.0 s later. Computed with pre-vote:
+/// 10.0 s.
 #[test]
 fn election_and_cleanup_after_the_leader_is_killed() {
     for (pre_vote, range) in [("off", 13_000..=19_000), ("on", 8_000..=12_000)] {
@@ -71,10 +72,10 @@ fn only_a_leaving_leader_transfers_its_leadership() {
 
 #[test]
 fn invalid_settings_and_start_flags_are_rejected() {
-    let refused = [("raft_multiplier", "0"), ("raft_multiplier", "11"), ("sync_interval", "0s"), ("session_ttl", "9s")];
-    for (name, value) in refused {
-        let spec = Consul::options().iter().find(|spec| spec.name == name).expect(name);
-        assert!(Settings::defaults(Consul::options()).set(spec, value).is_err(), "{name} {value}");
+    let invalid = [("raft_multiplier", "0"), ("raft_multiplier", "11"), ("sync_interval", "0s"), ("session_ttl", "9s")];
+    for (name, value) in invalid {
+        let spec = Consul::OPTIONS.iter().find(|spec| spec.name == name).expect(name);
+        assert!(Settings::defaults(Consul::OPTIONS).set(spec, value).is_err(), "{name} {value}");
     }
     for flags in ["--force-new-cluster", "--peers", "--peers c1"] {
         assert!(Consul::parse_start_flags(flags).is_err(), "{flags}");

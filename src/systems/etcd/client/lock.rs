@@ -1,5 +1,5 @@
-//! `concurrency.Mutex` and `concurrency.Election`. Each contender creates a key under its lease, and the key with the lowest
-//! create revision wins. Every other contender waits for the deletion of the key just ahead of its own.
+//! `concurrency.Mutex` and `concurrency.Election`. Each contender creates a key under its lease, and the key with the
+//! lowest create revision wins. Every other contender waits for the deletion of the key just ahead of its own.
 
 use machines::key_value::Word;
 use raft::Call;
@@ -97,8 +97,8 @@ impl Client {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         let revision = response.revision;
         match (lock.phase, response.body) {
-            (Phase::Enqueuing, ResponseBody::Txn { answers, .. }) => {
-                let mut results = answers.into_iter().filter_map(|response| match response {
+            (Phase::Enqueuing, ResponseBody::Txn { responses, .. }) => {
+                let mut results = responses.into_iter().filter_map(|response| match response {
                     ResponseBody::Range(pairs) => pairs.into_iter().next(),
                     _ => None,
                 });
@@ -168,7 +168,8 @@ impl Client {
         Some(lock)
     }
 
-    /// Ends an attempt with an error. As in `Mutex.Lock`, the key is deleted if waiting failed, but not if creating it did.
+    /// Ends an attempt with an error. As in `Mutex.Lock`, the key is deleted if waiting failed, but not if creating it
+    /// did.
     pub(super) fn fail_lock(&mut self, id: u64, failure: Completion<Outcome>, ctx: &mut Ctx<'_>) {
         if let Some(lock) = self.remove_lock(id, failure, ctx).filter(|lock| lock.phase == Phase::Waiting) {
             self.request(Request::Delete(Keys::exact(&lock.key)), Purpose::Deletion, ctx);

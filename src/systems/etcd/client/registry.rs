@@ -1,5 +1,5 @@
-//! The client of a service node. An instance registers under its session lease, and a caller discovers instances through a
-//! list-watch cache.
+//! The client of a service node. An instance registers under its session lease, and a caller discovers instances
+//! through a list-watch cache.
 
 use machines::key_value::Word;
 use services::{Address, Application, Role, ServiceHost};

@@ -1,7 +1,7 @@
 //! A client's session (`concurrency.Session`): a lease, and the keep-alive loop that renews it (`client/v3/lease.go`).
 //!
-//! The loop keeps one stream to one member. A renewal is due a third of the TTL after the last response, and is sent every
-//! 500 ms until a response arrives. A stream that fails is reopened on the next endpoint.
+//! The loop keeps one stream to one member. A renewal is due a third of the TTL after the last response, and is sent
+//! every 500 ms until a response arrives. A stream that fails is reopened on the next endpoint.
 
 use machines::key_value::Word;
 use sim::{Completion, NodeId, Span, Time};
@@ -219,7 +219,8 @@ impl Client {
         self.reregister_instance(ctx);
     }
 
-    /// On SIGTERM the application revokes its lease (`Session.Close`), which releases its locks and registrations at once.
+    /// On SIGTERM the application revokes its lease (`Session.Close`), which releases its locks and registrations at
+    /// once.
     pub(super) fn close_session_and_exit(&mut self, ctx: &mut Ctx<'_>) {
         match self.orphan_session(ctx) {
             Some(lease) => self.request(Request::Revoke { lease }, Purpose::Close, ctx),

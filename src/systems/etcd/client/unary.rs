@@ -1,7 +1,7 @@
 //! Unary requests: deadlines, and clientv3's retry policy (`retry_interceptor.go`).
 //!
-//! A request that is safe to repeat is retried on the next endpoint after an `Unavailable` error. A write that has been sent
-//! is never repeated by the library, because it may have been applied.
+//! A request that is safe to repeat is retried on the next endpoint after an `Unavailable` error. A write that has been
+//! sent is never repeated by the library, because it may have been applied.
 
 use raft::message::Reply;
 use raft::{Call, Machine, RequestError};
@@ -44,7 +44,8 @@ enum State {
     Backoff,
 }
 
-/// The receiver of a request's result. Requests other than commands, `Enqueue` and `Close` are repeated until they succeed.
+/// The receiver of a request's result. Requests other than commands, `Enqueue` and `Close` are repeated until they
+/// succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Purpose {
     /// A command of the script.
@@ -189,7 +190,8 @@ impl Client {
         match reply {
             Reply::Failed { error, may_apply } => {
                 rpc.may_apply |= may_apply;
-                // A proposal that never found a leader ends with the error of the member's own context (`node.Propose`).
+                // A proposal that never found a leader ends with the error of the member's own context
+                // (`node.Propose`).
                 let was_blocked = error == RequestError::Timeout && !may_apply && rpc.call.is_write();
                 let error = if was_blocked { errors::DEADLINE_EXCEEDED } else { errors::from_raft(error) };
                 self.on_attempt_failed(position, error, was_blocked || errors::is_unavailable(error), ctx);

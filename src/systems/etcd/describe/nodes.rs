@@ -25,15 +25,11 @@ pub fn node_view(world: &World<Etcd>, id: NodeId) -> NodeView {
         Some(Node::Resource(resource)) => resource_view(world, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
-            Role::Client => role_view("client"),
-            Role::Resource => role_view("resource"),
+            Role::Client => NodeView::of_role("client"),
+            Role::Resource => NodeView::of_role("resource"),
             Role::Service(role) => services::describe::role_view(role),
         },
     }
-}
-
-fn role_view(role: &'static str) -> NodeView {
-    NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
 fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {

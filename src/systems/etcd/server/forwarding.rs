@@ -1,6 +1,6 @@
-//! Calls that only the leader can serve and that bypass the Raft log: lease renewals (`LeaseRenew`) and the check before
-//! a promotion (`PromoteMember`). A member waits for a leader, forwards the call, and retries until the request timeout.
-//! A call to a leader that is silent stays there until that timeout, even if another leader is elected.
+//! Calls that only the leader can serve and that bypass the Raft log: lease renewals (`LeaseRenew`) and the check
+//! before a promotion (`PromoteMember`). A member waits for a leader, forwards the call, and retries until the request
+//! timeout. A call to a leader that is silent stays there until that timeout, even if another leader is elected.
 
 use raft::members::ChangeStep;
 use raft::{Call, Change};

@@ -1,4 +1,5 @@
-//! A member's watchers. Each receives the changes to its keys once and in order, as far as this member has applied them.
+//! A member's watchers. Each receives the changes to its keys once and in order, as far as this member has applied
+//! them.
 
 use sim::NodeId;
 

@@ -1,7 +1,7 @@
 //! The replicated MVCC store: every version of every key, under one revision counter.
 //!
-//! Each request that changes keys, including a whole transaction, increments the revision once. Old versions stay until they
-//! are compacted, so that clients can read earlier revisions and watchers can catch up.
+//! Each request that changes keys, including a whole transaction, increments the revision once. Old versions stay until
+//! they are compacted, so that clients can read earlier revisions and watchers can catch up.
 
 mod response;
 mod snapshot;
@@ -203,7 +203,7 @@ impl Store {
             Request::Txn { when, then, otherwise } => match self.select_branch(when, then, otherwise) {
                 Ok((succeeded, requests)) => ResponseBody::Txn {
                     succeeded,
-                    answers: requests.iter().map(|request| self.query(request)).collect(),
+                    responses: requests.iter().map(|request| self.query(request)).collect(),
                 },
                 Err(error) => ResponseBody::Refused(error),
             },
@@ -231,7 +231,7 @@ impl Store {
             Request::Txn { when, then, otherwise } => match self.select_branch(when, then, otherwise) {
                 Ok((succeeded, requests)) => ResponseBody::Txn {
                     succeeded,
-                    answers: requests.iter().map(|request| self.execute(request, txn)).collect(),
+                    responses: requests.iter().map(|request| self.execute(request, txn)).collect(),
                 },
                 Err(error) => ResponseBody::Refused(error),
             },
@@ -284,8 +284,8 @@ impl Store {
         ResponseBody::Done
     }
 
-    /// Discards the history before a revision. The state at that revision stays readable, and a tombstone at exactly that
-    /// revision is kept, because a watch may start there.
+    /// Discards the history before a revision. The state at that revision stays readable, and a tombstone at exactly
+    /// that revision is kept, because a watch may start there.
     fn compact(&mut self, revision: u64, drops_tombstone: bool) -> ResponseBody {
         if revision <= self.compacted {
             return ResponseBody::Refused(StoreError::Compacted);

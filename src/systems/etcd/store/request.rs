@@ -120,8 +120,8 @@ pub enum Request {
     Save,
     /// Restores the saved snapshot.
     Restore {
-        /// Moves the revision far above any that clients have seen, and marks the history as compacted (`--bump-revision`,
-        /// `--mark-compacted`).
+        /// Moves the revision far above any that clients have seen, and marks the history as compacted
+        /// (`--bump-revision`, `--mark-compacted`).
         bumps_revision: bool,
     },
 }

@@ -81,7 +81,8 @@ pub enum ResponseBody {
     Deleted(u64),
     Txn {
         succeeded: bool,
-        answers: Vec<ResponseBody>,
+        #[inspect(name = "answers")]
+        responses: Vec<ResponseBody>,
     },
     /// The lease, and the TTL in seconds that was granted.
     Granted {
@@ -137,7 +138,7 @@ impl ResponseBody {
                     });
                 format!("[{}]", fields.collect::<Vec<_>>().join(", "))
             }
-            ResponseBody::Txn { succeeded, answers: responses } => {
+            ResponseBody::Txn { succeeded, responses } => {
                 let responses: Vec<String> = responses.iter().map(ResponseBody::to_record_line).collect();
                 format!("{}: {}", if *succeeded { "then" } else { "else" }, responses.join("; "))
             }
@@ -158,12 +159,12 @@ impl ResponseBody {
             ResponseBody::Range(pairs) if pairs.len() == 1 => Text::data(&pairs[0].value),
             ResponseBody::Range(pairs) => Text::list(pairs.iter().map(|pair| format!("{} {}", pair.key, pair.value))),
             ResponseBody::Deleted(count) => text!("deleted {count}"),
-            ResponseBody::Txn { succeeded, answers } => {
-                match (succeeded, Text::list(answers.iter().map(ResponseBody::text))) {
-                    (true, _) if answers.is_empty() => text!("then"),
-                    (false, _) if answers.is_empty() => text!("else"),
-                    (true, answers) => text!("then: {answers}"),
-                    (false, answers) => text!("else: {answers}"),
+            ResponseBody::Txn { succeeded, responses } => {
+                match (succeeded, Text::list(responses.iter().map(ResponseBody::text))) {
+                    (true, _) if responses.is_empty() => text!("then"),
+                    (false, _) if responses.is_empty() => text!("else"),
+                    (true, responses) => text!("then: {answers}", answers = responses),
+                    (false, responses) => text!("else: {answers}", answers = responses),
                 }
             }
             ResponseBody::Granted { lease, ttl } => text!("lease {lease} for {ttl} s"),

@@ -4,7 +4,6 @@ mod leases;
 mod members;
 mod recorded;
 mod requests;
-mod seeds;
 mod registry;
 mod watches;
 

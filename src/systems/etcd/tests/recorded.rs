@@ -1,4 +1,5 @@
-//! Replays requests that were recorded against a real server. `cargo run --bin record_etcd`, in `baselines`, records them again.
+//! Replays requests that were recorded against a real server. `cargo run --bin record_etcd`, in `baselines`, records
+//! them again.
 
 use machines::Machine;
 use sim::{Protocol, Settings};
@@ -25,9 +26,9 @@ fn watch_events(store: &Store, text: &str) -> String {
 #[test]
 fn responses_match_a_real_server() {
     let mut store = Store::default();
-    let min_ttl = Config::new(&Settings::defaults(Etcd::options())).min_lease_ttl();
+    let min_ttl = Config::new(&Settings::defaults(Etcd::OPTIONS)).min_lease_ttl();
     for line in RECORDED.lines().filter(|line| !line.starts_with('#')) {
-        let (request, response) = line.split_once(" -> ").expect("a request and its answer");
+        let (request, response) = line.split_once(" -> ").expect("a request and its response");
         let actual = if request.starts_with("watch") {
             watch_events(&store, request)
         } else {

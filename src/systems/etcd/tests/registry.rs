@@ -15,11 +15,6 @@ fn draining_loses_no_requests() {
 }
 
 #[test]
-fn properties_hold_under_faults() {
-    testing::assert_properties_hold::<Etcd>(20);
-}
-
-#[test]
-fn seeded_bugs_are_found() {
-    testing::assert_seeded_bugs_are_found::<Etcd>(20);
+fn stopping_without_draining_is_detected() {
+    testing::assert_abrupt_stop_is_detected::<Etcd>();
 }

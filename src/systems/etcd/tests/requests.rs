@@ -123,10 +123,8 @@ fn invalid_arguments_are_refused() {
 #[test]
 fn an_election_timeout_under_five_heartbeats_or_over_fifty_seconds_is_refused() {
     for (value, is_valid) in [("499ms", false), ("500ms", true), ("50s", true), ("51s", false)] {
-        let mut settings = Settings::defaults(Etcd::options());
-        let spec = Etcd::options().iter().find(|spec| spec.name == "election_timeout").expect("an option");
-        settings.set(spec, value).expect("in range");
-        assert_eq!(Etcd::validate(&settings).is_ok(), is_valid, "{value}");
+        let settings = Settings::with_options::<Etcd>(&[("election_timeout", value)]);
+        assert_eq!(settings.and_then(|settings| Etcd::validate(&settings)).is_ok(), is_valid, "{value}");
     }
 }
 

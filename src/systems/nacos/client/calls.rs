@@ -1,7 +1,7 @@
 //! The request path: timeouts, retries and the choice of server.
 //!
-//! A 2.x call makes up to four attempts within its timeout, all on the current connection (`RpcClient.request`). A 1.x call
-//! tries each server once (`NamingProxy.reqApi`).
+//! A 2.x call makes up to four attempts within its timeout, all on the current connection (`RpcClient.request`). A 1.x
+//! call tries each server once (`NamingProxy.reqApi`).
 
 use distro::ClientId;
 use machines::key_value::Word;

@@ -167,7 +167,8 @@ impl Client {
         }
     }
 
-    /// The checks that precede a request: `ParamUtils.checkKeyParam`, `NamingUtils.checkInstanceIsLegal` and the console's.
+    /// The checks that precede a request: `ParamUtils.checkKeyParam`, `NamingUtils.checkInstanceIsLegal` and the
+    /// console's.
     fn check_arguments(&self, input: &Input) -> Result<(), &'static str> {
         match input {
             Input::Publish { key, .. } | Input::Read(key) | Input::Listen(key) if !is_valid_data_id(key) => {

@@ -1,8 +1,8 @@
-//! Registering instances, and keeping them registered: by redo in 2.x (`NamingGrpcRedoService`) and by heartbeats in 1.x
-//! (`BeatReactor`).
+//! Registering instances, and keeping them registered: by redo in 2.x (`NamingGrpcRedoService`) and by heartbeats in
+//! 1.x (`BeatReactor`).
 //!
-//! Both record an ephemeral instance before they send it, so a registration that fails still takes effect later. The SDK
-//! does not redo persistent registrations; a service instance retries its own.
+//! Both record an ephemeral instance before they send it, so a registration that fails still takes effect later. The
+//! SDK does not redo persistent registrations; a service instance retries its own.
 
 use machines::key_value::Word;
 use sim::{OperationId, Span};

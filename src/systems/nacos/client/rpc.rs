@@ -1,7 +1,7 @@
 //! The connection of a 2.x client (`RpcClient`): startup, health checks and reconnection.
 //!
-//! A connection that breaks is replaced at once. One that is idle, or on which a request has failed, is replaced only after
-//! four health checks have timed out. It stays open until its replacement is ready.
+//! A connection that breaks is replaced at once. One that is idle, or on which a request has failed, is replaced only
+//! after four health checks have timed out. It stays open until its replacement is ready.
 
 use raft::message::CLIENT_CHANNEL;
 use sim::{DisconnectReason, NodeId, Span, Time};

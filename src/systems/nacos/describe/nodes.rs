@@ -17,18 +17,16 @@ pub fn node_view(world: &World<Nacos>, id: NodeId) -> NodeView {
         Some(Node::Server(server)) => nacos_server_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Starting(_)) => NodeView { label: "starting".into(), ..disk_view(world, id) },
-        Some(Node::Mysql(mysql)) => NodeView { rows: configuration_rows(&mysql.rows).collect(), ..role_view("mysql") },
+        Some(Node::Mysql(mysql)) => {
+            NodeView { rows: configuration_rows(&mysql.rows).collect(), ..NodeView::of_role("mysql") }
+        }
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
-            Role::Mysql => role_view("mysql"),
-            Role::Client => role_view("client"),
+            Role::Mysql => NodeView::of_role("mysql"),
+            Role::Client => NodeView::of_role("client"),
             Role::Service(role) => services::describe::role_view(role),
         },
     }
-}
-
-fn role_view(role: &'static str) -> NodeView {
-    NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
 }
 
 fn configuration_rows(configurations: &Configurations) -> impl Iterator<Item = Row> {
@@ -85,5 +83,5 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
     } else {
         "holder"
     };
-    NodeView { role: role.to_owned(), beliefs, rows, ..role_view("client") }
+    NodeView { role: role.to_owned(), beliefs, rows, ..NodeView::of_role("client") }
 }

@@ -218,8 +218,8 @@ impl Server {
         }
     }
 
-    /// Orderly shutdown. The client connections close first (`BaseGrpcServer.shutdownServer`), and Distro replicates the
-    /// removal of their instances while the rest shuts down. A Raft leader wakes a successor (`NodeImpl.shutdown`).
+    /// Orderly shutdown. The client connections close first (`BaseGrpcServer.shutdownServer`), and Distro replicates
+    /// the removal of their instances while the rest shuts down. A Raft leader wakes a successor (`NodeImpl.shutdown`).
     fn stop(&mut self, ctx: &mut Ctx<'_>) {
         self.is_stopping = true;
         ctx.note("{0} starts shutting down and closes its client connections", [ctx.me().into()]);

@@ -193,7 +193,7 @@ mod tests {
         locks
             .encode()
             .lines()
-            .for_each(|line| copy.decode_line(&line.split(' ').collect::<Vec<_>>()).expect("it reads"));
+            .for_each(|line| copy.decode_line(&line.split(' ').collect::<Vec<_>>()).expect("a valid line"));
         assert_eq!(copy, locks);
         let mut unlock = |client, request| locks.unlock(&printer, NodeId(client), request, true, &mut events);
         assert_eq!(

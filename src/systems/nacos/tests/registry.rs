@@ -13,7 +13,7 @@ fn removal_delays(options: &[(&str, &str)]) -> [Span; 4] {
     run.crash(4, CrashKind::PowerLoss);
     run.run_for(Span::seconds(40));
     run.assert_invariants();
-    run.world.ghost().services.crashes.first().expect("one died").stage_durations(run.world.now())
+    run.world.ghost().services.crashes.first().expect("an instance crashed").stage_durations(run.world.now())
 }
 
 fn assert_seconds_between(span: Span, from: u64, to: u64) {
@@ -57,13 +57,6 @@ fn draining_loses_no_requests() {
 }
 
 #[test]
-fn properties_hold_under_faults() {
-    for sdk in ["2.x", "1.x"] {
-        testing::assert_properties_hold_with::<Nacos>(20, &[("sdk", sdk), ("client_expiry", "30s")]);
-    }
-}
-
-#[test]
-fn seeded_bugs_are_found() {
-    testing::assert_seeded_bugs_are_found::<Nacos>(20);
+fn stopping_without_draining_is_detected() {
+    testing::assert_abrupt_stop_is_detected::<Nacos>();
 }

@@ -70,12 +70,12 @@ fn a_push_is_retried_until_it_is_acknowledged() {
         run.run_for(Span::seconds(1));
         run.fault(Fault::Pause { node: NodeId(C2) });
         call(&mut run, C1, "register orders");
-        run_until(&mut run, |run| run.count(config::CHANGE_PUSHED) == 1);
-        assert_between(run_until(&mut run, |run| run.count(config::PUSH_RETRIED) == 1), 5_950, 6_050);
+        run_until(&mut run, |run| run.milestone_count(config::CHANGE_PUSHED) == 1);
+        assert_between(run_until(&mut run, |run| run.milestone_count(config::PUSH_RETRIED) == 1), 5_950, 6_050);
         run.fault(Fault::Resume { node: NodeId(C2) });
         run.run_for(Span::seconds(20));
         assert_eq!(
-            (run.count(config::PUSH_RETRIED), run.check_property("subscribers_converge")),
+            (run.milestone_count(config::PUSH_RETRIED), run.check_property("subscribers_converge")),
             (1, PropertyResult::Holds)
         );
     }

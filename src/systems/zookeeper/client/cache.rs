@@ -1,4 +1,5 @@
-//! A cache of a znode's data or children. It reads with a watch and reads again on each event, so it can skip intermediate values.
+//! A cache of a znode's data or children. It reads with a watch and reads again on each event, so it can skip
+//! intermediate values.
 
 use machines::key_value::Word;
 

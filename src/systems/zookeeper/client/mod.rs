@@ -1,5 +1,5 @@
-//! The client, in two layers. `connection`, `session`, `queue` and `watches` model ZooKeeper's Java client (`ClientCnxn`), which
-//! never retries a request. `recipe`, `retry`, `cache` and `registry` model Curator on top of it.
+//! The client, in two layers. `connection`, `session`, `queue` and `watches` model ZooKeeper's Java client
+//! (`ClientCnxn`), which never retries a request. `recipe`, `retry`, `cache` and `registry` model Curator on top of it.
 
 pub mod cache;
 pub mod connection;

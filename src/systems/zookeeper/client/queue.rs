@@ -130,7 +130,8 @@ impl Client {
         self.last_zxid_seen = self.last_zxid_seen.max(zxid);
     }
 
-    /// Fails the requests of the current handle (`ClientCnxn.conLossPacket`). Only a write that was sent is indeterminate.
+    /// Fails the requests of the current handle (`ClientCnxn.conLossPacket`). Only a write that was sent is
+    /// indeterminate.
     pub(super) fn fail_requests(&mut self, error: &'static str, keep_unsent: bool, ctx: &mut Ctx<'_>) {
         let next_handle_packets = self.queue.split_off(self.current_handle_len());
         for packet in std::mem::take(&mut self.queue) {

@@ -318,7 +318,8 @@ impl Client {
         }
     }
 
-    /// Wakes the recipes that watch `path`. One with a pending request is skipped, because its reply will reflect the change.
+    /// Wakes the recipes that watch `path`. One with a pending request is skipped, because its reply will reflect the
+    /// change.
     pub(super) fn wake_recipes(&mut self, path: &Word, ctx: &mut Ctx<'_>) {
         for id in
             self.idle_recipes(|recipe_mut| matches!(&recipe_mut.phase, Phase::Waiting(watched) if watched == path))
@@ -364,7 +365,8 @@ impl Client {
         let request = match (&recipe_mut.znode, create) {
             (Some((path, _)), _) => delete_request(path.clone()),
             (None, _) if recipe_mut.kind == RecipeKind::Group => delete_request(recipe_mut.child_path(&member)),
-            // An earlier create may still be in flight. A second one is ordered after it; then both are listed and deleted.
+            // An earlier create may still be in flight. A second one is ordered after it; then both are listed and
+            // deleted.
             (None, Some(create)) if is_protected => create,
             _ => return self.finish_recipe(id, Completion::Ok(Outcome::Ok), ctx),
         };

@@ -1,7 +1,8 @@
 //! Curator's handling of a lost connection and a lost session.
 //!
 //! A blocking call first waits for a connection, then retries by `ExponentialBackoffRetry(1000, 3)`, and finally fails
-//! (`RetryLoop.callWithRetry`). A leader latch and a guaranteed delete run in the background and resume on every reconnect.
+//! (`RetryLoop.callWithRetry`). A leader latch and a guaranteed delete run in the background and resume on every
+//! reconnect.
 //!
 //! Nothing here queues a request directly after a failure: it sets `Timer::Recipe` or waits for the next connection.
 

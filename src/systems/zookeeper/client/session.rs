@@ -148,8 +148,8 @@ impl Client {
         self.queue.iter().any(Packet::is_close)
     }
 
-    /// Queues `closeSession` (`ClientCnxn.close`). If that request fails, the handle is closed anyway, and the session remains on
-    /// the servers until it times out.
+    /// Queues `closeSession` (`ClientCnxn.close`). If that request fails, the handle is closed anyway, and the session
+    /// remains on the servers until it times out.
     pub(super) fn close_session(&mut self, ctx: &mut Ctx<'_>) {
         self.cancel_recipes("session closed", ctx);
         self.caches.clear();

@@ -1,9 +1,9 @@
 //! Checks ZooKeeper's delivery guarantee for watches.
 //!
-//! A server sends a watch event before any reply that reflects the change. So once a client has a reply or a ping reply at some
-//! zxid, every watch must have fired for the changes up to that zxid. There are two documented exceptions, both for changes made
-//! while the client was disconnected: persistent watches miss them, and a watch for a znode's creation misses it if the znode was
-//! deleted again.
+//! A server sends a watch event before any reply that reflects the change. So once a client has a reply or a ping reply
+//! at some zxid, every watch must have fired for the changes up to that zxid. There are two documented exceptions, both
+//! for changes made while the client was disconnected: persistent watches miss them, and a watch for a znode's creation
+//! misses it if the znode was deleted again.
 
 use machines::key_value::Word;
 use sim::{ChunkedLog, NodeId};
@@ -16,7 +16,8 @@ struct Watch {
     client: NodeId,
     path: Word,
     mode: WatchMode,
-    /// Changes up to this zxid are checked or exempt. None from a disconnection until the next reply, for the two exceptions.
+    /// Changes up to this zxid are checked or exempt. None from a disconnection until the next reply, for the two
+    /// exceptions.
     checked_upto: Option<u64>,
 }
 
@@ -68,7 +69,8 @@ impl WatchChecker {
         self.watches.retain(|watch| watch.client != client || path.is_some_and(|path| watch.path != *path));
     }
 
-    /// Checks a client's watches after a reply at `zxid`. Returns None if it has none, and otherwise the first missed change.
+    /// Checks a client's watches after a reply at `zxid`. Returns None if it has none, and otherwise the first missed
+    /// change.
     pub fn check(&mut self, client: NodeId, zxid: u64) -> Option<Result<(), Change>> {
         let WatchChecker { changes, watches, events } = self;
         let mut result = None;

@@ -2,7 +2,7 @@
 
 mod timing;
 
-use sim::{Expectation, NodeId, NodeKind, Property, PropertyResult, World};
+use sim::{NodeId, NodeKind, Property, PropertyResult, World, concat_slices};
 use text::{Text, text};
 
 use super::client::Client;
@@ -12,24 +12,24 @@ use super::server::Server;
 use super::tree::parent;
 use super::{Node, ZooKeeper};
 
-const fn always(
-    name: &'static str,
-    description: &'static str,
-    check: fn(&World<ZooKeeper>) -> PropertyResult,
-) -> Property<ZooKeeper> {
-    Property { name, description, expectation: Expectation::Always, check }
-}
-
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
     ($name:literal, $check:expr, $says:literal) => {
-        always($name, $says, |world| world.ghost().checks.result($check as u8, world.roster()))
+        Property::always($name, $says, |world| world.ghost().checks.result($check as u8, world.roster()))
     };
 }
 
-const OWN_PROPERTIES: [Property<ZooKeeper>; 13] = [
-    always("ephemerals_have_a_session", "Every ephemeral znode belongs to a live session", ephemerals_have_a_session),
-    always("every_session_is_timed", "The leader tracks the timeout of every session", leader_tracks_every_session),
+const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
+    Property::always(
+        "ephemerals_have_a_session",
+        "Every ephemeral znode belongs to a live session",
+        ephemerals_have_a_session,
+    ),
+    Property::always(
+        "every_session_is_timed",
+        "The leader tracks the timeout of every session",
+        leader_tracks_every_session,
+    ),
     ghost_checked!(
         "no_news_before_its_event",
         Invariant::WatchOrder,
@@ -50,7 +50,7 @@ const OWN_PROPERTIES: [Property<ZooKeeper>; 13] = [
         Invariant::MonotonicReads,
         "Monotonic reads: within a session a client never sees an older state, even after switching servers"
     ),
-    always(
+    Property::always(
         "nobody_waits_for_itself",
         "No client waits for a lock behind a znode of its own session",
         no_client_waits_for_itself,
@@ -60,13 +60,12 @@ const OWN_PROPERTIES: [Property<ZooKeeper>; 13] = [
         Invariant::Fencing,
         "Fencing: the tokens (zxids) of the writes that the resource accepts never decrease"
     ),
-    Property {
-        name: "sessions_of_the_dead_end",
-        description: "Once faults have healed, every session without a client expires",
-        expectation: Expectation::Eventually,
-        check: orphaned_sessions_expire,
-    },
-    always(
+    Property::eventually(
+        "sessions_of_the_dead_end",
+        "Once faults have healed, every session without a client expires",
+        orphaned_sessions_expire,
+    ),
+    Property::always(
         "healthy_clients_keep_their_session",
         "A client that can reach a healthy quorum, and has had time to reconnect, keeps its session",
         timing::healthy_clients_keep_their_session,
@@ -77,7 +76,7 @@ const OWN_PROPERTIES: [Property<ZooKeeper>; 13] = [
         "A one-time watch fires for the next change, even across a reconnect; a persistent watch fires for every \
          change while connected"
     ),
-    always(
+    Property::always(
         "disconnected_requests_fail",
         "A request made while disconnected is sent, or fails with ConnectionLoss, by the end of the next connection attempt",
         timing::disconnected_requests_fail,
@@ -90,11 +89,8 @@ const OWN_PROPERTIES: [Property<ZooKeeper>; 13] = [
 ];
 
 /// All properties: ZooKeeper's own, then those of the services.
-pub const PROPERTIES: [Property<ZooKeeper>; OWN_PROPERTIES.len() + services::properties::PROPERTY_COUNT] = {
-    let [a, b, c, d, e, f, g, h, i, j, k, l, m] = OWN_PROPERTIES;
-    let [n, o, p, q, r] = services::properties::properties();
-    [a, b, c, d, e, f, g, h, i, j, k, l, m, n, o, p, q, r]
-};
+pub const PROPERTIES: &[Property<ZooKeeper>] =
+    concat_slices![OWN_PROPERTIES, services::properties::properties::<ZooKeeper>()];
 
 /// Returns the running clients, including those of instances and callers.
 pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Client)> {

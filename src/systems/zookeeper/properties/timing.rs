@@ -33,7 +33,8 @@ pub fn healthy_clients_keep_their_session(world: &World<ZooKeeper>) -> PropertyR
     }
 }
 
-/// Whether a healthy quorum has been reachable for at least as long as `client` needs in the worst case to connect to it.
+/// Whether a healthy quorum has been reachable for at least as long as `client` needs in the worst case to connect to
+/// it.
 fn could_renew(world: &World<ZooKeeper>, client: NodeId) -> bool {
     let (config, network_config, ghost) = (world.config(), world.network_config(), world.ghost());
     let Some((leader_id, leader)) = leader(world) else { return false };

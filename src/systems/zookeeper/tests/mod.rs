@@ -5,10 +5,8 @@ mod client;
 mod read_only;
 mod recipes;
 mod recorded;
-mod seeds;
 mod registry;
 
-use sim::testing::HistoryEvent;
 use sim::{Completion, NodeId, Span};
 
 use super::client::Client;
@@ -28,13 +26,6 @@ fn client(run: &Run, id: u16) -> &Client {
     client
 }
 
-/// The results of a client's operations so far.
-fn completions(run: &Run, id: u16) -> Vec<Completion<Outcome>> {
-    let own = run.trace.history.iter().filter(|(operation, _)| operation.client == NodeId(id));
-    own.filter_map(|(_, entry)| if let HistoryEvent::Completed(result) = entry { Some(result.clone()) } else { None })
-        .collect()
-}
-
 /// Runs until `is_done`, and returns the elapsed milliseconds.
 #[track_caller]
 fn run_until(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
@@ -50,10 +41,10 @@ fn run_until(run: &mut Run, is_done: impl Fn(&Run) -> bool) -> u64 {
 /// Runs one command to its end, and returns its result and the elapsed milliseconds.
 #[track_caller]
 fn call(run: &mut Run, id: u16, command: &str) -> (Completion<Outcome>, u64) {
-    let index = completions(run, id).len();
+    let index = run.completions_at(id).len();
     run.input(id, command);
-    let elapsed = run_until(run, |run| completions(run, id).len() > index);
-    (completions(run, id).swap_remove(index), elapsed)
+    let elapsed = run_until(run, |run| run.completions_at(id).len() > index);
+    (run.completions_at(id).swap_remove(index), elapsed)
 }
 
 /// The number of children that the leader has under `path`.

@@ -1,5 +1,5 @@
-//! Replays requests recorded from a real server, and compares replies and events. To record them again, run `cargo run --bin
-//! record_zookeeper` in `baselines`.
+//! Replays requests recorded from a real server, and compares replies and events. To record them again, run
+//! `cargo run --bin record_zookeeper` in `baselines`.
 
 use machines::Machine;
 
@@ -39,6 +39,6 @@ fn replies_and_events_match_a_real_server() {
             events.push(format!("{name} {}", change.path));
         }
     }
-    assert!(events.is_empty(), "more was told: {events:?}");
+    assert!(events.is_empty(), "unexpected events: {events:?}");
     assert!(compared >= 600);
 }

@@ -1,9 +1,10 @@
 //! The data tree, sessions and watches.
 
 use machines::Machine;
-use sim::{CrashKind, Fault, NodeId, Span};
+use sim::{Completion, CrashKind, Fault, NodeId, Span};
 
 use super::Run;
+use crate::config::{LOCK_ACQUIRED, WATCH_FIRED};
 use crate::tree::{DataTree, Request, Txn};
 
 fn tree(lines: &[&str]) -> (DataTree, Vec<String>) {
@@ -16,13 +17,14 @@ fn tree(lines: &[&str]) -> (DataTree, Vec<String>) {
     (tree, responses)
 }
 
-/// `DataTree.createNode`, as measured on 3.8.0: sequence numbers are not reused, and cversion counts creations and deletions.
+/// `DataTree.createNode`, as measured on 3.8.0: sequence numbers are not reused, and cversion counts creations and
+/// deletions.
 #[test]
 fn sequence_numbers_are_not_reused() {
     let lines = ["create /a", "create -s /a/n", "create -s /a/n", "delete /a/n0000000000", "create -s /a/n", "stat /a"];
     let (tree, responses) = tree(&lines);
     assert_eq!(responses[1..5], ["/a/n0000000000", "/a/n0000000001", "ok", "/a/n0000000002"]);
-    let node = tree.get("/a").expect("it is there");
+    let node = tree.get("/a").expect("/a exists");
     assert_eq!((2 * node.next_sequence - node.num_children, node.num_children), (4, 2));
 }
 
@@ -73,7 +75,7 @@ fn an_ephemeral_znode_is_deleted_when_its_session_ends() {
         } else {
             run.crash(3, CrashKind::Process)
         }
-        while run.count("#4 watch fired") == 0 && run.world.now().since(from) < Span::seconds(60) {
+        while run.milestone_count_at(4, WATCH_FIRED) == 0 && run.world.now().since(from) < Span::seconds(60) {
             run.run_for(Span::millis(10));
         }
         let elapsed = run.world.now().since(from);
@@ -95,7 +97,7 @@ fn a_session_can_be_closed_while_switching_servers() {
     run.run_for(Span::seconds(1));
     run.input(3, "get /x");
     run.run_for(Span::seconds(1));
-    assert_eq!(run.count("Refused(\"NoNode\")"), 1, "{run}");
+    assert_eq!(run.completions()[1..], [Completion::Failed("NoNode")], "{run}");
     run.assert_invariants();
 }
 
@@ -108,7 +110,7 @@ fn a_watch_is_registered_before_the_next_transaction_is_applied() {
         run.input(1, line);
     }
     run.run_for(Span::seconds(1));
-    assert_eq!(run.count("watch fired"), 2, "{run}");
+    assert_eq!(run.milestone_count(WATCH_FIRED), 2, "{run}");
     run.assert_invariants();
 }
 
@@ -129,7 +131,7 @@ fn a_cancelled_acquire_leaves_no_znode() {
         run.run_for(Span::seconds(5));
         run.input(3, "lock printer");
         run.run_for(Span::seconds(1));
-        assert_eq!(run.count("lock acquired"), 1, "{run}");
+        assert_eq!(run.milestone_count(LOCK_ACQUIRED), 1, "{run}");
         run.assert_invariants();
     }
 }
@@ -147,6 +149,6 @@ fn a_recipe_has_one_pending_request() {
     run.run_for(Span::millis(2));
     run.input(1, "leave printer");
     run.run_for(Span::seconds(1));
-    assert_eq!(run.count("lock acquired"), 2, "{run}");
+    assert_eq!(run.milestone_count(LOCK_ACQUIRED), 2, "{run}");
     run.assert_invariants();
 }

@@ -1,4 +1,5 @@
-//! The replicated state: znodes and sessions. It combines the checks of `PrepRequestProcessor` with the changes of `DataTree`.
+//! The replicated state: znodes and sessions. It combines the checks of `PrepRequestProcessor` with the changes of
+//! `DataTree`.
 
 mod response;
 mod snapshot;

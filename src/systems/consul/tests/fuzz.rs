@@ -1,0 +1,31 @@
+//! Fuzzing with commands and options that the standard workloads do not reach.
+
+use lab::testing::{fuzz_with, fuzz_with_commands};
+
+use super::SYSTEM;
+
+#[test]
+fn properties_hold_with_locks_watches_and_health_checks_together() {
+    let commands = [
+        "c1 register web",
+        "c1 check web critical",
+        "c1 deregister web",
+        "c2 watch health web",
+        "c3 watch y",
+        "c1 put y 1",
+        "c2 get y --consistent",
+        "c2 del y",
+        "c1 lock printer",
+        "c2 lock printer",
+        "c1 write printer page",
+        "c2 write printer page",
+        "c1 unlock printer",
+        "c3 catalog register db c3",
+    ];
+    fuzz_with_commands(SYSTEM, &[("clients", "3")], &commands, 1..15, |_, _| {});
+}
+
+#[test]
+fn properties_hold_with_instances_and_callers() {
+    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..11);
+}

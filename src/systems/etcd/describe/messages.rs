@@ -1,0 +1,55 @@
+//! A message's label, shape and inspector rows.
+
+use describe::{Fill, MessageView, Row, Shape};
+use raft::describe::messages as raft_messages;
+use text::Text;
+
+use super::store;
+use crate::Message;
+
+pub fn message_view(body: &Message) -> MessageView {
+    let yes = Fill::Reply { positive: true };
+    let no = Fill::Reply { positive: false };
+    let (label, shape, fill) = match body {
+        Message::Raft(body) => return raft_messages::message_view(body),
+        Message::Service(body) => return services::describe::message_view(body),
+        Message::Watch { keys, .. } => (format!("Watch {keys}"), Shape::Proposal, Fill::Request),
+        Message::RequireLeader { xid, call } => {
+            return raft_messages::message_view(&raft::Message::ClientRequest { xid: *xid, call: call.clone() });
+        }
+        Message::RstStream { .. } => ("RstStream".to_owned(), Shape::Proposal, Fill::Request),
+        Message::Settings => ("Settings".to_owned(), Shape::Routine, yes),
+        Message::Ping => ("Ping".to_owned(), Shape::Routine, Fill::Request),
+        Message::PingAck => ("PingAck".to_owned(), Shape::Routine, yes),
+        Message::GoAway => ("GoAway".to_owned(), Shape::Decision, no),
+        Message::Created { revision, .. } => (format!("Created {revision}"), Shape::Decision, yes),
+        Message::StreamError { .. } => ("StreamError".to_owned(), Shape::Decision, no),
+        Message::Promote { .. } => ("Promote".to_owned(), Shape::Proposal, Fill::Request),
+        Message::PeerResp { error, .. } => {
+            ("PeerResp".to_owned(), Shape::Decision, if error.is_some() { no } else { yes })
+        }
+        Message::Unwatch { .. } => ("Unwatch".to_owned(), Shape::Proposal, Fill::Request),
+        Message::Events { revision, .. } => (format!("Events {revision}"), Shape::Decision, yes),
+        Message::Cancelled { .. } => ("Cancelled".to_owned(), Shape::Decision, no),
+        Message::KeepAlive { lease, .. } => (format!("KeepAlive {lease}"), Shape::Routine, Fill::Request),
+        Message::Renew { lease, .. } => (format!("Renew {lease}"), Shape::Routine, Fill::Request),
+        Message::KeepAliveResp { lease, ttl: 0 } | Message::Renewed { lease, ttl: 0, .. } => {
+            (format!("Expired {lease}"), Shape::Decision, no)
+        }
+        Message::KeepAliveResp { lease, .. } => (format!("KeepAliveResp {lease}"), Shape::Routine, yes),
+        Message::Renewed { lease, .. } => (format!("Renewed {lease}"), Shape::Routine, yes),
+        Message::Write { token, .. } => (format!("Write #{token}"), Shape::Proposal, Fill::Request),
+        Message::Written { refused: None, .. } => ("Written".to_owned(), Shape::Decision, yes),
+        Message::Written { refused: Some(highest), .. } => (format!("Rejected, #{highest}"), Shape::Decision, no),
+    };
+    let rows = match body {
+        Message::Events { changes, .. } => {
+            changes.iter().take(4).map(|change| Row::new(change.revision, store::change_text(change))).collect()
+        }
+        Message::StreamError { error, .. } | Message::PeerResp { error: Some(error), .. } => {
+            vec![Row::new("error", Text::verbatim(error))]
+        }
+        _ => Vec::new(),
+    };
+    MessageView { label, shape, fill, epoch: None, rows }
+}

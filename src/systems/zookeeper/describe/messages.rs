@@ -1,0 +1,47 @@
+//! A message's label, shape and inspector rows.
+
+use describe::{Fill, MessageView, Row, Shape};
+use sim::World;
+use text::Text;
+use zab::describe::messages as zab_messages;
+
+use crate::{Message, ZooKeeper};
+
+pub fn message_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
+    let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
+    let (label, shape, fill) = match body {
+        Message::Zab(body) => return zab_messages::message_view(body, world.config().zab.first_server),
+        Message::Service(body) => return services::describe::message_view(body),
+        Message::Resume { session, .. } => (format!("RESUME {session}"), Shape::Proposal, Fill::Request),
+        Message::Resumed { timeout: Some(_) } => ("RESUMED".to_owned(), Shape::Decision, yes),
+        Message::Resumed { timeout: None } => ("EXPIRED".to_owned(), Shape::Decision, no),
+        Message::SetWatches { watches, .. } => {
+            (format!("SETWATCHES {}", watches.len()), Shape::Proposal, Fill::Request)
+        }
+        Message::Event { path, .. } => (format!("EVENT {path}"), Shape::Decision, yes),
+        Message::Ping | Message::Touch { .. } => ("PING".to_owned(), Shape::Routine, Fill::Request),
+        Message::Pong { .. } => ("PONG".to_owned(), Shape::Routine, yes),
+        Message::Revalidate { session, .. } => (format!("REVALIDATE {session}"), Shape::Proposal, Fill::Request),
+        Message::Revalidated { timeout, .. } => {
+            ("REVALIDATED".to_owned(), Shape::Decision, if timeout.is_some() { yes } else { no })
+        }
+        Message::SessionMoved { .. } => ("SESSION MOVED".to_owned(), Shape::Decision, no),
+        Message::IsReadOnly => ("ISRO".to_owned(), Shape::Routine, Fill::Request),
+        Message::Mode { writes } => {
+            (if *writes { "RW" } else { "RO" }.to_owned(), Shape::Routine, Fill::Reply { positive: *writes })
+        }
+        Message::Write { token, .. } => {
+            (format!("WRITE #{}", zab::Zxid::from_u64(*token)), Shape::Proposal, Fill::Request)
+        }
+        Message::Written { is_accepted, .. } => {
+            ("WRITTEN".to_owned(), Shape::Decision, if *is_accepted { yes } else { no })
+        }
+    };
+    let rows = match body {
+        Message::Event { zxid, event_type, .. } => {
+            vec![Row::new("event type", Text::verbatim(event_type.name())), Row::new("as of zxid", *zxid)]
+        }
+        _ => Vec::new(),
+    };
+    MessageView { label, shape, fill, epoch: None, rows }
+}

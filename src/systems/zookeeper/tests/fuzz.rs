@@ -1,0 +1,47 @@
+//! Fuzzing with commands and options that the standard workloads do not reach.
+
+use lab::testing::{fuzz_with, fuzz_with_commands};
+
+use super::SYSTEM;
+
+#[test]
+fn properties_hold_with_all_recipes_and_watch_types() {
+    let commands = [
+        "c1 lock printer",
+        "c1 write printer page",
+        "c1 leave printer",
+        "c2 lock printer",
+        "c2 write printer page",
+        "c2 share book",
+        "c3 share book",
+        "c3 leave book",
+        "c3 join web",
+        "c3 leave web",
+        "c1 follow /web",
+        "c2 track /x",
+        "c3 get -w /x",
+        "c1 ls -w /x",
+        "c2 stat -w /x/a",
+        "c1 create -e /x 1",
+        "c2 create -s /x-",
+        "c3 set /x 2",
+        "c1 multi set /x 3, set -v 1 /x 0",
+        "c2 delete /x",
+        "c3 take jobs",
+        "c1 create -s /jobs/job- it",
+        "c2 close",
+    ];
+    let mut totals = ["lock acquired", "write accepted", "watch fired", "expired", "suspended", "session ended"]
+        .map(|milestone| (milestone, 0));
+    let options = [("clients", "3"), ("tick_time", "500ms"), ("session_timeout", "2s")];
+    fuzz_with_commands(SYSTEM, &options, &commands, 1..120, |_, engine| {
+        let counts = engine.milestone_counts();
+        totals.iter_mut().for_each(|(milestone, total)| *total += counts.count(milestone));
+    });
+    assert!(totals.iter().all(|(_, total)| *total > 20), "a milestone is rarely reached: {totals:?}");
+}
+
+#[test]
+fn properties_hold_with_instances_and_callers() {
+    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..11);
+}
