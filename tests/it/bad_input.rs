@@ -74,7 +74,10 @@ fn mutated_scripts_are_rejected_with_a_location() {
             Ok(_) => parsed += 1,
         }
     }
-    assert!(rejected > 500 && parsed > 500, "{rejected} refused, {parsed} read: the damage is too great or too small");
+    assert!(
+        rejected > 500 && parsed > 500,
+        "{rejected} rejected, {parsed} parsed: the mutations are too strong or too weak"
+    );
 }
 
 #[test]

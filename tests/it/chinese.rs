@@ -202,12 +202,15 @@ fn audit_system(system: &'static dyn System) -> Vec<String> {
 fn every_text_of_every_scenario_is_translated() {
     let only = std::env::var("NETSPLIT_SYSTEM").ok();
     let systems = SYSTEMS.iter().filter(|system| only.as_deref().is_none_or(|only| only == system.name()));
-    let findings: Vec<String> = systems.flat_map(|system| audit_system(*system)).collect();
+    let findings: Vec<String> = std::thread::scope(|scope| {
+        let audits: Vec<_> = systems.map(|system| scope.spawn(|| audit_system(*system))).collect();
+        audits.into_iter().flat_map(|audit| audit.join().expect("the audit does not panic")).collect()
+    });
     assert!(findings.is_empty(), "{} texts are not translated:\n{}", findings.len(), findings.join("\n"));
 }
 
 /// The macros, functions and variants whose first string literal is a message.
-const MESSAGE_CALLEES: [&str; 7] = ["text!", "note", "report", "mark_as", "positional", "Refused", "Unknown"];
+const MESSAGE_CALLEES: [&str; 7] = ["text!", "note", "report", "mark_as", "positional", "Failed", "Indeterminate"];
 
 /// Collects every string literal, and separately those that are messages.
 fn scan(tokens: TokenStream, strings: &mut BTreeSet<String>, messages: &mut BTreeSet<String>) {
@@ -302,8 +305,8 @@ fn edn_history(operations: &[(&str, &str, &str)]) -> String {
     operations.iter().map(|(f, request, response)| line("invoke", f, request) + &line("ok", f, response)).collect()
 }
 
-#[test]
-fn errors_in_recorded_histories_are_translated() {
+/// Returns histories that cannot be checked, each with the model and initial value to use (empty for the default).
+fn invalid_histories() -> Vec<(Vec<u8>, &'static str, &'static str)> {
     const READ: &str = "{:process 0, :type :invoke, :f :read, :value nil}\n";
     const JSON: &str = r#"{"process": 0, "type": "invoke", "f": "read"}"#;
     let bare = |text: &str| (text.as_bytes().to_vec(), "", "");
@@ -313,7 +316,7 @@ fn errors_in_recorded_histories_are_translated() {
     let model =
         |model: &'static str, operations: &[(&str, &str, &str)]| (edn_history(operations).into_bytes(), model, "");
     let from = |model: &'static str, initial: &'static str| (READ.as_bytes().to_vec(), model, initial);
-    let invalid: Vec<(Vec<u8>, &str, &str)> = vec![
+    vec![
         (b"\x80".to_vec(), "", ""),
         (vec![0x1f, 0x8b, 8, 0], "", ""),
         (b"\x1f\x8b\x08\0\0\0\0\0\0\x03\xff\xff\xff".to_vec(), "", ""),
@@ -394,10 +397,14 @@ fn errors_in_recorded_histories_are_translated() {
         from("list-append", "3"),
         from("bank", "3"),
         from("fenced-lock", "3"),
-    ];
+    ]
+}
+
+#[test]
+fn errors_in_recorded_histories_are_translated() {
     let mut audit = Audit::new(&[]);
     let some = |text: &str| Some(text.to_owned()).filter(|text| !text.is_empty());
-    for (bytes, model, initial) in invalid {
+    for (bytes, model, initial) in invalid_histories() {
         let options = CheckOptions { model: some(model), format: None, initial: some(initial) };
         let input = format!("{} {model} {initial}", String::from_utf8_lossy(&bytes));
         let Err(error) = decode(bytes).and_then(|text| check_file(&text, &options, &mut |_, _| true)) else {

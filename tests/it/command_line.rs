@@ -154,7 +154,8 @@ fn a_trace_names_causes_that_came_before() {
         (list[0]["system"].as_str().expect("a name"), list[0]["scenarios"][0]["name"].as_str().expect("a name"));
     let output = netsplit(&["trace", &format!("{system}/{scenario}"), "--format", "json"]);
     let text = String::from_utf8(output.stdout).expect("text");
-    let lines: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).expect("JSON a line")).collect();
+    let lines: Vec<Value> =
+        text.lines().map(|line| serde_json::from_str(line).expect("one JSON value per line")).collect();
     assert!(lines.len() > 50);
     let mut caused = 0;
     for (index, line) in lines.iter().enumerate() {
@@ -203,7 +204,10 @@ fn a_counterexample_is_the_shortest_and_plays() {
     let (report, code) = json(&args);
     assert_eq!(code, Some(1), "{report}");
     let violations = report["violations"].as_array().expect("a list");
-    let found = violations.iter().find(|found| found["property"] == "all_or_nothing").expect("the flaw's claim");
+    let found = violations
+        .iter()
+        .find(|found| found["property"] == "all_or_nothing")
+        .expect("the property that the bug violates");
     // Two vote yes, the coordinator receives both votes and commits, the third votes no, and one commits. With the
     // initial state that makes eight states.
     assert_eq!(found["depth"], 8, "{found}");

@@ -67,7 +67,7 @@ fn partition_sides_are_reported_after_healing() {
     let (report, _) = json(&["compare", "zookeeper/third_cut_off", "nacos/third_cut_off", "--json"]);
     let answered = |run: usize| [0, 1].map(|side| report["runs"][run]["sides"][side]["operations"]["answered"].clone());
     assert_eq!([answered(0), answered(1)], [[0, 2], [2, 2]]);
-    let at = report["calls_parted"]["at_ms"].as_f64().expect("calls fared otherwise");
+    let at = report["calls_parted"]["at_ms"].as_f64().expect("the call outcomes diverge");
     assert!((20_000.0..60_000.0).contains(&at), "{at}");
 }
 
@@ -94,7 +94,7 @@ fn no_store_is_both_available_and_linearizable_under_partition() {
     for (row, (system, mode, expected)) in rows.iter().zip(expected) {
         let name = format!("{system} {mode}");
         assert_eq!([&row["system"], &row["manner"]], [system, mode]);
-        let [writes, reads] = ["writes", "reads"].map(|kind| row["smaller_side"][kind]["answered"] != 0);
+        let [writes, reads] = ["writes", "parses"].map(|kind| row["smaller_side"][kind]["answered"] != 0);
         assert_eq!([writes, reads, row["linearizable"] == true, row["lost"] != 0], expected, "{name}");
         assert_eq!(row["against"].is_null(), row["linearizable"] == true, "{name}");
         assert_eq!(row["copies"], if mode == "synchronous" { 1 } else { 2 }, "{name}");

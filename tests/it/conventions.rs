@@ -16,7 +16,7 @@ const DETERMINISM_LINTS: &str = "#![deny(clippy::disallowed_macros, clippy::disa
 const BROWSER_CRATES: [&str; 6] = ["yew", "gloo", "web-sys", "js-sys", "wasm-bindgen", "wasm-bindgen-futures"];
 
 /// The only external crates that simulated code may use: none reads a clock, the environment or a random source.
-const DETERMINISTIC_CRATES: [&str; 4] = ["itertools", "litemap", "postcard", "serde"];
+const DETERMINISTIC_CRATES: [&str; 5] = ["itertools", "litemap", "postcard", "serde", "thiserror"];
 
 const VAGUE_NAMES: [&str; 8] = ["util", "utils", "common", "helper", "helpers", "manager", "managers", "misc"];
 
@@ -92,6 +92,16 @@ fn editing_a_checker_rebuilds_neither_protocols_nor_the_page() {
     assert!(transitive_dependencies(&packages, "worker").contains("checkers"));
     for name in algorithms().iter().map(String::as_str).chain(["page"]) {
         assert!(!transitive_dependencies(&packages, name).contains("checkers"), "{name} depends on checkers");
+    }
+}
+
+/// Scenario transcripts are checked only by each system's own tests.
+#[test]
+fn every_system_has_the_standard_tests() {
+    let (packages, code) = (packages(), sources(".rs"));
+    for name in algorithms() {
+        let mut files = code.iter().filter(|file| file.path.starts_with(&packages[&name].folder));
+        assert!(files.any(|file| file.text.contains("lab::system_tests!(")), "{name} must call lab::system_tests!");
     }
 }
 

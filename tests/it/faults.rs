@@ -43,7 +43,7 @@ fn a_heal_command_names_the_resolved_nodes() {
         let (mut session, initial) = open_script(&format!("system zab\nuntil established\nrun 1s\n{line}\nrun 30s\n"));
         let fault = bar(&initial, line);
         assert_eq!((fault.to, fault.heal_command.as_str()), (None, heal_command));
-        assert_eq!(fault.label, format!("{line}: n5"), "a bar says whom its line meant");
+        assert_eq!(fault.label, format!("{line}: n5"), "the label names the resolved node");
         let at = Time(initial.timeline.end.0 - 1_000_000);
         let changes = vec![ScheduleEdit::Insert { at, line: fault.heal_command.clone() }];
         let ended = view(&mut session, Request::Edit { changes });
@@ -58,10 +58,10 @@ fn an_ineffective_edit_is_reported() {
     let at = Time(opened.timeline.end.0 - 1_000_000);
     let edited =
         view(&mut session, Request::Edit { changes: vec![ScheduleEdit::Insert { at, line: "restart n2".to_owned() }] });
-    let notice = edited.notice.expect("it says what changed");
+    let notice = edited.notice.expect("a notice about the edit");
     assert!(notice.contains("No effect: n2 is not down") && notice.contains("new branch"), "{notice}");
     assert_eq!(edited.frame.at, Position::default());
-    assert!(edited.schedule.iter().any(|entry| entry.no_effect.is_some()), "ahead of what is shown");
+    assert!(edited.schedule.iter().any(|entry| entry.no_effect.is_some()), "the command is after the playhead");
 }
 
 /// One `heal` ends three faults. Each can be ended on its own, earlier or later.
@@ -113,7 +113,7 @@ fn a_workload_resumes_after_a_hold() {
         // The release coincides with a scheduled request.
         ("system replication\nworkload c1 writes every 2s\nrun 3s\nhold\nrun 9s\nrelease\nrun 5s\n", [2, 12, 14, 16]),
     ] {
-        let script = Script::parse(text).expect("reads");
+        let script = Script::parse(text).expect("parses");
         let played =
             catalogue::play(&script, RecordOptions { trace: true, ..RecordOptions::default() }).expect("plays");
         assert!(played.ok(), "{:?}", played.failures);

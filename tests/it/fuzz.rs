@@ -13,7 +13,7 @@ use super::command_line::{json, netsplit};
 fn fuzzer(system: &'static dyn System, bug: Option<&str>) -> Fuzzer {
     let mut settings = Settings::defaults(system.options());
     if let Some(bug) = bug {
-        system::set_bug(system, &mut settings, bug, true).expect("a flaw of the system");
+        system::set_bug(system, &mut settings, bug, true).expect("a seeded bug of the system");
     }
     Fuzzer { system, settings, fixed_options: Vec::new() }
 }
@@ -50,7 +50,7 @@ fn no_property_is_violated_without_a_seeded_bug() {
             assert_eq!(result.violation, None, "{} {seed}", system.name());
             counted += u64::from(result.is_meaningful);
         }
-        assert!(counted > 50, "{}: only {counted} of 150 runs count", system.name());
+        assert!(counted > 50, "{}: only {counted} of 150 runs are meaningful", system.name());
     }
 }
 
@@ -147,12 +147,16 @@ fn the_command_line_reports_the_counterexample() {
     assert!(violation["property"].is_string() && violation["says"].is_string() && violation["entries"].is_u64());
     assert_eq!(violation["seed"].as_u64(), Some(report["runs"].as_u64().expect("a number")), "seeds begin at 1");
     let one = json(&[&args[..], &["--jobs", "1"]].concat()).0;
-    assert_eq!(one["violation"], *violation, "the answer does not depend on how many work at once");
+    assert_eq!(one["violation"], *violation, "the result does not depend on the number of jobs");
     let state = std::env::temp_dir().join(format!("netsplit-{}-find.json", std::process::id()));
     let _absent = std::fs::remove_file(&state);
     for _ in 0..2 {
         let again = json(&[&args[..], &["--resume", &state.to_string_lossy()]].concat()).0;
-        assert_eq!((&again["runs"], &again["counted"]), (&report["runs"], &report["counted"]), "a find is found again");
+        assert_eq!(
+            (&again["runs"], &again["counted"]),
+            (&report["runs"], &report["counted"]),
+            "resuming finds the same counterexample"
+        );
     }
     let script = std::env::temp_dir().join(format!("netsplit-{}-found.txt", std::process::id()));
     std::fs::write(&script, violation["script"].as_str().expect("a script")).expect("written");
@@ -177,7 +181,7 @@ fn shards_and_resumption_run_every_seed_once() {
     let state = state.to_string_lossy().into_owned();
     for _ in 0..2 {
         let again = json(&["fuzz", "replication", "--seeds", "1..41", "--resume", &state, "--json"]).0;
-        assert_eq!(again["runs"], whole["runs"], "what was run is not run again");
+        assert_eq!(again["runs"], whole["runs"], "finished seeds are not repeated");
     }
     assert_eq!(netsplit(&["fuzz", "replication", "--seeds", "1..99", "--resume", &state]).status.code(), Some(2));
 }

@@ -43,7 +43,8 @@ fn run_batch(worker: &mut Worker, target: &FuzzTarget, seeds: Range<u64>) -> Bat
 fn the_result_does_not_depend_on_the_batch_size() {
     let target = target("lock_queue", "no_fencing");
     let fuzzer = Fuzzer::new(SYSTEMS, &target).expect("it exists");
-    let first_failing = (1..600).find(|seed| fuzzer.run(*seed).violation.is_some()).expect("one violates a claim");
+    let first_failing =
+        (1..600).find(|seed| fuzzer.run(*seed).violation.is_some()).expect("a seed violates a property");
     // With these clocks a batch has one run, a few runs, or no time limit.
     let all_stats = [1_000_000, 30_000, 0].map(|microseconds| {
         let mut worker = worker(microseconds);
@@ -61,7 +62,7 @@ fn the_result_does_not_depend_on_the_batch_size() {
         }
         assert_eq!((seeds.failing_seed(), seeds.stats().runs), (Some(first_failing), first_failing));
         if microseconds == 1_000_000 {
-            assert_eq!(slices, first_failing, "a slice is over as soon as it has been long enough");
+            assert_eq!(slices, first_failing, "a batch ends once its time is used up");
         }
         seeds.stats().clone()
     });
@@ -83,12 +84,12 @@ fn the_result_does_not_depend_on_the_batch_size() {
 fn a_counterexample_is_shrunk_and_opens_shortly_before_the_violation() {
     let target = target("lock_queue", "no_fencing");
     let fuzzer = Fuzzer::new(SYSTEMS, &target).expect("it exists");
-    let seed = (1..600).find(|seed| fuzzer.run(*seed).violation.is_some()).expect("one violates a claim");
+    let seed = (1..600).find(|seed| fuzzer.run(*seed).violation.is_some()).expect("a seed violates a property");
     let mut progress = Vec::new();
     let Reply::Shrunk(Some(counterexample)) =
         send(&mut worker(50_000), &Request::Shrink { target: target.clone(), seed }, &mut progress)
     else {
-        panic!("it violates a claim")
+        panic!("the seed violates a property")
     };
     let counterexamples: Vec<(u32, Counterexample)> = progress
         .into_iter()
@@ -97,8 +98,8 @@ fn a_counterexample_is_shrunk_and_opens_shortly_before_the_violation() {
             other => panic!("{other:?}"),
         })
         .collect();
-    assert!(counterexamples.len() > 2, "it says how far it has come");
-    assert_eq!(counterexamples[0].0, 0, "and has something to show from the beginning");
+    assert!(counterexamples.len() > 2, "shrinking reports progress");
+    assert_eq!(counterexamples[0].0, 0, "the first reply has the unshrunk counterexample");
     assert!(counterexamples.is_sorted_by(|(one, _), (next, _)| one < next));
     assert!(counterexample.command_count < counterexamples[0].1.command_count);
     for counterexample in counterexamples.iter().map(|(_, counterexample)| counterexample).chain([&*counterexample]) {
@@ -111,7 +112,7 @@ fn a_counterexample_is_shrunk_and_opens_shortly_before_the_violation() {
             .properties()
             .into_iter()
             .find_map(|property| property.violation.filter(|_| property.name == counterexample.property));
-        let (before, at) = (script.playhead.expect("it stands somewhere"), at.expect("it is violated").at);
+        let (before, at) = (script.playhead.expect("the script has a playhead"), at.expect("it is violated").at);
         assert!(before < at && at.time.since(before.time).0 < 10_000_000, "{before:?} {at:?}");
     }
     let without_bug = Request::Shrink { target: FuzzTarget { bugs: Vec::new(), ..target }, seed };

@@ -8,7 +8,7 @@ use catalogue::SYSTEMS;
 use lab::session::Session;
 use recordings::file;
 use worker_api::frame::Outcome;
-use worker_api::history::{CheckOptions, CheckView, CheckedRecording, HistoryView, Recording, Verdict};
+use worker_api::history::{CheckOptions, CheckView, CheckedRecording, HistoryView, OperationView, Recording, Verdict};
 use worker_api::{Diagnostic, Reply, Request, RunSource};
 
 /// Opens a scenario, which computes it to its end.
@@ -26,13 +26,13 @@ fn history_of(session: &mut Session) -> HistoryView {
     }
 }
 
-fn describe_operations(history: &HistoryView) -> Vec<String> {
-    let row = |row: u32| &history.rows[row as usize].name;
-    let describe = |describe: &worker_api::history::OperationView| {
-        let (row, request, response) = (row(describe.row), &describe.request, &describe.response);
-        format!("{row} {request} {:?} {response}", describe.outcome)
-    };
-    history.operations.iter().map(describe).collect()
+/// Returns each operation's client, request, outcome and response.
+fn operations(history: &HistoryView) -> Vec<(&str, &str, Outcome, &str)> {
+    let client = |operation: &OperationView| history.rows[operation.row as usize].name.as_str();
+    let operations = history.operations.iter();
+    operations
+        .map(|operation| (client(operation), &*operation.request, operation.outcome, &*operation.response))
+        .collect()
 }
 
 /// Asserts that each order has every operation at most once, and no failed operation.
@@ -51,11 +51,11 @@ fn assert_valid_orders(history: &HistoryView, result: &CheckView) {
 fn a_lost_write_makes_a_read_non_linearizable() {
     let mut session = open("replication", "ack_before_sync");
     let history = history_of(&mut session);
-    assert_eq!(describe_operations(&history), ["c1 put x 1 Done ok", "c2 get x Done not found"]);
-    let result = history.check.as_ref().expect("clients are promised something");
+    assert_eq!(operations(&history), [("c1", "put x 1", Outcome::Ok, "ok"), ("c2", "get x", Outcome::Ok, "not found")]);
+    let result = history.check.as_ref().expect("the system gives a guarantee");
     assert_valid_orders(&history, result);
     assert_eq!((result.verdict, &*result.model), (Verdict::Violated, "key-value"));
-    let violation = result.failure.expect("it is broken");
+    let violation = result.failure.expect("a violation");
     assert_eq!((violation.operation, Some(violation.at)), (1, history.operations[1].completed_at));
     assert_eq!(result.orders, [[0]]);
     // The operation refers to its completion entry in the trace, at its client.
@@ -69,13 +69,11 @@ fn a_lost_write_makes_a_read_non_linearizable() {
 fn a_linearization_includes_every_successful_operation() {
     let mut session = open("zab", "two_partitions_in_turn");
     let history = history_of(&mut session);
-    let result = history.check.as_ref().expect("clients are promised something");
+    let result = history.check.as_ref().expect("the system gives a guarantee");
     assert_valid_orders(&history, result);
     assert_eq!((result.verdict, result.failure, result.partial_orders), (Verdict::Holds, None, 0));
     // A sync returns no data, so the checker ignores it.
-    let is_checked = |operation: &worker_api::history::OperationView| {
-        operation.outcome == Outcome::Ok && operation.request != "sync"
-    };
+    let is_checked = |operation: &OperationView| operation.outcome == Outcome::Ok && operation.request != "sync";
     for (operation, index) in history.operations.iter().zip(0..).filter(|(operation, _)| is_checked(operation)) {
         assert!(result.orders.iter().any(|order| order.contains(&index)), "{operation:?}");
     }
@@ -91,7 +89,7 @@ fn a_linearization_includes_every_successful_operation() {
 fn a_run_without_a_guarantee_has_an_unchecked_history() {
     let history = history_of(&mut open("replication", "stale_read"));
     assert_eq!(history.check, None);
-    assert_eq!(describe_operations(&history).len(), 4);
+    assert_eq!(operations(&history).len(), 4);
     assert!(!history_of(&mut open("lock_queue", "all_are_woken")).operations.is_empty());
 }
 
@@ -101,24 +99,28 @@ fn the_threads_of_a_machine_have_rows_of_their_own() {
     let mut session = open("mutex", "unlock_by_anyone");
     let history = history_of(&mut session);
     assert_eq!(
-        describe_operations(&history),
-        ["n1 t1 lock a Done locked", "n1 t2 unlock a Done released", "n1 t3 lock a Done locked"]
+        operations(&history),
+        [
+            ("n1 t1", "lock a", Outcome::Ok, "locked"),
+            ("n1 t2", "unlock a", Outcome::Ok, "released"),
+            ("n1 t3", "lock a", Outcome::Ok, "locked")
+        ]
     );
     assert!(history.rows.iter().all(|row| row.node == history.rows[0].node));
-    let result = history.check.as_ref().expect("threads are promised something");
+    let result = history.check.as_ref().expect("the system gives a guarantee");
     assert_valid_orders(&history, result);
     assert_eq!((result.verdict, &*result.model), (Verdict::Violated, "mutex"));
-    assert_eq!(result.failure.expect("it is broken").operation, 1);
+    assert_eq!(result.failure.expect("a violation").operation, 1);
 
     let history = history_of(&mut open("mutex", "first_come"));
-    let result = history.check.as_ref().expect("threads are promised something");
+    let result = history.check.as_ref().expect("the system gives a guarantee");
     assert_eq!(result.verdict, Verdict::Holds);
     let waits = history
         .operations
         .iter()
         .filter(|operation| operation.completed_at.is_some_and(|ended| ended.time > operation.invoked_at.time));
     assert!(waits.count() > 1);
-    let overlap = |one: &worker_api::history::OperationView, other: &worker_api::history::OperationView| {
+    let overlap = |one: &OperationView, other: &OperationView| {
         one.row != other.row && one.invoked_at < other.invoked_at && one.completed_at > Some(other.invoked_at)
     };
     assert!(history.operations.iter().any(|one| history.operations.iter().any(|other| overlap(one, other))));
@@ -127,8 +129,11 @@ fn the_threads_of_a_machine_have_rows_of_their_own() {
 /// The operation of a thread that dies while waiting is indeterminate, whether its machine or only its process dies.
 #[test]
 fn operations_of_dead_threads_are_indeterminate() {
-    let operations = describe_operations(&history_of(&mut open("mutex", "the_process_dies")));
-    assert!(operations.contains(&"n1 t3 lock a Unknown the client crashed".to_owned()), "{operations:?}");
+    let history = history_of(&mut open("mutex", "the_process_dies"));
+    assert!(
+        operations(&history).contains(&("n1 t3", "lock a", Outcome::Indeterminate, "the client crashed")),
+        "{history:?}"
+    );
     let text =
         "system mutex\noption processes each\nn1 t1 lock a; work 1s\nn1 t2 lock a\nrun 5ms\nn1 t2 kill\nrun 1ms\n";
     let mut session = Session::new(SYSTEMS);
@@ -136,7 +141,10 @@ fn operations_of_dead_threads_are_indeterminate() {
         session.handle(Request::Open { source: RunSource::Script { text: text.to_owned() } }),
         Reply::View(_)
     ));
-    assert_eq!(describe_operations(&history_of(&mut session))[1], "n1 t2 lock a Unknown the process died");
+    assert_eq!(
+        operations(&history_of(&mut session))[1],
+        ("n1 t2", "lock a", Outcome::Indeterminate, "the process died")
+    );
 }
 
 #[test]
@@ -194,7 +202,7 @@ fn the_model_is_inferred_from_the_functions() {
     ] {
         let checked = check(sample(name), None, 0).0.unwrap_or_else(|error| panic!("{name}: {error:?}"));
         let history = &checked.history;
-        let result = history.check.as_ref().expect("it was judged");
+        let result = history.check.as_ref().expect("the history was checked");
         assert_eq!((&*checked.format, &*result.model, result.verdict), (format, model, verdict), "{name}");
         assert_valid_orders(history, result);
         assert!(history.operations.is_sorted_by_key(|operation| operation.invoked_at), "{name}");
@@ -266,7 +274,7 @@ fn expensive_history() -> String {
 fn a_long_check_reports_progress_and_times_out() {
     // Each clock read advances time by a quarter of a second.
     let (answer, progress) = check(expensive_history(), None, 250_000);
-    let result = answer.expect("it can be read").history.check.expect("it was judged");
+    let result = answer.expect("it can be read").history.check.expect("the history was checked");
     assert_eq!((result.verdict, result.failure), (Verdict::Unknown, None));
     let explored: Vec<u64> = progress
         .iter()

@@ -21,7 +21,7 @@ const STAGES: [(Screen, (f64, f64)); 6] = [
 
 #[test]
 fn every_voter_has_a_label_and_none_overlap() {
-    let zab = catalogue::find("zab").expect("it is there");
+    let zab = catalogue::find("zab").expect("a known system");
     for voters in [3, 5, 7] {
         let mut settings = Settings::defaults(zab.options());
         system::set_option(zab, &mut settings, "voters", &voters.to_string()).expect("an option");
@@ -39,7 +39,7 @@ fn every_voter_has_a_label_and_none_overlap() {
                 }
                 let servers = frame.nodes.iter().filter(|node| node.kind != NodeKind::Client);
                 for server in servers {
-                    assert!(labels.iter().any(|(node, _)| *node == server.id), "{case}: nothing of {}", server.name);
+                    assert!(labels.iter().any(|(node, _)| *node == server.id), "{case}: {} has no label", server.name);
                 }
             }
         }

@@ -34,7 +34,7 @@ fn the_example_scripts_play() {
     let scripts: Vec<&str> = blocks.filter_map(|rest| rest.split("```").next()).collect();
     assert!(!scripts.is_empty());
     for text in scripts {
-        let played = catalogue::play(&Script::parse(text).expect("reads"), RecordOptions::default()).expect("plays");
+        let played = catalogue::play(&Script::parse(text).expect("parses"), RecordOptions::default()).expect("plays");
         assert!(played.ok(), "{:?}\n{}", played.failures, played.transcript);
     }
 }

@@ -5,7 +5,7 @@ use engine::model_check::{Limits, ModelCheckReport};
 use engine::system::{System, model_check_settings};
 
 fn model_check(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -> ModelCheckReport {
-    let system = find_model_checker(system.name()).expect("it is there");
+    let system = find_model_checker(system.name()).expect("a known system");
     let settings = model_check_settings(system, options).expect("known options");
     system.model_check(&settings, limits, 1, &mut |_| {})
 }
@@ -55,7 +55,7 @@ fn the_report_is_the_same_for_any_number_of_threads() {
                 verify_steps: true,
                 ..Limits::default()
             };
-            let system = find_model_checker(system.name()).expect("it is there");
+            let system = find_model_checker(system.name()).expect("a known system");
             let mut settings = model_check_settings(system, &[("delivery", delivery)]).expect("known options");
             if let Some(bug) = bug {
                 settings.set_bug(bug, true);

@@ -34,7 +34,7 @@ fn serve(name: &str, arguments: &[&str]) -> Server {
         .spawn()
         .expect("it starts");
     let mut line = String::new();
-    BufReader::new(process.stdout.take().expect("piped")).read_line(&mut line).expect("it says where it is");
+    BufReader::new(process.stdout.take().expect("piped")).read_line(&mut line).expect("the server prints its URL");
     let address = line.split_whitespace().find(|word| word.starts_with("http")).expect("an address").to_owned();
     Server { process, address }
 }

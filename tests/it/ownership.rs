@@ -53,8 +53,8 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
     let wanted = [Certainty::Waiting, Certainty::Settled, Certainty::Uncertain];
     assert_eq!(believed, wanted.map(|certainty| ("#1".into(), certainty)));
     let trapped =
-        view.timeline.faults.iter().find(|bar| bar.label == "c1 paused").expect("a trap that went off is a fault");
-    assert!(trapped.to.is_some(), "it went on");
+        view.timeline.faults.iter().find(|bar| bar.label == "c1 paused").expect("a triggered failpoint is a fault");
+    assert!(trapped.to.is_some(), "c1 resumed");
     assert_eq!(*metric(&view, "Stale writes rejected"), MetricValue::Count(1));
     assert_eq!(*metric(&view, "Stale writes accepted"), MetricValue::Count(0));
     assert_eq!(*metric(&view, "Acquisitions"), MetricValue::Count(2));
@@ -62,8 +62,8 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
         panic!("it has ended")
     };
     assert!(elapsed.0 > 0);
-    let writes = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
-    let last = writes.writes.last().expect("a stamp");
+    let writes = node(&view, "r1").view.resource_log.as_ref().expect("a resource log");
+    let last = writes.writes.last().expect("a write");
     assert_eq!((last.label.as_str(), last.admission), ("#1", Admission::Rejected));
     assert_eq!(last.reason.as_deref(), Some("stale #1 < #2: rejected"));
     // At the instant of the pause, c1 holds the lock and c2 is queued.
@@ -80,8 +80,12 @@ fn a_paused_holder_believes_while_the_next_one_holds() {
 #[test]
 fn without_fencing_the_stale_write_is_marked_as_a_violation() {
     let (_, view) = play_to_end("lock_queue", "paused_holder_no_fencing");
-    let writes = node(&view, "r1").view.resource_log.as_ref().expect("a strip");
-    let bad = writes.writes.iter().find(|write| write.admission == Admission::Violation).expect("it got in");
+    let writes = node(&view, "r1").view.resource_log.as_ref().expect("a resource log");
+    let bad = writes
+        .writes
+        .iter()
+        .find(|write| write.admission == Admission::Violation)
+        .expect("the stale write was accepted");
     assert_eq!(bad.reason.as_deref(), Some("stale #1 < #2: accepted anyway"));
     assert_eq!(*metric(&view, "Stale writes accepted"), MetricValue::Count(1));
 }
@@ -126,7 +130,7 @@ fn only_clients_in_a_wait_cycle_are_blocked() {
     );
     let waits = &view.frame.waits;
     assert_eq!(waits.len(), 2, "{waits:?}");
-    let description = waits[0].blocked_reason.as_deref().expect("a circle");
+    let description = waits[0].blocked_reason.as_deref().expect("a wait cycle");
     assert!(description.starts_with("deadlock (c1 waits for lock "), "{description}");
     assert_eq!(waits[1].blocked_reason.as_deref(), Some(description));
     let (_, view) = play_to_end("lock_queue", "contention");
@@ -169,7 +173,7 @@ fn a_blocked_transaction_names_the_nodes_that_could_resolve_it() {
     assert_eq!((badge.certainty, badge.label.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
     assert_eq!(badge.detail, "locks 1, blocks 1");
     assert!(badge.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
-    assert_eq!(node(&view, "n3").view.badge.as_ref().expect("it knows").certainty, Certainty::Settled);
+    assert_eq!(node(&view, "n3").view.badge.as_ref().expect("n3 knows the outcome").certainty, Certainty::Settled);
     let description = "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
                 n3 knows the outcome but is unreachable";
     let waits = &view.frame.waits;
@@ -180,7 +184,7 @@ fn a_blocked_transaction_names_the_nodes_that_could_resolve_it() {
     );
     let behind = waits.iter().find(|wait| wait.waiter.name == "tx2").expect("tx2 waits as well");
     assert_eq!((behind.waiter.status.as_str(), behind.from[0].name.as_str()), ("needs a", "tx1 at n1"));
-    let stuck = waits.iter().find(|wait| wait.waiter.name == "tx1 at n1").expect("as that one does");
+    let stuck = waits.iter().find(|wait| wait.waiter.name == "tx1 at n1").expect("tx1 waits at n1");
     let from: Vec<&str> = stuck.from.iter().map(|party| party.status.as_str()).collect();
     assert_eq!(from, ["down", "unreachable"]);
     assert_eq!(*metric(&view, "Locks held in doubt"), MetricValue::Count(2));
@@ -210,7 +214,7 @@ fn rows_are_bounded_however_long_a_run() {
 fn belief_outlives_a_change_of_leader() {
     let (_, view) = play_to_end("lock_service", "two_believe");
     assert_eq!(node(&view, "n2").view.queues[0].holders[0].name, "c2");
-    assert!(node(&view, "n1").view.queues.is_empty(), "only who leads gives anything away");
+    assert!(node(&view, "n1").view.queues.is_empty(), "only the leader grants locks");
     let bars = view.timeline.intervals.iter().map(|bar| &bar.value);
     let uncertain: Vec<_> = bars.filter(|bar| bar.certainty == Certainty::Uncertain).map(|bar| &*bar.track).collect();
     assert!(uncertain.contains(&"c1"), "{uncertain:?}");

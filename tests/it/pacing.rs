@@ -22,7 +22,7 @@ const GOLDEN_SCENARIOS: [(&str, &str); 5] = [
 fn played(system: &str, name: &str) -> Playback {
     let system = catalogue::find(system).expect("a system");
     let text = system::scenario(system, name).expect("a scenario");
-    catalogue::play(&Script::parse(text).expect("reads"), RecordOptions::default()).expect("plays")
+    catalogue::play(&Script::parse(text).expect("parses"), RecordOptions::default()).expect("plays")
 }
 
 fn segments(played: &Playback) -> Vec<PaceSegment> {
@@ -134,7 +134,7 @@ fn nothing_takes_too_long_to_watch() {
         .marks
         .iter()
         .find(|mark| mark.text == "n5: epoch 1 accepted by a quorum")
-        .expect("a quorum promises")
+        .expect("a quorum accepts the epoch")
         .at
         .time;
     let screen: u64 = record.pacing.segments(followed).iter().map(|one| u64::from(one.screen_ms)).sum();

@@ -12,8 +12,8 @@ use worker_api::frame::Position;
 use worker_api::{Reply, Request, RunSource, share};
 
 fn failures(text: &str, max_events: u64) -> Vec<(u32, Text)> {
-    let script = Script::parse(text).expect("reads");
-    let (system, settings) = catalogue::settings(&script).expect("settles");
+    let script = Script::parse(text).expect("parses");
+    let (system, settings) = catalogue::settings(&script).expect("valid settings");
     play_with_limit(&script, system, settings, RecordOptions::default(), max_events).expect("plays").failures
 }
 
@@ -26,7 +26,7 @@ fn the_event_limit_is_reported_once() {
 
 #[test]
 fn a_time_in_the_past_is_an_error() {
-    let script = Script::parse("system replication\nrun 5s\nat 5s\n  at 1s\ncrash n1\nrun 1s\n").expect("reads");
+    let script = Script::parse("system replication\nrun 5s\nat 5s\n  at 1s\ncrash n1\nrun 1s\n").expect("parses");
     let error = catalogue::play(&script, RecordOptions::default()).map(|_| ()).expect_err("time goes backwards");
     assert_eq!((error.line, error.column), (4, 3));
     assert_eq!(error.message, "1s is in the past: the run is already at 5.000 s");
@@ -45,7 +45,7 @@ fn a_violation_is_reported_despite_other_failures() {
 #[test]
 fn the_opening_is_in_the_catalogue() {
     let (system, name) = catalogue::OPENING;
-    assert!(scenario(catalogue::find(system).expect("its system is there"), name).is_ok());
+    assert!(scenario(catalogue::find(system).expect("a known system"), name).is_ok());
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn an_invalid_setting_is_reported_at_its_column() {
         ("system replication\noption latency  fast\n", 2, 17),
         ("system replication\n flaw  nothing on\n", 2, 8),
     ] {
-        let error = catalogue::settings(&Script::parse(text).expect("reads")).err().expect(text);
+        let error = catalogue::settings(&Script::parse(text).expect("parses")).err().expect(text);
         assert_eq!((error.line, error.column), (line, column), "{text}: {error:?}");
     }
 }
@@ -102,8 +102,8 @@ fn scripts_are_case_insensitive() {
 
 #[test]
 fn a_time_without_a_unit_is_in_milliseconds() {
-    let script = Script::parse("system zab\noption tick_time 1500\noption Chance LOWEST\n").expect("reads");
-    let (_, settings) = catalogue::settings(&script).expect("settles");
+    let script = Script::parse("system zab\noption tick_time 1500\noption Chance LOWEST\n").expect("parses");
+    let (_, settings) = catalogue::settings(&script).expect("valid settings");
     assert_eq!((settings.text("tick_time"), settings.text("chance")), ("1500ms", "lowest"));
 }
 
@@ -118,7 +118,7 @@ fn an_ineffective_command_is_reported() {
         "heal",
         "restart n1",
     ] {
-        let script = Script::parse(&format!("system replication\n{line}\n")).expect("reads");
+        let script = Script::parse(&format!("system replication\n{line}\n")).expect("parses");
         let played =
             catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|error| panic!("{line}: {error:?}"));
         assert!(played.transcript.contains("no effect: "), "{line}: {}", played.transcript);
@@ -197,7 +197,8 @@ fn hours_are_a_unit_of_time() {
 fn every_documented_client_command_parses() {
     for system in catalogue::SYSTEMS {
         let engine = system.start(&Settings::defaults(system.options()), RecordOptions::default());
-        assert!(!system.commands().is_empty(), "{}", system.name());
+        let has_clients = !system.workloads().is_empty();
+        assert!(!has_clients || !system.commands().is_empty(), "{}", system.name());
         for (line, description) in system.commands() {
             // The example's own nodes may exist only with other options.
             let first = engine.node_name(NodeId(0));
@@ -229,7 +230,7 @@ fn the_worker_of_each_system_links_the_checker_that_it_needs() {
         });
         let mut models: Vec<_> = models.collect();
         models.dedup();
-        assert_eq!(models, Vec::from_iter(worker::models::model_of(system.name())), "{}", system.name());
+        assert_eq!(models, Vec::from_iter(system.checker_model()), "{}", system.name());
     }
 }
 

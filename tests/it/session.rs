@@ -78,7 +78,7 @@ fn the_opening_elects_within_twelve_seconds_of_screen_time() {
         let to = view.pace.until.min(Time(view.frame.at.time.0 + view.pace.rate / 10));
         let to = to.max(Time(view.frame.at.time.0 + 1));
         screen += to.since(view.frame.at.time).0 as f64 / view.pace.rate as f64;
-        assert!(screen < 12.0, "nobody leads at {} after {screen:.1} s", view.frame.at.time);
+        assert!(screen < 12.0, "no leader at {} after {screen:.1} s", view.frame.at.time);
         view = page.play_to(to);
     }
     assert!(screen > 3.0, "too quick to be seen: {screen:.1} s");
@@ -179,7 +179,7 @@ fn a_branch_can_be_renamed() {
     };
     assert!(script(&mut page).starts_with("# two leaders # at once\n"));
     let child = page.view(Request::Execute { at: named.frame.at, line: "crash n1".to_owned() });
-    assert_eq!(child.timeline.branches.last().expect("a branch").name, "", "a name is of one branch");
+    assert_eq!(child.timeline.branches.last().expect("a branch").name, "", "a child does not inherit the name");
     let long = page.view(name(&"long ".repeat(100)));
     assert_eq!(long.timeline.branches[0].name.chars().count(), MAX_BRANCH_NAME_CHARS);
     page.view(name(""));
@@ -295,10 +295,10 @@ fn consecutive_setting_changes_share_a_branch() {
     assert_eq!((view.timeline.branches.len(), branch.label.as_str()), (2, "latency 2ms, voters 3"));
     assert_eq!(view.run.caption, format!("Based on “{}”", opened.run.caption), "its title speaks of five servers");
     assert_eq!(view.undo.as_deref(), Some("Change settings"));
-    assert_eq!(set("seed 7", false).timeline.branches.len(), 3, "another visit");
+    assert_eq!(set("seed 7", false).timeline.branches.len(), 3, "a new visit to the settings");
     let back = page.view(Request::Undo);
     assert_eq!(back.timeline.branch, 1);
-    assert_eq!(page.view(Request::Undo).run, opened.run, "one step back from all that was set");
+    assert_eq!(page.view(Request::Undo).run, opened.run, "one undo reverts all settings");
 }
 
 #[test]
@@ -387,7 +387,7 @@ fn a_message_drawn_in_flight_is_not_yet_delivered() {
     let receiver = usize::from(flight.to.0);
     let before = seen.frame.nodes[receiver].view.committed.clone();
     let later = page.play_to(arrives + Span::millis(1));
-    assert_ne!(later.frame.nodes[receiver].view.committed, before, "it does arrive if nobody acts");
+    assert_ne!(later.frame.nodes[receiver].view.committed, before, "it is delivered without the crash");
     let name = seen.frame.nodes[receiver].name.clone();
     let acted = page.view(Request::Execute { at: seen.frame.at, line: format!("crash {name}") });
     assert_eq!((acted.frame.at, health(&acted, &name)), (seen.frame.at, Health::Crashed));
@@ -436,7 +436,7 @@ fn a_fault_is_one_bar_named_by_its_line_and_can_be_dragged() {
     let there = &moved.timeline.faults[0];
     assert_eq!((there.from, there.to, &there.label), (bar.from + later, Some(end + later), &bar.label));
     assert_eq!(moved.timeline.branches.len(), 2);
-    let notice = moved.notice.expect("it says what changed");
+    let notice = moved.notice.expect("a notice about the edit");
     assert!(notice.contains("partition") && notice.contains("new branch"), "{notice}");
     // Remove the fault, then undo that.
     let without = page.view(Request::Edit { changes: vec![ScheduleEdit::Remove { entry: there.entry }] });
@@ -550,8 +550,8 @@ fn an_edited_script_opens_as_a_new_branch() {
     let changed = format!("{text}run 1s\ncrash n3\nrun 1s\n");
     let view = page.view(Request::Open { source: RunSource::Script { text: changed } });
     assert_eq!((view.timeline.branches.len(), view.timeline.branch), (2, 1));
-    assert_eq!(view.frame.at.time, here.frame.at.time, "one looks at the same instant");
-    assert!(view.timeline.faults.iter().any(|fault| fault.label == "crash n3"), "what lies ahead is known");
+    assert_eq!(view.frame.at.time, here.frame.at.time, "the playhead stays");
+    assert!(view.timeline.faults.iter().any(|fault| fault.label == "crash n3"), "future faults are on the timeline");
     let back = page.view(Request::Undo);
     assert_eq!((back.timeline.branch, &back.frame), (0, &here.frame));
 }
@@ -577,7 +577,7 @@ fn a_handwritten_script_is_preserved() {
     let timed = script(&mut page);
     assert!(
         !timed.contains("until") && timed.contains("crash n3"),
-        "what it waited for may be another thing now: {timed}"
+        "an earlier edit replaces conditions with times: {timed}"
     );
 }
 
@@ -585,7 +585,7 @@ fn a_handwritten_script_is_preserved() {
 fn a_transcript_has_times_and_replays() {
     let (mut page, _) = Page::open_scenario("replication", "two_primaries");
     let Reply::Transcript { text } = page.send(Request::Transcript) else { panic!("the transcript") };
-    let (script, transcript) = text.split_once("---\n").expect("a script and what it comes to");
+    let (script, transcript) = text.split_once("---\n").expect("a script and its transcript");
     assert!(
         transcript.lines().count() > 20
             && transcript.lines().all(|line| line.starts_with(|c: char| c.is_ascii_digit())),
@@ -680,7 +680,7 @@ fn a_counterexample_opens_as_a_new_branch() {
     assert_eq!((view.frame.at.time, view.run.seed, view.run.caption.as_str()), (Time(900_000), 5, "A lost write"));
     assert_eq!((view.timeline.branches.len(), view.timeline.branch), (2, 1));
     assert_eq!(view.timeline.branches[1].label, "found with seed 5");
-    assert!(view.timeline.faults.iter().any(|fault| fault.label == "crash n1"), "what lies ahead is known");
+    assert!(view.timeline.faults.iter().any(|fault| fault.label == "crash n1"), "future faults are on the timeline");
     let fragment = link_fragment(page.send(Request::Link { at: view.frame.at, selection: None }));
     let elsewhere = Page::open().0.view(Request::Open { source: RunSource::Link { fragment } });
     assert_eq!((&elsewhere.frame, &elsewhere.run.caption), (&view.frame, &view.run.caption));
@@ -704,7 +704,7 @@ fn a_liveness_violation_is_marked_at_the_end_of_the_script() {
             .properties
             .iter()
             .find(|property| property.name == "every_transaction_ends")
-            .expect("it is claimed");
+            .expect("the property exists");
         property.violation.is_some()
     };
     let is_marked = |view: &View| {
@@ -719,7 +719,7 @@ fn a_liveness_violation_is_marked_at_the_end_of_the_script() {
     let end = view.timeline.end;
     assert!(page.view(Request::StepMark { forward: true }).frame.at.time <= end);
     let view = page.view(Request::Seek { to: Position { time: end + Span::seconds(1), seq: 0 } });
-    assert!(!is_violated(&view), "it came right later");
+    assert!(!is_violated(&view), "the property holds later");
     let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
     page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     let view = page.view(Request::Seek { to: Position { time: end, seq: u32::MAX } });
@@ -824,5 +824,5 @@ fn a_process_that_is_killed_is_a_fault() {
     let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
     let view = page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     let bars: Vec<_> = view.timeline.faults.iter().map(|bar| (bar.from, bar.to, bar.ended_by.clone())).collect();
-    assert_eq!(bars, [(Time::ZERO, Some(Time(5_000)), None)], "until the thread is another process's");
+    assert_eq!(bars, [(Time::ZERO, Some(Time(5_000)), None)], "the fault ends when a new process runs the thread");
 }

@@ -7,24 +7,24 @@ use engine::system::RecordOptions;
 use lab::timeline::Timeline;
 use sim::Time;
 use worker_api::TraceKind;
-use worker_api::frame::Position;
+use worker_api::frame::{Frame, Position};
 
 fn recorded(text: &str) -> (Timeline, Position) {
-    let script = Script::parse(text).expect("reads");
+    let script = Script::parse(text).expect("parses");
     let played = catalogue::play(&script, RecordOptions::default()).expect("plays");
     let start = played.system.start(&played.settings, RecordOptions::default());
     (Timeline::new(start, played.schedule), played.end)
 }
 
-fn snapshot(timeline: &Timeline) -> (u64, String) {
-    (timeline.engine().fingerprint(), format!("{:?}", timeline.engine().frame()))
+fn snapshot(timeline: &Timeline) -> (u64, Frame) {
+    (timeline.engine().fingerprint(), timeline.engine().frame())
 }
 
 #[test]
 fn a_recorded_schedule_replays_the_script_it_came_from() {
     for system in SYSTEMS {
         for (name, text) in system.scenarios() {
-            let script = Script::parse(text).expect("reads");
+            let script = Script::parse(text).expect("parses");
             let played = catalogue::play(&script, RecordOptions::default()).expect("plays");
             let mut timeline =
                 Timeline::new(played.system.start(&played.settings, RecordOptions::default()), played.schedule.clone());
@@ -90,7 +90,7 @@ fn a_branch_never_changes_its_parent() {
     let before = snapshot(&parent);
     let at = Position { time: Time(end.time.0 / 2), seq: 0 };
     let mut schedule: Schedule = parent.schedule().clone();
-    let crash = Script::parse(&format!("system {}\ncrash n1\n", SYSTEMS[0].name())).expect("reads");
+    let crash = Script::parse(&format!("system {}\ncrash n1\n", SYSTEMS[0].name())).expect("parses");
     let engine::script::Statement::Command(command) = crash.statements[0].1.clone() else { panic!("a command") };
     schedule.insert(ScheduleEntry { at, command });
     let mut child = parent.branch(schedule, at);
@@ -125,7 +125,7 @@ fn a_branch_inherits_earlier_ineffective_commands() {
     let text = format!("system {name}\nrestart n1\nworkload c1 {} every 2ms\nrun 4s\n", first_workload());
     let (mut parent, end) = recorded(&text);
     parent.seek(end, u64::MAX);
-    assert!(parent.checkpoint_count() > 1, "what came before is not carried out again");
+    assert!(parent.checkpoint_count() > 1, "the branch starts from a later checkpoint");
     let reason = parent.ineffective(0).expect("n1 is not down").to_owned();
     let mut child = parent.branch(parent.schedule().clone(), end);
     child.seek(end, u64::MAX);
@@ -141,8 +141,8 @@ fn first_workload() -> &'static str {
 
 #[test]
 fn settings_are_those_of_the_script() {
-    let script = Script::parse(&format!("system {}\nseed 9\noption latency 3ms\n", SYSTEMS[0].name())).expect("reads");
-    let (_, settings) = catalogue::settings(&script).expect("settles");
+    let script = Script::parse(&format!("system {}\nseed 9\noption latency 3ms\n", SYSTEMS[0].name())).expect("parses");
+    let (_, settings) = catalogue::settings(&script).expect("valid settings");
     assert_eq!((settings.seed, settings.text("latency")), (9, "3ms"));
 }
 
