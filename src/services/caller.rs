@@ -71,8 +71,8 @@ pub struct RateCounter {
 }
 
 impl RateCounter {
-    fn increment(&mut self, current: Time) {
-        let second = current.0 / 1_000_000;
+    fn increment(&mut self, now: Time) {
+        let second = now.0 / 1_000_000;
         if second != self.second {
             self.previous = if second == self.second + 1 { self.current } else { 0 };
             (self.second, self.current) = (second, 0);
@@ -81,8 +81,8 @@ impl RateCounter {
     }
 
     /// The count of the last complete second.
-    pub fn last_second(&self, current: Time) -> u32 {
-        match (current.0 / 1_000_000).saturating_sub(self.second) {
+    pub fn last_second(&self, now: Time) -> u32 {
+        match (now.0 / 1_000_000).saturating_sub(self.second) {
             0 => self.previous,
             1 => self.current,
             _ => 0,

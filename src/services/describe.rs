@@ -44,7 +44,7 @@ pub fn role_view(role: Role) -> NodeView {
         Role::Caller => "caller",
         Role::Scaler => "scaler",
     };
-    NodeView { label: label.into(), role: label.to_owned(), ..NodeView::default() }
+    NodeView::of_role(label)
 }
 
 fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: Time) -> NodeView {
@@ -122,17 +122,14 @@ pub fn message_view(message: &Message) -> MessageView {
 
 pub fn node_actions<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
     let application = world.node(id).and_then(P::application);
-    let labels: &[(&'static str, &str)] = match application {
+    let actions: &[(&'static str, &str)] = match application {
         Some(Application::Caller(_)) => &[("Call", "call"), ("100 req/s", "rate 100"), ("Stop traffic", "rate 0")],
         Some(Application::Instance(instance)) if instance.is_database() => &[],
         Some(Application::Instance(instance)) if instance.phase == Phase::Off => &[("Start", "start")],
         Some(Application::Instance(_)) => &[("Drain", "drain")],
         Some(Application::Scaler(_)) | None => &[],
     };
-    labels
-        .iter()
-        .map(|(label, input)| NodeAction { label, input: (*input).to_owned(), disabled_reason: None })
-        .collect()
+    NodeAction::list(actions)
 }
 
 const OUTCOMES: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead instances"];

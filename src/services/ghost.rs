@@ -79,14 +79,14 @@ impl Ghost {
     pub fn observe<P: ServiceSystem>(&mut self, observation: &Observation<'_, P>) {
         match observation.event {
             TraceEvent::Sent { to, body, .. } => {
-                if let Some(Message::Call { incarnation, .. }) = P::as_service_message(body) {
+                if let Some(Message::Call { incarnation, .. }) = P::as_message(body) {
                     let instance = self.first_node.and_then(|first_node| to.0.checked_sub(first_node));
                     let address = instance.map(|instance| Address { instance, incarnation: *incarnation });
                     address.into_iter().for_each(|address| self.on_called(observation.node, address, observation.now));
                 }
             }
             TraceEvent::Output { output } => {
-                if let Some(output) = P::as_service_output(output) {
+                if let Some(output) = P::as_output(output) {
                     self.on_output(observation.node, output, observation.now);
                 }
             }

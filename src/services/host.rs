@@ -1,15 +1,15 @@
 //! The registry's client as the host of an [`Application`]: it registers an instance and gives a caller its list.
 
-use sim::{Context, Embeds, Event};
+use sim::{Context, Embeds, EmbedsInput, EmbedsOutput, Event};
 
 use super::message::CHANNEL;
-use super::{Address, Application, Config, Ctx, Output, Role, ServiceSystem, Services};
+use super::{Address, Application, Config, Ctx, Output, Role, ServiceSystem};
 
 pub type HostCtx<'a, C> = Context<'a, <C as ServiceHost>::System>;
 
 /// A registry client that runs an [`Application`] in its process.
 pub trait ServiceHost {
-    type System: ServiceSystem + Embeds<Services>;
+    type System: ServiceSystem;
 
     /// The hosted application; `None` for a plain client.
     fn application(&mut self) -> &mut Option<Box<Application>>;
@@ -41,10 +41,10 @@ pub trait ServiceHost {
         }
         let service_event = match &event {
             Event::Message { from, body } => {
-                Self::System::as_service_message(body).map(|body| Event::Message { from: *from, body: *body })
+                Self::System::as_message(body).map(|body| Event::Message { from: *from, body: *body })
             }
-            Event::Timer(timer) => Self::System::as_service_timer(timer).map(|timer| Event::Timer(*timer)),
-            Event::Input(input) => Self::System::as_service_input(input).map(|input| Event::Input(input.clone())),
+            Event::Timer(timer) => Self::System::as_timer(timer).map(|timer| Event::Timer(*timer)),
+            Event::Input(input) => Self::System::as_input(input).map(|input| Event::Input(input.clone())),
             Event::Connected { peer, channel: CHANNEL } => Some(Event::Connected { peer: *peer, channel: CHANNEL }),
             Event::Disconnected { peer, channel: CHANNEL, reason } => {
                 Some(Event::Disconnected { peer: *peer, channel: CHANNEL, reason: *reason })
@@ -82,7 +82,7 @@ pub trait ServiceHost {
                 if matches!(output, Output::Up(_) | Output::Down(_) | Output::Left { .. }) {
                     outputs.push(output.clone());
                 }
-                ctx.output(Self::System::wrap_service_output(output));
+                ctx.output(Self::System::wrap_output(output));
             },
         );
         *self.application() = Some(application);

@@ -34,7 +34,7 @@ pub mod testing;
 
 use std::fmt;
 
-use sim::{Context, Event, NodeId, Protocol, ProtocolTypes, Roster, Route, World};
+use sim::{Context, Embeds, EmbedsInput, EmbedsOutput, Event, NodeId, Protocol, ProtocolTypes, Roster, Route, World};
 use text::Inspect;
 
 pub use address::Address;
@@ -228,15 +228,10 @@ impl Application {
 }
 
 /// Gives the properties and views of this crate access to a system that has a registry.
-pub trait ServiceSystem: Protocol {
+pub trait ServiceSystem: Protocol + Embeds<Services> + EmbedsInput<Services> + EmbedsOutput<Services> {
     fn service_config(config: &Self::Config) -> &Config;
     fn application(node: &Self::Node) -> Option<&Application>;
     fn service_ghost(ghost: &Self::Ghost) -> &Ghost;
-    fn as_service_message(message: &Self::Message) -> Option<&Message>;
-    fn as_service_timer(timer: &Self::Timer) -> Option<&Timer>;
-    fn as_service_input(input: &Self::Input) -> Option<&Input>;
-    fn as_service_output(output: &Self::Output) -> Option<&Output>;
-    fn wrap_service_output(output: Output) -> Self::Output;
 }
 
 pub fn callers<P: ServiceSystem>(world: &World<P>) -> impl Iterator<Item = (NodeId, &Caller)> {

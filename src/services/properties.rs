@@ -1,6 +1,6 @@
 //! The properties of callers and instances, for any system with a registry.
 
-use sim::{Expectation, Property, PropertyResult, World};
+use sim::{Property, PropertyResult, World};
 use text::text;
 
 use super::ghost::Invariant;
@@ -10,38 +10,32 @@ use super::{Address, ServiceSystem, callers, instances};
 pub const PROPERTY_COUNT: usize = 5;
 
 pub const fn properties<P: ServiceSystem>() -> [Property<P>; PROPERTY_COUNT] {
-    let always = Expectation::Always;
     [
-        Property {
-            name: "nobody_calls_who_has_left",
-            description: "A caller sends no requests to an instance after learning that it was removed",
-            expectation: always,
-            check: |world| ghost_result(world, Invariant::NoCallAfterRemoval),
-        },
-        Property {
-            name: "the_drained_finish",
-            description: "A draining instance completes every request that it accepted",
-            expectation: always,
-            check: |world| ghost_result(world, Invariant::GracefulDrain),
-        },
-        Property {
-            name: "retries_are_few",
-            description: "Retries stay within the budget: 20% of requests plus a small burst",
-            expectation: always,
-            check: |world| ghost_result(world, Invariant::RetryBudget),
-        },
-        Property {
-            name: "newcomers_are_spared",
-            description: "A newly started instance gets less traffic than the others",
-            expectation: always,
-            check: |world| ghost_result(world, Invariant::SlowStart),
-        },
-        Property {
-            name: "only_the_living_are_known",
-            description: "After faults heal, every caller lists exactly the live instances",
-            expectation: Expectation::Eventually,
-            check: only_the_living_are_known,
-        },
+        Property::always(
+            "nobody_calls_who_has_left",
+            "A caller sends no requests to an instance after learning that it was removed",
+            |world| ghost_result(world, Invariant::NoCallAfterRemoval),
+        ),
+        Property::always(
+            "the_drained_finish",
+            "A draining instance completes every request that it accepted",
+            |world| ghost_result(world, Invariant::GracefulDrain),
+        ),
+        Property::always(
+            "retries_are_few",
+            "Retries stay within the budget: 20% of requests plus a small burst",
+            |world| ghost_result(world, Invariant::RetryBudget),
+        ),
+        Property::always(
+            "newcomers_are_spared",
+            "A newly started instance gets less traffic than the others",
+            |world| ghost_result(world, Invariant::SlowStart),
+        ),
+        Property::eventually(
+            "only_the_living_are_known",
+            "After faults heal, every caller lists exactly the live instances",
+            only_the_living_are_known,
+        ),
     ]
 }
 
@@ -57,14 +51,14 @@ fn only_the_living_are_known<P: ServiceSystem>(world: &World<P>) -> PropertyResu
         result = PropertyResult::Holds;
         let dead = caller.listed.iter().find(|address| !serving.contains(address));
         let unknown = serving.iter().find(|address| !caller.listed.contains(address));
-        let description = match (dead, unknown) {
+        let message = match (dead, unknown) {
             (Some(dead), _) => {
                 text!("{caller} still lists {dead}, which is not serving", caller = world.roster().name(id))
             }
             (None, Some(unknown)) => text!("{caller} has not discovered {unknown}", caller = world.roster().name(id)),
             (None, None) => continue,
         };
-        return PropertyResult::Violated { message: description, nodes: vec![id] };
+        return PropertyResult::Violated { message, nodes: vec![id] };
     }
     result
 }

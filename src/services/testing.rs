@@ -1,12 +1,14 @@
 //! Tests of callers and instances that each system with a registry runs.
 
-use sim::rng::Rng;
 use sim::testing::TestRun;
-use sim::{CrashKind, PropertyResult, Span};
+use sim::{CrashKind, Span, Time};
 
-use super::config::SEEDED_BUGS;
+use super::config::INSTANCE_STOPPED;
 use super::histogram::Outcomes;
 use super::{ServiceSystem, instances};
+
+/// Options that give every fuzzed run instances and callers.
+pub const FUZZ_OPTIONS: &[(&str, &str)] = &[("instances", "3"), ("standby", "1"), ("callers", "2"), ("rate", "20")];
 
 /// A run with servers, instances and callers only.
 pub fn run<P: ServiceSystem>(seed: u64, options: &[(&str, &str)], bugs: &[&str]) -> TestRun<P> {
@@ -19,7 +21,7 @@ pub fn run<P: ServiceSystem>(seed: u64, options: &[(&str, &str)], bugs: &[&str])
 /// The outcomes of all requests so far.
 pub fn total_outcomes<P: ServiceSystem>(run: &TestRun<P>) -> Outcomes {
     let mut all = Outcomes::default();
-    P::service_ghost(run.world.ghost()).histograms.iter().for_each(|course| all.add(&course.total()));
+    P::service_ghost(run.world.ghost()).histograms.iter().for_each(|histogram| all.add(&histogram.total()));
     all
 }
 
@@ -36,7 +38,7 @@ pub fn assert_dead_instance_is_called_until_expiry<P: ServiceSystem>() {
     run.crash(instance_node(&run, 1), CrashKind::PowerLoss);
     run.run_for(Span::seconds(30));
     let ghost = P::service_ghost(run.world.ghost());
-    let crash = ghost.crashes.first().expect("one died");
+    let crash = ghost.crashes.first().expect("a crashed instance");
     let [registration, servers, lists, balancers] = crash.stage_durations(run.world.now());
     assert!(registration > Span::seconds(6) && registration < Span::seconds(16), "{crash:?}");
     assert!(servers + lists + balancers < Span::seconds(1), "{crash:?}");
@@ -51,10 +53,10 @@ pub fn assert_draining_loses_no_request<P: ServiceSystem>() {
     let (drained, before) = (instance_node(&run, 1), total_outcomes(&run));
     run.input(drained, "drain");
     run.run_for(Span::seconds(10));
-    assert_eq!(run.count("instance stopped"), 1, "{run}");
+    assert_eq!(run.milestone_count(INSTANCE_STOPPED), 1, "{run}");
     run.input(drained, "start");
     run.run_for(Span::seconds(10));
-    let (_, restarted) = instances(&run.world).nth(1).expect("it is there");
+    let (_, restarted) = instances(&run.world).nth(1).expect("a second instance");
     assert!(
         restarted.address.incarnation > 0 && P::service_ghost(run.world.ghost()).histograms[1].total().succeeded > 0
     );
@@ -67,48 +69,15 @@ pub fn assert_draining_loses_no_request<P: ServiceSystem>() {
     run.assert_invariants();
 }
 
-/// Injects random faults, then heals them.
-fn run_with_faults<P: ServiceSystem>(seed: u64, options: &[(&str, &str)], bugs: &[&str]) -> TestRun<P> {
-    let options = [&[("rate", "20"), ("callers", "2"), ("standby", "1")], options].concat();
-    let mut run = run::<P>(seed, &options, bugs);
-    let mut rng = Rng::new(seed);
-    let nodes = run.world.roster().len() as u64;
-    run.run_for(Span::seconds(10));
-    for _ in 0..12 {
-        run.disturb(&mut rng, nodes);
-        let one = instance_node(&run, rng.below(4) as u16);
-        run.input(one, if rng.chance(50) { "drain" } else { "start" });
-        run.run_for(Span::millis(rng.below(8_000)));
+/// The seeded bug `stops_at_once` violates its invariant. The fuzzer rarely drains an instance while it is busy.
+pub fn assert_abrupt_stop_is_detected<P: ServiceSystem>() {
+    let mut run = run::<P>(1, &[], &["stops_at_once"]);
+    let is_busy = |run: &TestRun<P>| instances(&run.world).next().is_some_and(|(_, first)| first.in_flight() > 0);
+    while !is_busy(&run) {
+        assert!(run.world.now() < Time::ZERO + Span::seconds(60), "no request arrived\n{run}");
+        run.run_for(Span::millis(5));
     }
-    run.heal_all();
-    run.run_for(Span::seconds(90));
-    run
-}
-
-/// All properties hold under random faults.
-pub fn assert_properties_hold<P: ServiceSystem>(seeds: u64) {
-    assert_properties_hold_with::<P>(seeds, &[]);
-}
-
-/// Like [`assert_properties_hold`], with options, for example to shorten the registry's expiry times.
-pub fn assert_properties_hold_with<P: ServiceSystem>(seeds: u64, options: &[(&str, &str)]) {
-    for seed in 1..=seeds {
-        let run = run_with_faults::<P>(seed, options, &[]);
-        run.assert_invariants();
-        let known = run.check_property("only_the_living_are_known");
-        assert!(matches!(known, PropertyResult::Holds), "{known:?}\n{run}");
-    }
-}
-
-/// Each seeded bug violates its property.
-pub fn assert_seeded_bugs_are_found<P: ServiceSystem>(seeds: u64) {
-    for bug in SEEDED_BUGS {
-        let breaks = |seed| {
-            let run = run_with_faults::<P>(seed, &[], &[bug.name]);
-            let is_broken = |(name, _): &(&str, String)| *name == bug.violates;
-            run.violations.iter().any(is_broken)
-                || matches!(run.check_property(bug.violates), PropertyResult::Violated { .. })
-        };
-        assert!((1..=seeds).any(breaks), "{}", bug.name);
-    }
+    run.input(instance_node(&run, 0), "drain");
+    let violated: Vec<&str> = run.violations.iter().map(|violation| violation.property).collect();
+    assert_eq!(violated, ["the_drained_finish"], "{run}");
 }

@@ -19,7 +19,7 @@ pub struct Ghost {
 impl Ghost {
     pub fn observe<P: DistroSystem>(&mut self, observation: &Observation<'_, P>) {
         let TraceEvent::Output { output } = observation.event else { return };
-        let holds = match P::as_distro_output(output) {
+        let holds = match P::as_output(output) {
             Some(Output::Published(_)) => true,
             Some(Output::Overwritten(_)) => false,
             Some(Output::Changed(_)) | None => return,

@@ -35,7 +35,7 @@ use std::fmt;
 use std::marker::PhantomData;
 
 use sim::protocol::StateValue;
-use sim::{Context, NodeId, Protocol, ProtocolTypes, Route, World};
+use sim::{Context, EmbedsOutput, NodeId, Protocol, ProtocolTypes, Route, World};
 
 pub use config::Config;
 pub use ghost::Ghost;
@@ -149,13 +149,12 @@ impl<D: ClientData> ProtocolTypes for Distro<D> {
 }
 
 /// Gives Distro's properties and views access to a system that embeds it. Its servers come first in the roster.
-pub trait DistroSystem: Protocol {
+pub trait DistroSystem: Protocol + EmbedsOutput<Distro<<Self as DistroSystem>::ClientData>> {
     type ClientData: ClientData;
 
     fn distro_config(config: &Self::Config) -> &Config;
     fn distro_replica(node: &Self::Node) -> Option<&Replica<Self::ClientData>>;
     fn distro_ghost(distro_ghost: &Self::Ghost) -> &Ghost;
-    fn as_distro_output(output: &Self::Output) -> Option<&Output>;
 }
 
 pub fn replicas<P: DistroSystem>(world: &World<P>) -> impl Iterator<Item = &Replica<P::ClientData>> {

@@ -1,7 +1,7 @@
 //! One server's view of the cluster members (`ServerMemberManager`). Servers need not agree on it.
 //!
-//! A server reports to one peer at a time, and additionally to all peers that are not UP. The first failed report makes a
-//! peer SUSPICIOUS and the fourth DOWN (`MemberUtil.onFail`). Any report or response from the peer makes it UP again.
+//! A server reports to one peer at a time, and additionally to all peers that are not UP. The first failed report makes
+//! a peer SUSPICIOUS and the fourth DOWN (`MemberUtil.onFail`). Any report or response from the peer makes it UP again.
 
 use sim::NodeId;
 

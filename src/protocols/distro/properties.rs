@@ -1,6 +1,6 @@
 //! Distro's properties, for any system that embeds it.
 
-use sim::{Expectation, Property, PropertyResult, World};
+use sim::{Property, PropertyResult, World};
 use text::text;
 
 use super::ghost::Invariant;
@@ -10,24 +10,21 @@ pub const PROPERTY_COUNT: usize = 3;
 
 pub const fn properties<P: DistroSystem>() -> [Property<P>; PROPERTY_COUNT] {
     [
-        Property {
-            name: "servers_agree_on_clients",
-            description: "After faults heal, every server has the same data for a client as its responsible server",
-            expectation: Expectation::Eventually,
-            check: servers_agree_on_clients,
-        },
-        Property {
-            name: "only_its_server_changes_a_client",
-            description: "A client's data is changed only by its responsible server, at the client's request",
-            expectation: Expectation::Always,
-            check: |world| P::distro_ghost(world.ghost()).checks.result(Invariant::SingleWriter as u8, world.roster()),
-        },
-        Property {
-            name: "the_gone_are_forgotten",
-            description: "After faults heal, no server keeps a client that has no responsible server",
-            expectation: Expectation::Eventually,
-            check: the_gone_are_forgotten,
-        },
+        Property::eventually(
+            "servers_agree_on_clients",
+            "After faults heal, every server has the same data for a client as its responsible server",
+            servers_agree_on_clients,
+        ),
+        Property::always(
+            "only_its_server_changes_a_client",
+            "A client's data is changed only by its responsible server, at the client's request",
+            |world| P::distro_ghost(world.ghost()).checks.result(Invariant::SingleWriter as u8, world.roster()),
+        ),
+        Property::eventually(
+            "the_gone_are_forgotten",
+            "After faults heal, no server keeps a client that has no responsible server",
+            the_gone_are_forgotten,
+        ),
     ]
 }
 
@@ -45,8 +42,8 @@ fn servers_agree_on_clients<P: DistroSystem>(world: &World<P>) -> PropertyResult
                 |other: &&Replica<P::ClientData>| other.clients.get(id).is_none_or(|copy| copy.data != client.data);
             if let Some(other) = replicas(world).find(differs) {
                 let (name, client) = (world.roster().name(other.me), world.roster().name(id.client));
-                let description = text!("{name} has stale or missing data for client {client}");
-                return PropertyResult::Violated { message: description, nodes: vec![other.me] };
+                let message = text!("{name} has stale or missing data for client {client}");
+                return PropertyResult::Violated { message, nodes: vec![other.me] };
             }
         }
     }
@@ -60,8 +57,8 @@ fn the_gone_are_forgotten<P: DistroSystem>(world: &World<P>) -> PropertyResult {
             result = PropertyResult::Holds;
             if responsible_server(world, *id).is_none() {
                 let (name, client) = (world.roster().name(server.me), world.roster().name(id.client));
-                let description = text!("{name} still keeps an old connection of client {client}");
-                return PropertyResult::Violated { message: description, nodes: vec![server.me] };
+                let message = text!("{name} still keeps an old connection of client {client}");
+                return PropertyResult::Violated { message, nodes: vec![server.me] };
             }
         }
     }

@@ -335,7 +335,8 @@ impl Config {
         self.server_timeout = self.rules.server_timeout(self.election_timeout);
     }
 
-    /// Selects SOFAJRaft's rules and Nacos's defaults. The heartbeat interval and the lease follow from the election timeout.
+    /// Selects SOFAJRaft's rules and Nacos's defaults. The heartbeat interval and the lease follow from the election
+    /// timeout.
     pub fn use_jraft_rules(&mut self) {
         (self.rules, self.syncs_commit) = (Rules::Jraft, false);
         self.heartbeat_interval = Span((self.election_timeout.0 / 10).max(1));

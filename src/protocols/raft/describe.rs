@@ -7,70 +7,133 @@ pub mod messages;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, EpochKind, Guarantee, LegendLine,
-    MessageView, NodeAction, NodeGroup, NodeView, Requirement, WaitsFor, deadlines, scenario,
+    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
+    EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup,
+    NodeView, Panels, Requirement, Translation, WaitsFor, deadlines, scenarios,
 };
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 
-use super::embedding::leader;
+pub use self::cluster::quorum_leader;
 use super::input::{CLUSTER_COMMANDS, STORE_COMMANDS};
-use super::machine::KeyValue;
 use super::server::Node;
 use super::{Call, Message, Output, Raft};
 
-const SCENARIOS: &[(&str, &str)] = &[
-    ("opening", scenario!("scenarios/opening.txt")),
-    ("leader_crash_under_load", scenario!("scenarios/leader_crash_under_load.txt")),
-    ("split_vote", scenario!("scenarios/split_vote.txt")),
-    ("log_repair", scenario!("scenarios/log_repair.txt")),
-    ("leader_cut_off", scenario!("scenarios/leader_cut_off.txt")),
-    ("back_with_a_later_term", scenario!("scenarios/back_with_a_later_term.txt")),
-    ("asks_before_it_disturbs", scenario!("scenarios/asks_before_it_disturbs.txt")),
-    ("one_of_two_is_down", scenario!("scenarios/one_of_two_is_down.txt")),
-    ("local_read", scenario!("scenarios/local_read.txt")),
-    ("snapshot_for_a_late_follower", scenario!("scenarios/snapshot_for_a_late_follower.txt")),
-    ("fourth_member", scenario!("scenarios/fourth_member.txt")),
-    ("replaced_at_once", scenario!("scenarios/replaced_at_once.txt")),
-    ("hand_over", scenario!("scenarios/hand_over.txt")),
-    ("orderly_shutdown", scenario!("scenarios/orderly_shutdown.txt")),
-    ("lost_proposal", scenario!("scenarios/lost_proposal.txt")),
-    ("force_new_cluster", scenario!("scenarios/force_new_cluster.txt")),
-    ("slow_disk", scenario!("scenarios/slow_disk.txt")),
-    ("figure_8", scenario!("scenarios/figure_8.txt")),
-    ("as_consul", scenario!("scenarios/as_consul.txt")),
-    ("as_nacos", scenario!("scenarios/as_nacos.txt")),
-    ("vote_not_persisted", scenario!("scenarios/vote_not_persisted.txt")),
-    ("vote_without_log_check", scenario!("scenarios/vote_without_log_check.txt")),
-    ("vote_reset", scenario!("scenarios/vote_reset.txt")),
-    ("ack_before_disk", scenario!("scenarios/ack_before_disk.txt")),
-    ("commit_without_quorum", scenario!("scenarios/commit_without_quorum.txt")),
-    ("append_without_check", scenario!("scenarios/append_without_check.txt")),
-    ("truncate_always", scenario!("scenarios/truncate_always.txt")),
-    ("commit_beyond_match", scenario!("scenarios/commit_beyond_match.txt")),
-    ("applied_ahead", scenario!("scenarios/applied_ahead.txt")),
-    ("change_before_own_commit", scenario!("scenarios/change_before_own_commit.txt")),
-    ("read_without_quorum", scenario!("scenarios/read_without_quorum.txt")),
-];
+/// How a leader is chosen, for every system that embeds this protocol.
+pub const ELECTION_RULE: &str =
+    "the first candidate to request votes wins, if its log is at least as up to date as a majority's";
 
-impl Describe for Raft {
-    const ELECTION_RULE: &'static str =
-        "the first candidate to request votes wins, if its log is at least as up to date as a majority's";
+impl ClusterView for Raft {
     const ROLES: &'static [&'static str] = &["leader", "follower", "candidate", "learner", "spare", "old", "client"];
-    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
+    const ELECTION_RULE: &'static str = ELECTION_RULE;
+
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
+        nodes::node_view(world, id)
+    }
+
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
+        messages::message_view(body)
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        messages::legend()
+    }
+
+    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        quorum_leader(world)
+    }
+
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
+        cluster::node_groups(world)
+    }
+}
+
+impl Panels for Raft {
+    const NOTES_COVER_OPERATIONS: bool = false;
+
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
+        cluster::acked_writes(world)
+    }
+
+    fn output_text(output: &Output) -> Option<Text> {
+        match output {
+            Output::Trace(event) => Some(Text::verbatim(event)),
+            _ => None,
+        }
+    }
+
+    fn response_text(response: &Self::Response) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Raft {
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        let mut waits = Vec::new();
+        for id in world.roster().ids() {
+            if let Some(Node::Client(client)) = world.node(id) {
+                let request = client.requests.first();
+                waits.extend(request.map(|request| {
+                    WaitsFor::new(
+                        id,
+                        text!("a response to `{call}`", call = Text::verbatim(&request.call)),
+                        [client.server],
+                    )
+                }));
+            }
+        }
+        waits.extend(cluster::server_waits(world));
+        waits
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        cluster::requirements(world)
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, cluster::timer_purpose)
+    }
+}
+
+impl Controls for Raft {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "leader_crash_under_load",
+        "split_vote",
+        "log_repair",
+        "leader_cut_off",
+        "back_with_a_later_term",
+        "asks_before_it_disturbs",
+        "one_of_two_is_down",
+        "local_read",
+        "snapshot_for_a_late_follower",
+        "fourth_member",
+        "replaced_at_once",
+        "hand_over",
+        "orderly_shutdown",
+        "lost_proposal",
+        "force_new_cluster",
+        "slow_disk",
+        "figure_8",
+        "as_consul",
+        "as_nacos",
+        "vote_not_persisted",
+        "vote_without_log_check",
+        "vote_reset",
+        "ack_before_disk",
+        "commit_without_quorum",
+        "append_without_check",
+        "truncate_always",
+        "commit_beyond_match",
+        "applied_ahead",
+        "change_before_own_commit",
+        "read_without_quorum"
+    ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[STORE_COMMANDS, CLUSTER_COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] = &[
         ("restart n1 --force-new-cluster", "Unsafe recovery: discard uncommitted entries and become the only member"),
         ("restart n1 --peers n1 n2", "Unsafe recovery: apply the whole log and make these servers the voters"),
     ];
-    const FUZZ_STOP: bool = true;
-    const NOTES_COVER_OPERATIONS: bool = false;
-    const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
-    /// One client. Without PreVote and CheckQuorum, an election can start at any time.
-    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
-        &[("voters", "3"), ("clients", "1"), ("pre_vote", "off"), ("check_quorum", "off"), ("delivery", "set")];
-
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("term", "A numbered period (t4) that starts with an election and has at most one leader"),
         ("leader", "The server that appends entries and replicates them during its term"),
@@ -104,62 +167,41 @@ impl Describe for Raft {
         ),
         ("local", "A serializable read, served from one server's state without the leader; it may be stale"),
     ];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
 
-    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::node_view(world, id)
-    }
-
-    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        messages::message_view(body)
-    }
-
-    fn response_text(response: &<KeyValue as super::Machine>::Response) -> Text {
-        response.text()
-    }
-
-    fn legend() -> Vec<LegendLine> {
-        messages::legend()
-    }
-
-    /// Only a leader that can reach a quorum of its followers is reported.
-    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        let leader = leader(world)?;
-        cluster::has_reachable_quorum(world, leader).then(|| (leader.me, Some(term(leader.term))))
-    }
-
-    fn acked_writes(world: &World<Self>) -> AckedWrites {
-        cluster::acked_writes(world)
-    }
-
-    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        cluster::node_groups(world)
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world, Self::leader(world).is_some())
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, cluster::timer_purpose)
-    }
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let mut waits = Vec::new();
-        for id in world.roster().ids() {
-            if let Some(Node::Client(client)) = world.node(id) {
-                let request = client.requests.first();
-                waits.extend(request.map(|request| {
-                    WaitsFor::new(
-                        id,
-                        text!("a response to `{call}`", call = Text::verbatim(&request.call)),
-                        [client.server],
-                    )
-                }));
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        match world.node(id) {
+            Some(Node::Client(_)) => {
+                NodeAction::list(&[("Put", "put x 1"), ("Get", "get x"), ("Local get", "local get x")])
             }
+            _ => Vec::new(),
         }
-        waits.extend(cluster::server_waits(world));
-        waits
     }
+}
+
+impl Translation for Raft {
+    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+}
+
+impl FuzzHints for Raft {
+    const FUZZ_STOP: bool = true;
+
+    /// Lease reads can be stale by design. A lease that is checked by the time of last contact must outlast two
+    /// heartbeats.
+    fn is_fuzzable(settings: &Settings) -> bool {
+        let keeps_lease = settings.is("rules", "etcd") || settings.span("lease") > settings.span("heartbeat").times(2);
+        keeps_lease && settings.is("reads", "quorum") && settings.is("tla", "off") && has_enough_bandwidth(settings)
+    }
+}
+
+impl ModelCheckHints for Raft {
+    /// One client. Without PreVote and CheckQuorum, an election can start at any time.
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
+        &[("voters", "3"), ("clients", "1"), ("pre_vote", "off"), ("check_quorum", "off"), ("delivery", "set")];
+}
+
+impl HistoryChecking for Raft {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::KeyValue);
 
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(Guarantee {
@@ -169,34 +211,11 @@ impl Describe for Raft {
         })
     }
 
-    /// Lease reads can be stale by design. A lease that is checked by the time of last contact must outlast two heartbeats.
-    fn is_fuzzable(settings: &Settings) -> bool {
-        let keeps_lease = settings.is("rules", "etcd") || settings.span("lease") > settings.span("heartbeat").times(2);
-        keeps_lease && settings.is("reads", "quorum") && settings.is("tla", "off") && has_enough_bandwidth(settings)
-    }
-
     /// Local reads may be stale, so they are left out of the checked history.
-    fn checker_op(call: &Call, response: Option<&<KeyValue as super::Machine>::Response>) -> Option<CheckerOp> {
+    fn checker_op(call: &Call, response: Option<&Self::Response>) -> Option<CheckerOp> {
         let Call::Execute(op) = call else { return None };
         let (function, value) = key_value_operation(op, response);
         Some(CheckerOp { function, value })
-    }
-
-    fn output_text(output: &Output) -> Option<Text> {
-        match output {
-            Output::Trace(event) => Some(Text::verbatim(event)),
-            _ => None,
-        }
-    }
-
-    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        match world.node(id) {
-            Some(Node::Client(_)) => [("Put", "put x 1"), ("Get", "get x"), ("Local get", "local get x")]
-                .into_iter()
-                .map(|(label, input)| NodeAction { label, input: input.to_owned(), disabled_reason: None })
-                .collect(),
-            _ => Vec::new(),
-        }
     }
 }
 

@@ -1,21 +1,20 @@
 //! Access to Raft's state for the properties and views, in `system raft` and in the systems that embed it.
 
-use sim::{NodeId, Protocol, World};
+use sim::{Embeds, EmbedsOutput, NodeId, Protocol, World};
 
 use super::server::{Node, Server};
-use super::{Config, Ghost, Machine, Message, Output, Raft, Stable, Timer};
+use super::{Config, Ghost, Machine, Raft, Stable};
 
 /// A system that runs Raft. Its Raft servers must come first in the roster.
-pub trait RaftSystem: Protocol {
+pub trait RaftSystem:
+    Protocol + Embeds<Raft<<Self as RaftSystem>::Machine>> + EmbedsOutput<Raft<<Self as RaftSystem>::Machine>>
+{
     type Machine: Machine;
 
     fn raft_config(config: &Self::Config) -> &Config;
     fn raft_ghost(ghost: &Self::Ghost) -> &Ghost;
     fn raft_server(node: &Self::Node) -> Option<&Server<Self::Machine>>;
     fn raft_stable(stable: &Self::Stable) -> &Stable<Self::Machine>;
-    fn as_raft_output(as_raft_output: &Self::Output) -> Option<&Output<Self::Machine>>;
-    fn as_raft_message(as_raft_message: &Self::Message) -> Option<&Message<Self::Machine>>;
-    fn as_raft_timer(as_raft_timer: &Self::Timer) -> Option<&Timer>;
     /// The server that a client sends its requests to; `None` for other nodes.
     fn current_server(node: &Self::Node) -> Option<NodeId>;
 }
@@ -40,18 +39,6 @@ impl RaftSystem for Raft {
 
     fn raft_stable(stable: &Stable) -> &Stable {
         stable
-    }
-
-    fn as_raft_output(output: &Output) -> Option<&Output> {
-        Some(output)
-    }
-
-    fn as_raft_message(message: &Message) -> Option<&Message> {
-        Some(message)
-    }
-
-    fn as_raft_timer(timer: &Timer) -> Option<&Timer> {
-        Some(timer)
     }
 
     fn current_server(node: &Node) -> Option<NodeId> {

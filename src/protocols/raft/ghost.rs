@@ -163,11 +163,11 @@ impl Ghost {
         let node = observation.node;
         match observation.event {
             TraceEvent::Output { output } => {
-                if let Some(output) = P::as_raft_output(output) {
+                if let Some(output) = P::as_output(output) {
                     self.on_output(node, output, observation.now);
                 }
             }
-            TraceEvent::Sent { to, body, .. } if self.is_in_cluster(node) => match P::as_raft_message(body) {
+            TraceEvent::Sent { to, body, .. } if self.is_in_cluster(node) => match P::as_message(body) {
                 Some(Message::App { .. } | Message::Snap { .. }) if !self.is_in_cluster(*to) => {
                     self.survivors.get_or_insert_default().push(*to);
                 }

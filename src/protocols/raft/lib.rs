@@ -212,21 +212,10 @@ impl Protocol for Raft {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         Config::new(settings).validate()

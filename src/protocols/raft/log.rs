@@ -188,6 +188,6 @@ mod tests {
         other.compact(2);
         assert_eq!((other.prefix_hash(2), other.base().index), (one.prefix_hash(2), 2));
         other.truncate_after(0);
-        assert_eq!(other.last().index, 2, "what a snapshot covers is not cut");
+        assert_eq!(other.last().index, 2, "truncation stops at the base");
     }
 }

@@ -260,15 +260,15 @@ mod tests {
         }
         let four = members(&[0, 1, 2, 3]);
         assert_eq!(four.vote_result(&|id| Some(id.0 < 2)), VoteResult::Lost, "a tie is lost");
-        assert_eq!(four.quorum_value(&|id| u64::from(id.0) + 5), 6, "three of four are there");
+        assert_eq!(four.quorum_value(&|id| u64::from(id.0) + 5), 6, "three of four have reached 6");
     }
 
     #[test]
     fn joint_consensus_needs_a_majority_of_both_configurations() {
-        let change = Change::parse("add n4 remove n1 learn n2").expect("it is one");
+        let change = Change::parse("add n4 remove n1 learn n2").expect("a valid change");
         let joint = members(&[0, 1, 2]).with_change(&change);
         assert_eq!((joint.voters.len(), joint.outgoing.len(), joint.learners.len()), (2, 3, 0));
-        assert!(!joint.has_quorum(&|id| id.0 <= 1), "that is the old majority alone");
+        assert!(!joint.has_quorum(&|id| id.0 <= 1), "a majority of the old voters only");
         assert!(joint.has_quorum(&|id| id.0 >= 1));
         let left = joint.with_change(&Change::default());
         assert_eq!(left.voters, [NodeId(2), NodeId(3)]);

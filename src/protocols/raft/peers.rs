@@ -40,7 +40,8 @@ impl<M: Machine> Peers<M> {
 }
 
 impl<M: Machine> Server<M> {
-    /// Since when the stream to a member has been working (`rafthttp.Transport.ActiveSince`). Needs `Config::peer_streams`.
+    /// Since when the stream to a member has been working (`rafthttp.Transport.ActiveSince`). Needs
+    /// `Config::peer_streams`.
     pub fn active_since(&self, id: NodeId) -> Option<Time> {
         self.peers.links.get(&id)?.active_since
     }
@@ -94,8 +95,8 @@ impl<M: Machine> Server<M> {
         self.on_link_lost(peer, ctx);
     }
 
-    /// Closes an idle connection to a new leader. It may be half-open after a partition, which the keep-alives of a real
-    /// transport would have noticed.
+    /// Closes an idle connection to a new leader. It may be half-open after a partition, which the keep-alives of a
+    /// real transport would have noticed.
     pub(crate) fn refresh_link(&mut self, leader: NodeId, ctx: &mut Ctx<'_, M>) {
         if !self.config.peer_streams && self.peers.links.contains_key(&leader) && !self.requests.uses_link(leader) {
             self.close_link(leader, ctx);

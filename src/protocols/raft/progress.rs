@@ -145,7 +145,7 @@ mod tests {
         let mut progress = Progress::new(10, true, Time::ZERO);
         progress.sent_entries(1, 2);
         assert!(progress.is_paused(), "one message at a time");
-        assert!(!progress.maybe_decrease_to(5, 3), "it answers another message");
+        assert!(!progress.maybe_decrease_to(5, 3), "a stale rejection is ignored");
         assert!(progress.maybe_decrease_to(9, 3));
         assert_eq!((progress.next, progress.is_paused()), (4, false));
         assert!(progress.maybe_update(4));
@@ -156,7 +156,7 @@ mod tests {
         assert!(progress.maybe_update(7));
         progress.free_inflight(7);
         assert!(!progress.is_paused() && !progress.is_full(2));
-        assert!(!progress.maybe_decrease_to(6, 0), "it had agreed to that");
+        assert!(!progress.maybe_decrease_to(6, 0), "a rejection below the match index is ignored");
     }
 
     #[test]

@@ -1,27 +1,20 @@
 //! Raft's properties: those of Figure 3 and of etcd-io/raft's TLA+ specification, plus client guarantees and liveness.
 
-use sim::{Expectation, NodeId, Property, PropertyResult, World};
+use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Raft;
 use super::embedding::{RaftSystem, leader, server, servers};
 use super::ghost::Invariant;
 use super::log::EntryId;
-use super::machine::Machine;
-use super::server::{Server, ServerState};
-
-const fn always<P: RaftSystem>(
-    name: &'static str,
-    description: &'static str,
-    check: fn(&World<P>) -> PropertyResult,
-) -> Property<P> {
-    Property { name, description, expectation: Expectation::Always, check }
-}
+use super::server::Server;
 
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
-    ($name:literal, $judged:expr, $says:literal) => {
-        always($name, $says, |world| P::raft_ghost(world.ghost()).checks.result($judged as u8, world.roster()))
+    ($name:literal, $invariant:expr, $description:literal) => {
+        Property::always($name, $description, |world| {
+            P::raft_ghost(world.ghost()).checks.result($invariant as u8, world.roster())
+        })
     };
 }
 
@@ -57,58 +50,55 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
             Invariant::StateMachineSafety,
             "State machine safety: servers apply the same entries in the same order and reach the same state"
         ),
-        always("committed_on_a_quorum", "Committed entries stay on the disks of a majority", committed_on_a_quorum),
-        always(
+        Property::always(
+            "committed_on_a_quorum",
+            "Committed entries stay on the disks of a majority",
+            committed_on_a_quorum,
+        ),
+        Property::always(
             "recent_logs_have_all_committed",
             "A log that is at least as up to date as another contains the other's committed entries",
             recent_logs_have_all_committed,
         ),
-        always(
+        Property::always(
             "leaders_log_is_longest",
             "No server has more entries from a leader's term than that leader",
             leaders_log_is_longest,
         ),
-        always("acks_are_durable", "A server acknowledges entries only after they are on disk", acks_are_durable),
+        Property::always(
+            "acks_are_durable",
+            "A server acknowledges entries only after they are on disk",
+            acks_are_durable,
+        ),
         ghost_checked!(
             "linearizable",
             Invariant::Linearizable,
             "Requests are linearizable, except for local (serializable) reads"
         ),
-        Property {
-            name: "a_leader_is_elected",
-            description: "A leader is elected",
-            expectation: Expectation::Sometimes,
-            check: |world| {
-                if P::raft_ghost(world.ghost()).leaderships.is_empty() {
-                    PropertyResult::Vacuous
-                } else {
-                    PropertyResult::Holds
-                }
-            },
-        },
-        Property {
-            name: "a_write_is_acknowledged",
-            description: "A write is acknowledged",
-            expectation: Expectation::Sometimes,
-            check: |world| {
-                if P::raft_ghost(world.ghost()).acknowledged.is_empty() {
-                    PropertyResult::Vacuous
-                } else {
-                    PropertyResult::Holds
-                }
-            },
-        },
-        Property {
-            name: "everyone_catches_up",
-            description: "After faults heal, there is a leader and every member catches up with it",
-            expectation: Expectation::Eventually,
-            check: everyone_catches_up,
-        },
+        Property::sometimes("a_leader_is_elected", "A leader is elected", |world| {
+            if P::raft_ghost(world.ghost()).leaderships.is_empty() {
+                PropertyResult::Vacuous
+            } else {
+                PropertyResult::Holds
+            }
+        }),
+        Property::sometimes("a_write_is_acknowledged", "A write is acknowledged", |world| {
+            if P::raft_ghost(world.ghost()).acknowledged.is_empty() {
+                PropertyResult::Vacuous
+            } else {
+                PropertyResult::Holds
+            }
+        }),
+        Property::eventually(
+            "everyone_catches_up",
+            "After faults heal, there is a leader and every member catches up with it",
+            everyone_catches_up,
+        ),
     ]
 }
 
-fn violated(description: Text, nodes: Vec<NodeId>) -> PropertyResult {
-    PropertyResult::Violated { message: description, nodes }
+fn violated(message: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message, nodes }
 }
 
 /// Whether a server would still have a committed entry after a crash now.
@@ -152,8 +142,8 @@ fn recent_logs_have_all_committed<P: RaftSystem>(world: &World<P>) -> PropertyRe
             }
             result = PropertyResult::Holds;
             if own_hash != committed {
-                let description = text!("the logs differ at committed entry {index}", index = other.committed);
-                return violated(description, vec![server.me, other.me]);
+                let message = text!("the logs differ at committed entry {index}", index = other.committed);
+                return violated(message, vec![server.me, other.me]);
             }
         }
     }
@@ -168,11 +158,11 @@ fn leaders_log_is_longest<P: RaftSystem>(world: &World<P>) -> PropertyResult {
         let is_ahead_of_leader =
             |server: &&Server<P::Machine>| server.log.last().term == leader.term && server.log.last() > last;
         if let Some(other) = servers(world).find(is_ahead_of_leader) {
-            let description = text!(
+            let message = text!(
                 "a server has entry {index} from the leader's term, but the leader does not",
                 index = other.log.last().index
             );
-            return violated(description, vec![other.me, leader.me]);
+            return violated(message, vec![other.me, leader.me]);
         }
     }
     result
@@ -212,8 +202,4 @@ fn everyone_catches_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
         }
     }
     PropertyResult::Holds
-}
-
-pub fn is_candidate<M: Machine>(server: &Server<M>) -> bool {
-    matches!(server.state, ServerState::Candidate(_))
 }

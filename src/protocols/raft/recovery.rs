@@ -1,8 +1,8 @@
 //! Unsafe recovery from the permanent loss of a majority: a server is restarted with a configuration that no quorum
 //! agreed to. Entries that only the lost servers had are gone, even if they were committed.
 //!
-//! The server replaces its log with a snapshot that has the new configuration. The first leader elected under it appends
-//! the difference from the old configuration, so that servers that were not restarted switch to it too.
+//! The server replaces its log with a snapshot that has the new configuration. The first leader elected under it
+//! appends the difference from the old configuration, so that servers that were not restarted switch to it too.
 
 use std::fmt;
 use std::sync::Arc;
@@ -64,8 +64,8 @@ impl fmt::Display for Recovery {
 }
 
 impl<M: Machine> Server<M> {
-    /// Forces a new configuration. Must be called directly after [`Server::boot`]. Does nothing, and says so, if the log
-    /// is empty or a peer is not a server of this cluster.
+    /// Forces a new configuration. Must be called directly after [`Server::boot`]. Does nothing, and says so, if the
+    /// log is empty or a peer is not a server of this cluster.
     pub fn recover(&mut self, recovery: &Recovery, ctx: &mut Ctx<'_, M>) {
         let last = self.log.last().index;
         let (voters, index) = match recovery {

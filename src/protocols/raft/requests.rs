@@ -254,7 +254,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// A request forwarded by another server. In etcd it has no deadline here: `node.Step` blocks until there is a leader.
+    /// A request forwarded by another server. In etcd it has no deadline here: `node.Step` blocks until there is a
+    /// leader.
     pub(crate) fn on_prop(&mut self, from: NodeId, request: Request<M>, ctx: &mut Ctx<'_, M>) {
         let (client, xid) = (request.client, request.xid);
         if self.config.rules == Rules::Jraft && !self.is_leader() {
@@ -316,7 +317,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Fails the requests of a leader that steps down (`runLeader`, `BallotBox.clearPendingTasks`). etcd's keep waiting.
+    /// Fails the requests of a leader that steps down (`runLeader`, `BallotBox.clearPendingTasks`). etcd's keep
+    /// waiting.
     pub(crate) fn fail_in_flight(&mut self, ctx: &mut Ctx<'_, M>) {
         if self.config.rules != Rules::Etcd {
             self.requests.reads.clear();

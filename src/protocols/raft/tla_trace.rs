@@ -193,8 +193,8 @@ impl fmt::Display for TlaEvent {
             TlaPayload::State => {}
             TlaPayload::Message(message) => write!(f, ",\"msg\":{message}")?,
             TlaPayload::ChangeProposed(change) => {
-                let steps = change.0.iter().map(|event_name| {
-                    let (action, id) = match event_name {
+                let steps = change.0.iter().map(|step| {
+                    let (action, id) = match step {
                         ChangeStep::AddVoter(id) => ("AddNewServer", id),
                         ChangeStep::AddLearner(id) => ("AddLearner", id),
                         ChangeStep::Remove(id) => ("RemoveServer", id),

@@ -55,8 +55,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Gives up leadership before a shutdown. Returns the transferee, or `None` if this server is not the leader or has no
-    /// candidate.
+    /// Gives up leadership before a shutdown. Returns the transferee, or `None` if this server is not the leader or has
+    /// no candidate.
     ///
     /// Under [`Rules::Jraft`] the leader sends `TimeoutNow` and steps down at once (`NodeImpl.shutdown`), so the caller
     /// can exit. Under the other rules it should keep running until `lead` is another server.

@@ -277,26 +277,26 @@ impl Agent {
     /// Returns up to `count` random members that match a predicate (`kRandomNodes`).
     pub fn k_random_nodes(
         &self,
-        count_peers: u32,
+        count: u32,
         ctx: &mut Context<'_, Swim>,
         predicate: impl Fn(NodeId, &Peer) -> bool,
     ) -> Vec<NodeId> {
-        let (all, count_peers) = (self.probe_order.len(), count_peers as usize);
+        let (all, count) = (self.probe_order.len(), count as usize);
         let mut chosen = Vec::new();
         // In a large cluster, random sampling finds matches quickly.
-        for _ in 0..if all < 3 * count_peers { 0 } else { all } {
+        for _ in 0..if all < 3 * count { 0 } else { all } {
             let id = self.probe_order[ctx.random("pick", all as u64) as usize];
             if !chosen.contains(&id) && predicate(id, self.peer(id)) {
                 chosen.push(id);
             }
-            if chosen.len() >= count_peers {
+            if chosen.len() >= count {
                 return chosen;
             }
         }
         let others =
             self.probe_order.iter().copied().filter(|id| !chosen.contains(id) && predicate(*id, self.peer(*id)));
         let mut others: Vec<NodeId> = others.collect();
-        while chosen.len() < count_peers && !others.is_empty() {
+        while chosen.len() < count && !others.is_empty() {
             let index = ctx.random("pick", others.len() as u64) as usize;
             chosen.push(others.swap_remove(index));
         }

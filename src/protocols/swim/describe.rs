@@ -4,8 +4,8 @@ pub mod nodes;
 pub mod messages;
 
 use describe::{
-    Describe, Epoch, LegendLine, MembershipMatrix, MessageView, Metric, MetricSource, NodeAction, NodeView, TrackValue,
-    scenario,
+    Availability, ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric,
+    MetricSource, ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
 };
 use sim::{NodeId, Settings, Span, Time, World};
 use text::{Text, text};
@@ -18,41 +18,79 @@ use super::input::{COMMANDS, Response};
 use super::message::Message;
 use super::peer::Status;
 
-const SCENARIOS: &[(&str, &str)] = &[
-    ("flapping", scenario!("scenarios/flapping.txt")),
-    ("flapping_with_lifeguard", scenario!("scenarios/flapping_with_lifeguard.txt")),
-    ("crash", scenario!("scenarios/crash.txt")),
-    ("crash_among_hundreds", scenario!("scenarios/crash_among_hundreds.txt")),
-    ("long_pause", scenario!("scenarios/long_pause.txt")),
-    ("leave_or_fail", scenario!("scenarios/leave_or_fail.txt")),
-    ("forced_farewell", scenario!("scenarios/forced_farewell.txt")),
-    ("partition_heals", scenario!("scenarios/partition_heals.txt")),
-    ("found_by_others", scenario!("scenarios/found_by_others.txt")),
-    ("one_bad_link", scenario!("scenarios/one_bad_link.txt")),
-    ("joining", scenario!("scenarios/joining.txt")),
-    ("event_for_all", scenario!("scenarios/event_for_all.txt")),
-    ("wide_area", scenario!("scenarios/wide_area.txt")),
-    ("reaped", scenario!("scenarios/reaped.txt")),
-    ("no_indirect_probes", scenario!("scenarios/no_indirect_probes.txt")),
-    ("no_suspicion", scenario!("scenarios/no_suspicion.txt")),
-    ("no_incarnations", scenario!("scenarios/no_incarnations.txt")),
-    ("old_death_counts", scenario!("scenarios/old_death_counts.txt")),
-    ("no_refutation", scenario!("scenarios/no_refutation.txt")),
-    ("no_awareness", scenario!("scenarios/no_awareness.txt")),
-    ("no_push_pull", scenario!("scenarios/no_push_pull.txt")),
-    ("endless_rumours", scenario!("scenarios/endless_rumours.txt")),
-    ("endless_suspicion", scenario!("scenarios/endless_suspicion.txt")),
-];
-
-impl Describe for Swim {
-    const HAS_LEADER: bool = false;
-    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("agents", "3")];
+impl ClusterView for Swim {
     const ROLES: &'static [&'static str] = &["agent"];
-    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[COMMANDS];
-    const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
+    const HAS_LEADER: bool = false;
 
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
+        nodes::node_view(world, id)
+    }
+
+    fn message_view(world: &World<Self>, _from: NodeId, message: &Message) -> MessageView {
+        messages::message_view(world, message)
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        messages::legend()
+    }
+
+    fn membership(world: &World<Self>) -> MembershipMatrix {
+        nodes::membership(world, world.roster().len() as u16, Some)
+    }
+}
+
+impl Panels for Swim {
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        nodes::tracks(world)
+    }
+
+    fn metrics(world: &World<Self>) -> Vec<Metric> {
+        let ghost = world.ghost();
+        let count =
+            |label, count, is_main| Metric { label, source: MetricSource::Count(count), is_main, must_be_zero: false };
+        let failure = ghost.failure.map_or(text!("none"), |failure| detection_times(world, &failure));
+        vec![
+            count("False positives", ghost.false_positives, true),
+            count("Suspicions", ghost.suspicions, false),
+            count("Refutations", ghost.refutations, false),
+            Metric { label: "Last failure", source: MetricSource::Text(failure), is_main: false, must_be_zero: false },
+        ]
+    }
+
+    fn response_text(response: &Response) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Swim {}
+
+impl Controls for Swim {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "flapping",
+        "flapping_with_lifeguard",
+        "crash",
+        "crash_among_hundreds",
+        "long_pause",
+        "leave_or_fail",
+        "forced_farewell",
+        "partition_heals",
+        "found_by_others",
+        "one_bad_link",
+        "joining",
+        "event_for_all",
+        "wide_area",
+        "reaped",
+        "no_indirect_probes",
+        "no_suspicion",
+        "no_incarnations",
+        "old_death_counts",
+        "no_refutation",
+        "no_awareness",
+        "no_push_pull",
+        "endless_rumours",
+        "endless_suspicion"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("probe", "A ping to one member, which must be acknowledged within the probe interval"),
         ("indirect probe", "Asking other members to ping a member that did not acknowledge a direct ping (ping-req)"),
@@ -75,51 +113,7 @@ impl Describe for Swim {
         ("left", "A member that left gracefully or was removed with force-leave"),
         ("Lamport clock", "A logical clock that orders join and leave intents, so that old ones are ignored"),
     ];
-
-    fn response_text(response: &Response) -> Text {
-        response.text()
-    }
-
-    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::node_view(world, id)
-    }
-
-    fn message_view(world: &World<Self>, _from: NodeId, message: &Message) -> MessageView {
-        messages::message_view(world, message)
-    }
-
-    fn legend() -> Vec<LegendLine> {
-        messages::legend()
-    }
-
-    fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        None
-    }
-
-    fn metrics(world: &World<Self>) -> Vec<Metric> {
-        let ghost = world.ghost();
-        let count =
-            |label, count, is_main| Metric { label, source: MetricSource::Count(count), is_main, must_be_zero: false };
-        let failure = ghost.failure.map_or(text!("none"), |failure| detection_times(world, &failure));
-        vec![
-            count("False positives", ghost.false_positives, true),
-            count("Suspicions", ghost.suspicions, false),
-            count("Refutations", ghost.refutations, false),
-            Metric { label: "Last failure", source: MetricSource::Text(failure), is_main: false, must_be_zero: false },
-        ]
-    }
-
-    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
-        nodes::tracks(world)
-    }
-
-    fn membership(world: &World<Self>) -> MembershipMatrix {
-        nodes::membership(world, world.roster().len() as u16, Some)
-    }
-
-    fn is_fuzzable(settings: &Settings) -> bool {
-        Config::new(settings).allows_indirect_probes()
-    }
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let verb = |label, input: String, refused: Option<&'static str>| NodeAction {
@@ -145,6 +139,22 @@ impl Describe for Swim {
         ]
     }
 }
+
+impl Translation for Swim {
+    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+}
+
+impl FuzzHints for Swim {
+    fn is_fuzzable(settings: &Settings) -> bool {
+        Config::new(settings).allows_indirect_probes()
+    }
+}
+
+impl ModelCheckHints for Swim {
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("agents", "3")];
+}
+
+impl HistoryChecking for Swim {}
 
 /// Describes how long the detection of a failure took.
 fn detection_times(world: &World<Swim>, failure: &Failure) -> Text {

@@ -2,14 +2,16 @@
 //!
 //! - `probe`: each agent pings one member per interval. Without an ack it tries indirect pings and a TCP ping, and then
 //!   suspects the member.
-//! - `state`: a suspect member is declared dead unless it refutes with a higher incarnation before the suspicion timeout.
+//! - `state`: a suspect member is declared dead unless it refutes with a higher incarnation before the suspicion
+//!   timeout.
 //! - `rumours`: state changes are piggybacked on pings and acks and sent in gossip rounds, up to a retransmit limit.
 //! - `push_pull`: agents exchange their full state to join, to repair missed updates and to merge after a partition.
 //! - `intents`: Serf's join and leave intents distinguish members that left from members that failed.
 //! - `formulas`: how timeouts and limits scale with the cluster size.
 //!
-//! Lifeguard reduces the false positives of an unhealthy agent. Missed nacks and refutations raise its health score, which
-//! stretches its probes up to eightfold, and a suspicion that no other agent confirms lasts up to six times longer.
+//! Lifeguard reduces the false positives of an unhealthy agent. Missed nacks and refutations raise its health score,
+//! which stretches its probes up to eightfold, and a suspicion that no other agent confirms lasts up to six times
+//! longer.
 //!
 //! # Main types
 //!
@@ -144,21 +146,10 @@ impl Protocol for Swim {
     type Stable = ();
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)

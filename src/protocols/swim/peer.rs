@@ -82,10 +82,10 @@ impl Suspicion {
     }
 
     /// Counts a confirmation. Returns whether it is new and was still needed.
-    pub fn confirm(&mut self, suspecters: NodeId) -> bool {
-        let is_new = self.confirmations() < self.expected_confirmations && !self.suspecters.contains(&suspecters);
+    pub fn confirm(&mut self, from: NodeId) -> bool {
+        let is_new = self.confirmations() < self.expected_confirmations && !self.suspecters.contains(&from);
         if is_new {
-            self.suspecters.push(suspecters);
+            self.suspecters.push(from);
         }
         is_new
     }

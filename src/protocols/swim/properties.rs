@@ -1,6 +1,6 @@
 //! Invariants and liveness properties.
 
-use sim::{Expectation, LinkFaults, NodeId, Property, PropertyResult, World};
+use sim::{LinkFaults, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Swim;
@@ -10,28 +10,18 @@ use super::peer::{Health, NodeState, Status};
 
 /// An invariant that the ghost checks on events.
 macro_rules! invariant {
-    ($name:literal, $judged:expr, $says:literal) => {
-        Property {
-            name: $name,
-            description: $says,
-            expectation: Expectation::Always,
-            check: |world| world.ghost().checks.result($judged as u8, world.roster()),
-        }
+    ($name:literal, $invariant:expr, $description:literal) => {
+        Property::always($name, $description, |world| world.ghost().checks.result($invariant as u8, world.roster()))
     };
 }
 
 /// An invariant about durations. It is vacuous in the model checker, where clocks do not advance.
 macro_rules! timed_invariant {
-    ($name:literal, $judged:expr, $says:literal) => {
-        Property {
-            name: $name,
-            description: $says,
-            expectation: Expectation::Always,
-            check: |world| match world.network_config().always_lowest {
-                true => PropertyResult::Vacuous,
-                false => world.ghost().checks.result($judged as u8, world.roster()),
-            },
-        }
+    ($name:literal, $invariant:expr, $description:literal) => {
+        Property::always($name, $description, |world| match world.network_config().always_lowest {
+            true => PropertyResult::Vacuous,
+            false => world.ghost().checks.result($invariant as u8, world.roster()),
+        })
     };
 }
 
@@ -61,30 +51,26 @@ pub const PROPERTIES: &[Property<Swim>] = &[
         Invariant::RetransmitLimit,
         "An agent gossips a broadcast no more often than the retransmit limit"
     ),
-    Property {
-        name: "one_bad_link_accuses_nobody",
-        description: "One broken link causes no suspicion while the other members can reach both ends",
-        expectation: Expectation::Always,
-        check: one_bad_link_accuses_nobody,
-    },
-    Property {
-        name: "the_dead_are_known",
-        description: "Every member that crashed or left is eventually marked dead or left by all agents (completeness)",
-        expectation: Expectation::Eventually,
-        check: the_dead_are_known,
-    },
-    Property {
-        name: "the_living_are_known",
-        description: "Running members that have met and can reach each other eventually see each other as alive",
-        expectation: Expectation::Eventually,
-        check: the_living_are_known,
-    },
-    Property {
-        name: "answered_suspicions_end",
-        description: "A suspicion that was refuted with a higher incarnation is eventually cleared on all agents",
-        expectation: Expectation::Eventually,
-        check: answered_suspicions_end,
-    },
+    Property::always(
+        "one_bad_link_accuses_nobody",
+        "One broken link causes no suspicion while the other members can reach both ends",
+        one_bad_link_accuses_nobody,
+    ),
+    Property::eventually(
+        "the_dead_are_known",
+        "Every member that crashed or left is eventually marked dead or left by all agents (completeness)",
+        the_dead_are_known,
+    ),
+    Property::eventually(
+        "the_living_are_known",
+        "Running members that have met and can reach each other eventually see each other as alive",
+        the_living_are_known,
+    ),
+    Property::eventually(
+        "answered_suspicions_end",
+        "A suspicion that was refuted with a higher incarnation is eventually cleared on all agents",
+        answered_suspicions_end,
+    ),
 ];
 
 /// The running agents that are not leaving.
@@ -115,12 +101,12 @@ fn one_bad_link_accuses_nobody(world: &World<Swim>) -> PropertyResult {
         return no_violation;
     }
     let name = |id| world.roster().name(id);
-    let description = text!(
+    let message = text!(
         "{agent} suspects {member}, although all other members can reach both",
         agent = name(by),
         member = name(about)
     );
-    PropertyResult::Violated { message: description, nodes: vec![by, about] }
+    PropertyResult::Violated { message, nodes: vec![by, about] }
 }
 
 /// How an agent's view of a member differs from the member's real state.
@@ -149,8 +135,8 @@ fn find_mismatch(world: &World<Swim>, mismatch: impl Fn(&Agent, NodeId) -> Optio
         for id in world.roster().ids().filter(|id| *id != agent.me) {
             if let Some(mismatch) = mismatch(agent, id) {
                 let name = |id| world.roster().name(id);
-                let description = mismatch.text(name(agent.me), name(id));
-                return PropertyResult::Violated { message: description, nodes: vec![agent.me, id] };
+                let message = mismatch.text(name(agent.me), name(id));
+                return PropertyResult::Violated { message, nodes: vec![agent.me, id] };
             }
         }
     }

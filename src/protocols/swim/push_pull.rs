@@ -107,20 +107,20 @@ impl Agent {
         }
     }
 
-    pub(super) fn on_remote_state(&mut self, from: NodeId, local_state: State, ctx: &mut Context<'_, Swim>) {
-        if !local_state.is_response {
-            let own = self.local_state(local_state.channel, true);
+    pub(super) fn on_remote_state(&mut self, from: NodeId, remote: State, ctx: &mut Context<'_, Swim>) {
+        if !remote.is_response {
+            let own = self.local_state(remote.channel, true);
             ctx.send(from, Message { body: Body::PushPull(Box::new(own)), rumours: Vec::new() });
-            return self.merge_remote_state(&local_state, ctx);
+            return self.merge_remote_state(&remote, ctx);
         }
-        ctx.close(from, local_state.channel);
+        ctx.close(from, remote.channel);
         let Some(index) = self.push_pulls.iter().position(|push_pull| push_pull.peer == from) else { return };
         let push_pull = self.push_pulls.swap_remove(index);
         if push_pull.is_join {
-            self.event_min_time = self.event_min_time.max(local_state.event_clock);
+            self.event_min_time = self.event_min_time.max(remote.event_clock);
         }
-        let is_clock_behind = self.clock < local_state.clock;
-        self.merge_remote_state(&local_state, ctx);
+        let is_clock_behind = self.clock < remote.clock;
+        self.merge_remote_state(&remote, ctx);
         if self.lifecycle == Lifecycle::Joining && push_pull.is_join {
             self.lifecycle = Lifecycle::Member;
             if !self.config.joins_all_seeds {
@@ -134,25 +134,26 @@ impl Agent {
             ctx.note("{0} joins the cluster through {1}", [self.me.into(), from.into()]);
             self.broadcast_join(ctx);
         } else if self.lifecycle == Lifecycle::Member && push_pull.is_join && is_clock_behind {
-            // `Serf.Join` broadcasts after all seeds have answered, so its intent is later than any leave intent that they know.
+            // `Serf.Join` broadcasts after all seeds have answered, so its intent is later than any leave intent that
+            // they know.
             self.broadcast_join(ctx);
         }
     }
 
-    fn merge_remote_state(&mut self, local_state: &State, ctx: &mut Context<'_, Swim>) {
-        for Entry { about, state: local_state, .. } in &local_state.members {
-            match local_state.health {
+    fn merge_remote_state(&mut self, remote: &State, ctx: &mut Context<'_, Swim>) {
+        for Entry { about, state, .. } in &remote.members {
+            match state.health {
                 Health::Unknown => {}
-                Health::Alive => self.on_alive(*about, local_state.incarnation, ctx),
+                Health::Alive => self.on_alive(*about, state.incarnation, ctx),
                 // A remote `dead` counts as a suspicion, so that the member can refute it (`mergeState`).
-                Health::Suspect | Health::Dead => self.on_suspect(*about, local_state.incarnation, self.me, ctx),
-                Health::Left => self.on_dead(*about, local_state.incarnation, *about, ctx),
+                Health::Suspect | Health::Dead => self.on_suspect(*about, state.incarnation, self.me, ctx),
+                Health::Left => self.on_dead(*about, state.incarnation, *about, ctx),
             }
         }
-        self.witness_time(local_state.clock.saturating_sub(1));
-        self.event_clock = self.event_clock.max(local_state.event_clock);
+        self.witness_time(remote.clock.saturating_sub(1));
+        self.event_clock = self.event_clock.max(remote.event_clock);
         // Left members come first. Their leave intents are one tick later than their last status (`MergeRemoteState`).
-        let (left, others): (Vec<&Entry>, Vec<&Entry>) = local_state
+        let (left, others): (Vec<&Entry>, Vec<&Entry>) = remote
             .members
             .iter()
             .filter(|entry| entry.status >= Status::Alive)
@@ -163,7 +164,7 @@ impl Agent {
         for entry in others {
             self.on_join_intent(entry.about, entry.time);
         }
-        for event in &local_state.events {
+        for event in &remote.events {
             self.on_event(*event, ctx);
         }
     }

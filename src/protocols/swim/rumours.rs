@@ -97,7 +97,7 @@ mod tests {
         rumours.enqueue(alive(1, 1));
         rumours.enqueue(alive(2, 1));
         let one = alive(1, 1).size();
-        assert_eq!(rumours.take(one, |transmits| transmits >= 2), [alive(2, 1)], "the newest of those never said");
+        assert_eq!(rumours.take(one, |transmits| transmits >= 2), [alive(2, 1)], "the newest of the untransmitted");
         assert_eq!(rumours.take(one, |transmits| transmits >= 2), [alive(1, 1)]);
         assert_eq!(rumours.take(2 * one, |transmits| transmits >= 2), [alive(2, 1), alive(1, 1)]);
         assert!(rumours.is_empty());

@@ -1,5 +1,5 @@
-//! The client of `system zab`. It pipelines requests to one server, and moves to the next server when that one fails. A write
-//! that was sent but not answered is indeterminate.
+//! The client of `system zab`. It pipelines requests to one server, and moves to the next server when that one fails. A
+//! write that was sent but not answered is indeterminate.
 
 use std::collections::VecDeque;
 
@@ -164,8 +164,8 @@ impl<M: Machine> Client<M> {
         }
     }
 
-    /// Handles a lost connection. Sent writes, and all requests before them, become indeterminate, because a retry would reorder
-    /// them. The remaining requests are retried at the next server.
+    /// Handles a lost connection. Sent writes, and all requests before them, become indeterminate, because a retry
+    /// would reorder them. The remaining requests are retried at the next server.
     fn fail_sent_requests(&mut self, reason: &'static str, ctx: &mut Ctx<'_, M>) {
         let is_lost = |request: &PendingRequest<M>| request.is_sent && request.call.is_write();
         let last_sent_write = self.requests.iter().rposition(is_lost);

@@ -10,8 +10,9 @@ pub mod messages;
 use checker_types::ModelKind;
 use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, CheckerOp, ConsistencyModel, Deadline, Describe, Epoch, EpochKind, Guarantee, LegendLine,
-    MessageView, NodeAction, NodeGroup, NodeView, Requirement, WaitsFor, deadlines, scenario,
+    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
+    EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup,
+    NodeView, Panels, Requirement, Translation, WaitsFor, deadlines, scenarios,
 };
 use sim::{NodeId, Settings, World};
 use text::Text;
@@ -21,58 +22,106 @@ use super::properties::{established_leader, server, servers};
 use super::server::{Node, Server};
 use super::{Call, Message, Zab, input};
 
-const SCENARIOS: &[(&str, &str)] = &[
-    ("opening", scenario!("scenarios/opening.txt")),
-    ("leader_crash_under_load", scenario!("scenarios/leader_crash_under_load.txt")),
-    ("follower_crash_and_diff", scenario!("scenarios/follower_crash_and_diff.txt")),
-    ("trunc_of_a_deposed_leader", scenario!("scenarios/trunc_of_a_deposed_leader.txt")),
-    ("snap_for_one_away_too_long", scenario!("scenarios/snap_for_one_away_too_long.txt")),
-    ("snapshot_cut_midway", scenario!("scenarios/snapshot_cut_midway.txt")),
-    ("snapshot_ahead_of_the_leader", scenario!("scenarios/snapshot_ahead_of_the_leader.txt")),
-    ("snapshot_ahead_of_an_empty_leader", scenario!("scenarios/snapshot_ahead_of_an_empty_leader.txt")),
-    ("two_up_no_leader", scenario!("scenarios/two_up_no_leader.txt")),
-    ("minority_partition", scenario!("scenarios/minority_partition.txt")),
-    ("stale_read_and_sync", scenario!("scenarios/stale_read_and_sync.txt")),
-    ("asked_in_order", scenario!("scenarios/asked_in_order.txt")),
-    ("two_partitions_in_turn", scenario!("scenarios/two_partitions_in_turn.txt")),
-    ("one_way_cut", scenario!("scenarios/one_way_cut.txt")),
-    ("half_dead_switch", scenario!("scenarios/half_dead_switch.txt")),
-    ("slow_disk", scenario!("scenarios/slow_disk.txt")),
-    ("paused_leader", scenario!("scenarios/paused_leader.txt")),
-    ("late_leader", scenario!("scenarios/late_leader.txt")),
-    ("ack_of_one_that_left", scenario!("scenarios/ack_of_one_that_left.txt")),
-    ("full_restart", scenario!("scenarios/full_restart.txt")),
-    ("observer", scenario!("scenarios/observer.txt")),
-    ("sixth_server_joins", scenario!("scenarios/sixth_server_joins.txt")),
-    ("members_change", scenario!("scenarios/members_change.txt")),
-    ("leader_removed", scenario!("scenarios/leader_removed.txt")),
-    ("new_members_missing", scenario!("scenarios/new_members_missing.txt")),
-    ("heavy_votes", scenario!("scenarios/heavy_votes.txt")),
-    ("flapping_link", scenario!("scenarios/flapping_link.txt")),
-    ("purge_at_every_commit", scenario!("scenarios/purge_at_every_commit.txt")),
-    ("purge_with_retained_snapshots", scenario!("scenarios/purge_with_retained_snapshots.txt")),
-    ("zookeeper_2845", scenario!("scenarios/zookeeper_2845.txt")),
-    ("zookeeper_3911", scenario!("scenarios/zookeeper_3911.txt")),
-    ("zookeeper_4882", scenario!("scenarios/zookeeper_4882.txt")),
-    ("lost_transaction_logs", scenario!("scenarios/lost_transaction_logs.txt")),
-    ("epoch_before_log", scenario!("scenarios/epoch_before_log.txt")),
-    ("trunc_behind_snapshot", scenario!("scenarios/trunc_behind_snapshot.txt")),
-    ("vote_by_id", scenario!("scenarios/vote_by_id.txt")),
-    ("propose_to_synced_only", scenario!("scenarios/propose_to_synced_only.txt")),
-    ("commit_without_quorum", scenario!("scenarios/commit_without_quorum.txt")),
-    ("accepted_epoch_not_persisted", scenario!("scenarios/accepted_epoch_not_persisted.txt")),
-    ("new_members_alone", scenario!("scenarios/new_members_alone.txt")),
-];
+/// How a leader is chosen, for every system that embeds this protocol.
+pub const ELECTION_RULE: &str = "the highest epoch wins, then the highest zxid, then the highest server id";
 
-impl Describe for Zab {
-    const ELECTION_RULE: &'static str = "the highest epoch wins, then the highest zxid, then the highest server id";
+impl ClusterView for Zab {
     const ROLES: &'static [&'static str] = &["leader", "follower", "observer", "looking", "old", "client"];
-    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
-    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, input::RECONFIG_COMMANDS];
-    const NOTES_COVER_OPERATIONS: bool = false;
-    const SCENARIOS: &'static [(&'static str, &'static str)] = SCENARIOS;
+    const ELECTION_RULE: &'static str = ELECTION_RULE;
 
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
+        nodes::node_view(world, id)
+    }
+
+    fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
+        messages::message_view(body, world.config().first_server)
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        messages::legend()
+    }
+
+    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        let follows = |id, leader| server(world, id).is_some_and(|server| server.follows(leader));
+        let (id, number) = established_leader(world)?;
+        cluster::has_reachable_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
+    }
+
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
+        cluster::node_groups(world, &|client| cluster::server_of_client(world, client))
+    }
+}
+
+impl Panels for Zab {
+    const NOTES_COVER_OPERATIONS: bool = false;
+
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
+        acked_writes::acked_writes(world, &world.ghost().acknowledged)
+    }
+
+    fn response_text(response: &Self::Response) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Zab {
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        cluster::waits(world)
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        requirements::leader_quorum(world, Self::leader(world).is_some())
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, requirements::timer_purpose)
+    }
+}
+
+impl Controls for Zab {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "leader_crash_under_load",
+        "follower_crash_and_diff",
+        "trunc_of_a_deposed_leader",
+        "snap_for_one_away_too_long",
+        "snapshot_cut_midway",
+        "snapshot_ahead_of_the_leader",
+        "snapshot_ahead_of_an_empty_leader",
+        "two_up_no_leader",
+        "minority_partition",
+        "stale_read_and_sync",
+        "asked_in_order",
+        "two_partitions_in_turn",
+        "one_way_cut",
+        "half_dead_switch",
+        "slow_disk",
+        "paused_leader",
+        "late_leader",
+        "ack_of_one_that_left",
+        "full_restart",
+        "observer",
+        "sixth_server_joins",
+        "members_change",
+        "leader_removed",
+        "new_members_missing",
+        "heavy_votes",
+        "flapping_link",
+        "purge_at_every_commit",
+        "purge_with_retained_snapshots",
+        "zookeeper_2845",
+        "zookeeper_3911",
+        "zookeeper_4882",
+        "lost_transaction_logs",
+        "epoch_before_log",
+        "trunc_behind_snapshot",
+        "vote_by_id",
+        "propose_to_synced_only",
+        "commit_without_quorum",
+        "accepted_epoch_not_persisted",
+        "new_members_alone"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, input::RECONFIG_COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
         ("epoch", "A leader's term of office, shown as e4. Each new leader gets a higher epoch"),
         ("zxid", "Transaction id, shown as epoch:counter. 4:3 is the third transaction of epoch 4"),
@@ -119,51 +168,34 @@ impl Describe for Zab {
             "Makes the client's server catch up with the leader before the next read. It does not contact a quorum",
         ),
     ];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
 
-    fn response_text(response: &Self::Response) -> Text {
-        response.text()
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        match world.node(id) {
+            Some(Node::Client(_)) => NodeAction::list(&[("Put", "put x 1"), ("Get", "get x"), ("Sync", "sync")]),
+            _ => Vec::new(),
+        }
     }
+}
 
-    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
-        nodes::node_view(world, id)
+impl Translation for Zab {
+    const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
+}
+
+impl FuzzHints for Zab {
+    /// Earlier releases have known bugs, so the fuzzer does not choose them.
+    fn is_fuzzable(settings: &Settings) -> bool {
+        settings.is("release", "3.9.3")
     }
+}
 
-    fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
-        messages::message_view(body, world.config().first_server)
-    }
+impl ModelCheckHints for Zab {}
 
-    fn legend() -> Vec<LegendLine> {
-        messages::legend()
-    }
+impl HistoryChecking for Zab {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::KeyValue);
 
-    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        let follows = |id, leader| server(world, id).is_some_and(|server| server.follows(leader));
-        let (id, number) = established_leader(world)?;
-        cluster::has_reachable_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
-    }
-
-    fn acked_writes(world: &World<Self>) -> AckedWrites {
-        acked_writes::acked_writes(world, &world.ghost().acknowledged)
-    }
-
-    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        cluster::node_groups(world, &|client| cluster::server_of_client(world, client))
-    }
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        cluster::waits(world)
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        requirements::leader_quorum(world, Self::leader(world).is_some())
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, requirements::timer_purpose)
-    }
-
-    /// Sequential consistency: reads are local and may be stale, but all operations fit one order that respects each client's
-    /// own.
+    /// Sequential consistency: reads are local and may be stale, but all operations fit one order that respects each
+    /// client's own.
     fn guarantee(_world: &World<Self>) -> Option<Guarantee> {
         Some(Guarantee {
             model: ModelKind::KeyValue,
@@ -176,21 +208,6 @@ impl Describe for Zab {
         let Call::Op(op) = call else { return None };
         let (function, value) = key_value_operation(op, response);
         Some(CheckerOp { function, value })
-    }
-
-    /// Earlier releases have known bugs, so the fuzzer does not choose them.
-    fn is_fuzzable(settings: &Settings) -> bool {
-        settings.is("release", "3.9.3")
-    }
-
-    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        match world.node(id) {
-            Some(Node::Client(_)) => [("Put", "put x 1"), ("Get", "get x"), ("Sync", "sync")]
-                .into_iter()
-                .map(|(label, input)| NodeAction { label, input: input.to_owned(), disabled_reason: None })
-                .collect(),
-            _ => Vec::new(),
-        }
     }
 }
 

@@ -1,5 +1,5 @@
-//! FastLeaderElection. A looking server broadcasts its vote, adopts any better vote that it receives, and decides when a quorum
-//! agrees and no better vote arrives within `finalizeWait`.
+//! FastLeaderElection. A looking server broadcasts its vote, adopts any better vote that it receives, and decides when
+//! a quorum agrees and no better vote arrives within `finalizeWait`.
 
 use std::sync::Arc;
 
@@ -352,8 +352,8 @@ impl<M: Machine> Server<M> {
         self.send_notifications(ctx);
     }
 
-    /// Sets one timer per candidate, so that the model checker can elect any of them. In a normal run the candidates take turns
-    /// by round, starting with the highest id.
+    /// Sets one timer per candidate, so that the model checker can elect any of them. In a normal run the candidates
+    /// take turns by round, starting with the highest id.
     fn arm_oracle_timers(&self, ctx: &mut Ctx<'_, M>) {
         let members = &self.journal.quorum_configs().current;
         let voters = members.voters.len() as u64;

@@ -1,5 +1,5 @@
-//! Ghost state for the invariants: the leader of each epoch, the global delivery order, the epochs that servers have accepted,
-//! and the zxids that clients have seen.
+//! Ghost state for the invariants: the leader of each epoch, the global delivery order, the epochs that servers have
+//! accepted, and the zxids that clients have seen.
 
 use std::collections::BTreeMap;
 
@@ -213,9 +213,7 @@ impl Ghost {
             Output::AckedNewLeader { epoch } => {
                 self.acked_new_leader_epochs.insert(node, *epoch);
             }
-            Output::Established { epoch, last: last_delivered, log } => {
-                self.on_established(node, *epoch, *last_delivered, log)
-            }
+            Output::Established { epoch, last, log } => self.on_established(node, *epoch, *last, log),
             Output::StoppedServing => {
                 self.delivered.remove(&node);
             }
@@ -290,7 +288,7 @@ impl Ghost {
         });
     }
 
-    fn on_established(&mut self, node: NodeId, epoch: u32, last_delivered: Zxid, log: &Log) {
+    fn on_established(&mut self, node: NodeId, epoch: u32, last: Zxid, log: &Log) {
         let other =
             self.leaderships.iter().find(|leadership| leadership.epoch == epoch).map(|leadership| leadership.leader);
         let nodes: Vec<NodeId> = other.into_iter().chain([node]).collect();
@@ -308,13 +306,12 @@ impl Ghost {
             self.push_delivered(log.base().zxid, None, None);
         }
         let from = log.floor(self.last_delivered()).map_or(log.base().index, |position| position.index);
-        for (_, txn) in log.iter_from(from + 1).filter(|(_, txn)| txn.zxid <= last_delivered) {
+        for (_, txn) in log.iter_from(from + 1).filter(|(_, txn)| txn.zxid <= last) {
             self.push_delivered(txn.zxid, Some(txn.digest()), None);
         }
         if other.is_none() {
             let position = self.leaderships.partition_point(|leadership| leadership.epoch < epoch);
-            let leadership =
-                Leadership { epoch, leader: node, initial_zxid: last_delivered, proposals: ChunkedLog::default() };
+            let leadership = Leadership { epoch, leader: node, initial_zxid: last, proposals: ChunkedLog::default() };
             self.leaderships.insert(position, leadership);
         }
     }
@@ -376,14 +373,14 @@ impl Ghost {
                 });
             }
             None => {
-                let last_delivered = self.last_delivered();
-                self.check("global_primary_order", zxid > last_delivered, &[node], || {
-                    text!("delivered {zxid} for the first time after {last_delivered} had been delivered")
+                let last = self.last_delivered();
+                self.check("global_primary_order", zxid > last, &[node], || {
+                    text!("delivered {zxid} for the first time after {last} had been delivered")
                 });
-                self.check("agreement", before == last_delivered || zxid < last_delivered, &[node], || {
-                    text!("delivered {zxid} after {before}, skipping {last_delivered}, which other servers delivered")
+                self.check("agreement", before == last || zxid < last, &[node], || {
+                    text!("delivered {zxid} after {before}, skipping {last}, which other servers delivered")
                 });
-                if zxid > last_delivered {
+                if zxid > last {
                     self.push_delivered(zxid, Some(txn), Some(digest));
                 }
             }

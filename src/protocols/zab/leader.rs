@@ -73,8 +73,8 @@ pub struct LearnerHandler {
     pub sync_limit_check: SyncLimitCheck,
 }
 
-/// The oldest and newest proposals that a learner has not acknowledged, with their times. Tracking starts when it acknowledges
-/// NEWLEADER (`LearnerHandler.SyncLimitCheck`).
+/// The oldest and newest proposals that a learner has not acknowledged, with their times. Tracking starts when it
+/// acknowledges NEWLEADER (`LearnerHandler.SyncLimitCheck`).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct SyncLimitCheck {
     oldest: Option<(Zxid, Time)>,

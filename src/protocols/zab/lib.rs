@@ -2,21 +2,23 @@
 //!
 //! # Phases
 //!
-//! 0. **Election** (`election`). The paper assumes an oracle; ZooKeeper uses FastLeaderElection. The highest `currentEpoch` wins,
-//!    then the highest zxid, then the highest server id. Safety does not depend on the result, because discovery checks it.
-//! 1. **Discovery** (`discovery`). The leader collects `acceptedEpoch` from a quorum and proposes a higher epoch, which a quorum
-//!    must accept. It steps down if one of these followers has a more recent history.
-//! 2. **Synchronization** (`synchronization`). Each learner receives missing transactions (DIFF), truncates uncommitted ones
-//!    (TRUNC), or receives a snapshot (SNAP). It persists the history, then `currentEpoch`, and then acknowledges. The leader is
-//!    established when a quorum has done so.
-//! 3. **Broadcast** (`broadcast`). Each write gets a zxid and is proposed to all followers, including those that are still
-//!    synchronizing. Writes are committed in order once a quorum has them on disk.
+//! 0. **Election** (`election`). The paper assumes an oracle; ZooKeeper uses FastLeaderElection. The highest
+//!    `currentEpoch` wins, then the highest zxid, then the highest server id. Safety does not depend on the result,
+//!    because discovery checks it.
+//! 1. **Discovery** (`discovery`). The leader collects `acceptedEpoch` from a quorum and proposes a higher epoch, which
+//!    a quorum must accept. It steps down if one of these followers has a more recent history.
+//! 2. **Synchronization** (`synchronization`). Each learner receives missing transactions (DIFF), truncates uncommitted
+//!    ones (TRUNC), or receives a snapshot (SNAP). It persists the history, then `currentEpoch`, and then acknowledges.
+//!    The leader is established when a quorum has done so.
+//! 3. **Broadcast** (`broadcast`). Each write gets a zxid and is proposed to all followers, including those that are
+//!    still synchronizing. Writes are committed in order once a quorum has them on disk.
 //!
 //! # Membership
 //!
-//! The configuration is replicated through the log (`members`, `reconfig`). A reconfig, and every proposal made while it is
-//! pending, needs a quorum of both the old and the new configuration. A joining server first follows without a vote. A leader that
-//! is removed designates its successor, without an election. Votes can have weights and groups (`QuorumHierarchical`).
+//! The configuration is replicated through the log (`members`, `reconfig`). A reconfig, and every proposal made while
+//! it is pending, needs a quorum of both the old and the new configuration. A joining server first follows without a
+//! vote. A leader that is removed designates its successor, without an election. Votes can have weights and groups
+//! (`QuorumHierarchical`).
 //!
 //! # Main types
 //!
@@ -39,8 +41,8 @@
 //!
 //! # Names
 //!
-//! Names follow ZooKeeper's source. The paper calls FOLLOWERINFO CEPOCH, LEADERINFO NEWEPOCH, ACKEPOCH ACK-E, the ACK of
-//! NEWLEADER ACK-LD, and UPTODATE COMMIT-LD.
+//! Names follow ZooKeeper's source. The paper calls FOLLOWERINFO CEPOCH, LEADERINFO NEWEPOCH, ACKEPOCH ACK-E, the ACK
+//! of NEWLEADER ACK-LD, and UPTODATE COMMIT-LD.
 //!
 //! `docs/systems/zab.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
 
@@ -222,21 +224,10 @@ impl Protocol for Zab {
     type Stable = Stable;
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        config::OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        properties::PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
+    const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = config::MILESTONES;
+    const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         Config::new(settings).validate()

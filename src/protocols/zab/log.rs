@@ -170,6 +170,6 @@ mod tests {
         assert_eq!((log.base().index, log.last().index, log.len()), (2, 3, 1));
         assert!(log.contains(Zxid::new(1, 2)) && !log.contains(Zxid::new(2, 2)));
         log.truncate_after(0);
-        assert_eq!(log.last().index, 2, "what a snapshot covers is not cut");
+        assert_eq!(log.last().index, 2, "truncation stops at the base");
     }
 }

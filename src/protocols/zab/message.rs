@@ -1,5 +1,5 @@
-//! Messages, with ZooKeeper's names. There is an election connection between each pair of servers, a quorum connection between
-//! the leader and each learner, and one connection from each client to its server.
+//! Messages, with ZooKeeper's names. There is an election connection between each pair of servers, a quorum connection
+//! between the leader and each learner, and one connection from each client to its server.
 
 use std::fmt;
 use std::sync::Arc;
@@ -58,8 +58,8 @@ pub enum Message<M: Machine = KeyValue> {
     LeaderInfo {
         epoch: u32,
     },
-    /// Learner: accepts the epoch, and reports its `currentEpoch` and last zxid. Without `current`, it had already accepted this
-    /// epoch and does not count for the quorum.
+    /// Learner: accepts the epoch, and reports its `currentEpoch` and last zxid. Without `current`, it had already
+    /// accepted this epoch and does not count for the quorum.
     AckEpoch {
         current: Option<u32>,
         last: Zxid,

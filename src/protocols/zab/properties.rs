@@ -1,6 +1,6 @@
 //! The properties of Zab's TLA+ specification, plus durability and client guarantees.
 
-use sim::{Expectation, NodeId, Property, PropertyResult, World};
+use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Zab;
@@ -10,32 +10,24 @@ use super::leader::LeaderPhase;
 use super::server::{Node, Phase, Server};
 use super::zxid::Zxid;
 
-const fn always(
-    name: &'static str,
-    description: &'static str,
-    check: fn(&World<Zab>) -> PropertyResult,
-) -> Property<Zab> {
-    Property { name, description, expectation: Expectation::Always, check }
-}
-
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
-    ($name:literal, $says:literal) => {
-        always($name, $says, |world| {
-            const PLACE: usize = invariant_index($name);
-            ghost_checked(world, $name, PLACE)
+    ($name:literal, $description:literal) => {
+        Property::always($name, $description, |world| {
+            const INDEX: usize = invariant_index($name);
+            ghost_checked(world, $name, INDEX)
         })
     };
 }
 
 pub const PROPERTIES: &[Property<Zab>] = &[
-    always("leadership", "No two servers act as leader in the same epoch", leadership),
+    Property::always("leadership", "No two servers act as leader in the same epoch", leadership),
     ghost_checked!("one_established_leader_per_epoch", "At most one leader is ever established per epoch"),
     ghost_checked!(
         "leaders_have_all_committed",
         "An established leader has every transaction committed in earlier epochs"
     ),
-    always(
+    Property::always(
         "committed_on_a_quorum",
         "Every committed transaction stays on the disks of a quorum",
         committed_on_a_quorum,
@@ -59,9 +51,13 @@ pub const PROPERTIES: &[Property<Zab>] = &[
         "primary_integrity",
         "Primary integrity: before it proposes, a leader has delivered every earlier proposal that is ever delivered"
     ),
-    always("epochs_are_kept", "acceptedEpoch and currentEpoch are durable and never decrease", epochs_are_kept),
-    always("acks_are_durable", "A server acknowledges a proposal only after it is on disk", acks_are_durable),
-    always("zxids_contiguous", "Within an epoch, the zxids in a log have no gaps", zxids_contiguous),
+    Property::always(
+        "epochs_are_kept",
+        "acceptedEpoch and currentEpoch are durable and never decrease",
+        epochs_are_kept,
+    ),
+    Property::always("acks_are_durable", "A server acknowledges a proposal only after it is on disk", acks_are_durable),
+    Property::always("zxids_contiguous", "Within an epoch, the zxids in a log have no gaps", zxids_contiguous),
     ghost_checked!(
         "elects_the_most_recent",
         "A server only elects a leader whose history is at least as recent as its own"
@@ -74,35 +70,23 @@ pub const PROPERTIES: &[Property<Zab>] = &[
         "sessions_monotonic",
         "Monotonic reads: a client never sees an older zxid than before, even after switching servers"
     ),
-    Property {
-        name: "a_leader_is_established",
-        description: "A leader is established at least once",
-        expectation: Expectation::Sometimes,
-        check: |world| {
-            if world.ghost().leaderships.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
-        },
-    },
-    Property {
-        name: "a_write_is_acknowledged",
-        description: "At least one write is acknowledged",
-        expectation: Expectation::Sometimes,
-        check: |world| {
-            if world.ghost().acknowledged.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
-        },
-    },
-    Property {
-        name: "a_quorum_follows",
-        description: "Once faults have healed, a leader is established and a quorum follows it",
-        expectation: Expectation::Eventually,
-        check: a_quorum_follows,
-    },
-    Property {
-        name: "everyone_catches_up",
-        description: "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is \
+    Property::sometimes("a_leader_is_established", "A leader is established at least once", |world| {
+        if world.ghost().leaderships.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
+    }),
+    Property::sometimes("a_write_is_acknowledged", "At least one write is acknowledged", |world| {
+        if world.ghost().acknowledged.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
+    }),
+    Property::eventually(
+        "a_quorum_follows",
+        "Once faults have healed, a leader is established and a quorum follows it",
+        a_quorum_follows,
+    ),
+    Property::eventually(
+        "everyone_catches_up",
+        "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is \
                higher than the leader's epoch",
-        expectation: Expectation::Eventually,
-        check: everyone_catches_up,
-    },
+        everyone_catches_up,
+    ),
 ];
 
 fn ghost_checked(world: &World<Zab>, name: &str, index: usize) -> PropertyResult {
@@ -111,16 +95,16 @@ fn ghost_checked(world: &World<Zab>, name: &str, index: usize) -> PropertyResult
         return PropertyResult::Vacuous;
     }
     match ghost.violated.get(name) {
-        Some((description, nodes)) => {
+        Some((message, nodes)) => {
             let names = Text::list(nodes.iter().map(|id| Text::data(world.roster().name(*id))));
-            violated(text!("{names}: {says}", says = description.clone()), nodes.clone())
+            violated(text!("{names}: {message}"), nodes.clone())
         }
         None => PropertyResult::Holds,
     }
 }
 
-fn violated(description: Text, nodes: Vec<NodeId>) -> PropertyResult {
-    PropertyResult::Violated { message: description, nodes }
+fn violated(message: Text, nodes: Vec<NodeId>) -> PropertyResult {
+    PropertyResult::Violated { message, nodes }
 }
 
 pub fn servers(world: &World<Zab>) -> impl Iterator<Item = NodeId> + use<> {
@@ -169,14 +153,14 @@ fn committed_on_a_quorum(world: &World<Zab>) -> PropertyResult {
             let voters = members.voters.len();
             let missing: Vec<NodeId> =
                 members.voters.keys().copied().filter(|id| !is_on_disk(world, *id, *zxid)).collect();
-            let description = text!(
+            let message = text!(
                 "zxid {zxid} is committed but is on only {count} of {voters} disks",
                 count = voters - missing.len()
             );
             let committed_at =
                 servers(world).filter(|id| server(world, *id).is_some_and(|server| server.committed >= *zxid));
             let committed_at: Vec<NodeId> = committed_at.collect();
-            return violated(description, if committed_at.is_empty() { missing } else { committed_at });
+            return violated(message, if committed_at.is_empty() { missing } else { committed_at });
         }
     }
     result
@@ -236,12 +220,12 @@ fn zxids_contiguous(world: &World<Zab>) -> PropertyResult {
         result = PropertyResult::Holds;
         let expected = if before.epoch == last.zxid.epoch { before.counter + 1 } else { 1 };
         if last.zxid < before || last.zxid.counter != expected {
-            let description = text!(
+            let message = text!(
                 "the log of {name} jumps from zxid {before} to {zxid}",
                 name = world.roster().name(id),
                 zxid = last.zxid
             );
-            return violated(description, vec![id]);
+            return violated(message, vec![id]);
         }
     }
     result
@@ -300,12 +284,12 @@ fn everyone_catches_up(world: &World<Zab>) -> PropertyResult {
             continue;
         }
         if !is_following(world, id, leader) || server.applied.zxid != committed {
-            let description = text!(
+            let message = text!(
                 "{name} is not in sync: it is at zxid {applied}, the leader at {committed}",
                 name = world.roster().name(id),
                 applied = server.applied.zxid
             );
-            return violated(description, vec![id]);
+            return violated(message, vec![id]);
         }
     }
     PropertyResult::Holds

@@ -1,5 +1,5 @@
-//! Dynamic reconfiguration. A new configuration is a transaction. It, and every proposal made before it commits, needs a quorum
-//! of both the old and the new configuration. It takes effect on commit.
+//! Dynamic reconfiguration. A new configuration is a transaction. It, and every proposal made before it commits, needs
+//! a quorum of both the old and the new configuration. It takes effect on commit.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,7 +21,8 @@ use super::zxid::Zxid;
 const MIN_VOTERS: usize = 2;
 
 impl<M: Machine> Server<M> {
-    /// Leader: turns a reconfig request into a new configuration or an error transaction (`PrepRequestProcessor.pRequest2Txn`).
+    /// Leader: turns a reconfig request into a new configuration or an error transaction
+    /// (`PrepRequestProcessor.pRequest2Txn`).
     pub fn prepare_reconfig(&mut self, change: &Change, version: Zxid, ctx: &mut Ctx<'_, M>) -> Command<M> {
         match self.next_members(change, version) {
             Ok(next) => {
@@ -76,7 +77,8 @@ impl<M: Machine> Server<M> {
         Some(successor)
     }
 
-    /// Leader: activates a pending configuration from an earlier epoch, now that a quorum has it (`Leader.startZkServer`).
+    /// Leader: activates a pending configuration from an earlier epoch, now that a quorum has it
+    /// (`Leader.startZkServer`).
     pub fn complete_pending_reconfig(&mut self, ctx: &mut Ctx<'_, M>) {
         let Some(members) = self.journal.quorum_configs().pending().cloned() else { return };
         let Some(new_leader_acks) = self.leader().map(|leader| leader.new_leader_acks.clone()) else { return };
@@ -96,8 +98,8 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// The leader stays if it is a voter. Otherwise it picks a voter that has acknowledged the reconfig and as many later
-    /// proposals as possible (`Leader.getDesignatedLeader`).
+    /// The leader stays if it is a voter. Otherwise it picks a voter that has acknowledged the reconfig and as many
+    /// later proposals as possible (`Leader.getDesignatedLeader`).
     fn choose_designated_leader(&self, members: &Members, acks: &BTreeSet<NodeId>) -> NodeId {
         let Phase::Leading(leader) = &self.phase else { return self.me };
         if members.is_voter(self.me) {
@@ -173,7 +175,8 @@ impl<M: Machine> Server<M> {
         if leader == self.me { self.lead(ctx) } else { self.follow_leader(leader, ctx) }
     }
 
-    /// Leader: the configurations to send with NEWLEADER. Before the leader is established, the pending one is sent as current.
+    /// Leader: the configurations to send with NEWLEADER. Before the leader is established, the pending one is sent as
+    /// current.
     pub fn configs_for_new_leader(&self) -> QuorumConfigs {
         let QuorumConfigs { current, last_seen } = self.journal.quorum_configs().clone();
         let is_established = matches!(&self.phase, Phase::Leading(leader) if leader.is_established());

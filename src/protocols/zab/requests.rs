@@ -1,5 +1,5 @@
-//! Client requests at a server. Writes are forwarded to the leader, reads are served locally, and each client's requests are
-//! answered in order.
+//! Client requests at a server. Writes are forwarded to the leader, reads are served locally, and each client's
+//! requests are answered in order.
 
 use sim::NodeId;
 

@@ -58,7 +58,8 @@ pub struct Server<M: Machine = KeyValue> {
     pub machine: M,
     /// The last transaction applied to the state machine.
     pub applied: LogPosition,
-    /// `lastProcessedZxid`, as reported to other servers: the last transaction, or the start of an epoch that this server led.
+    /// `lastProcessedZxid`, as reported to other servers: the last transaction, or the start of an epoch that this
+    /// server led.
     pub last_processed_zxid: Zxid,
     /// The newest zxid that this server knows to be committed.
     pub committed: Zxid,
@@ -380,8 +381,8 @@ impl<M: Machine> Server<M> {
         self.committed_log.compact_through(index.saturating_sub(self.config.commit_log_count));
     }
 
-    /// Picks the next snapshot point between half and all of `snapCount`, so that servers do not take snapshots at the same
-    /// time.
+    /// Picks the next snapshot point between half and all of `snapCount`, so that servers do not take snapshots at the
+    /// same time.
     pub fn schedule_next_snapshot(&mut self, ctx: &mut Ctx<'_, M>) {
         let half = self.config.snap_count / 2;
         self.next_snapshot_index = self.applied.index + half + ctx.random("snapshot", half) + 1;

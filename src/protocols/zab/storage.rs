@@ -103,8 +103,8 @@ impl<M: Machine> Stable<M> {
         }
     }
 
-    /// Whether the log contains the snapshot's last transaction. If not, the server crashed between saving a leader's snapshot
-    /// and resetting the log, and the log is obsolete.
+    /// Whether the log contains the snapshot's last transaction. If not, the server crashed between saving a leader's
+    /// snapshot and resetting the log, and the log is obsolete.
     pub fn is_log_consistent_with_snapshot(&self) -> bool {
         let position = self.snapshot.position;
         self.log.base().index <= position.index && self.log.zxid_at(position.index) == Some(position.zxid)
@@ -264,7 +264,8 @@ impl<M: Machine> Journal<M> {
         }
     }
 
-    /// Activates a committed configuration (`QuorumPeer.setQuorumVerifier`). Returns whether it is newer than the current one.
+    /// Activates a committed configuration (`QuorumPeer.setQuorumVerifier`). Returns whether it is newer than the
+    /// current one.
     pub fn activate_config(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) -> bool {
         let QuorumConfigs { current: current_epoch, last_seen } = &mut self.quorum_configs;
         if members.version <= current_epoch.version {

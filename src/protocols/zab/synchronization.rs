@@ -291,7 +291,8 @@ impl<M: Machine> Server<M> {
             .filter(|position| ignores_newer_snapshot || position.index >= self.journal.snapshot().position.index)
         else {
             // ZooKeeper truncates the log and reloads the newer snapshot (`ZKDatabase.truncateLog`), as the seeded bug
-            // `trunc_behind_snapshot` does. It exits only if the log cannot be truncated. The model requests a snapshot.
+            // `trunc_behind_snapshot` does. It exits only if the log cannot be truncated. The model requests a
+            // snapshot.
             ctx.note(
                 "{0} cannot truncate to zxid {1} because its snapshot is newer, and requests a full snapshot",
                 [self.me.into(), to.to_string().into()],
@@ -371,8 +372,8 @@ impl<M: Machine> Server<M> {
         self.continue_persisting(ctx);
     }
 
-    /// Applies the transactions that were committed during synchronization. After a SNAP they become part of the snapshot;
-    /// otherwise they are logged.
+    /// Applies the transactions that were committed during synchronization. After a SNAP they become part of the
+    /// snapshot; otherwise they are logged.
     fn apply_committed(&mut self, ctx: &mut Ctx<'_, M>) {
         loop {
             let Some(learner) = self.learner() else { return };

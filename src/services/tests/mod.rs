@@ -16,7 +16,7 @@ fn chosen(policy: Policy, endpoints: &mut [Endpoint], calls: u64, stay_outstandi
     let eligible: Vec<u32> = (0..endpoints.len() as u32).collect();
     let mut rng = Rng::new(7);
     let choose = |key| {
-        let index = balancer.choose(endpoints, &eligible, key, |bound| rng.below(bound)).expect("somebody");
+        let index = balancer.choose(endpoints, &eligible, key, |bound| rng.below(bound)).expect("an endpoint");
         endpoints[index as usize].outstanding += u32::from(stay_outstanding);
         index
     };
@@ -33,7 +33,7 @@ fn shares(policy: Policy, weights: &[u32], calls: u64) -> Vec<usize> {
 fn smooth_weighted_round_robin_interleaves() {
     let mut endpoints = endpoints(&[5, 1, 1]);
     assert_eq!(chosen(Policy::Weighted, &mut endpoints, 7, false), [0, 0, 1, 0, 2, 0, 0]);
-    assert!(endpoints.iter().all(|endpoint| endpoint.current_weight == 0), "a period ends as it began");
+    assert!(endpoints.iter().all(|endpoint| endpoint.current_weight == 0), "the state repeats after one period");
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn consistent_hashing_remaps_keys_only_to_the_new_instance() {
     let after = chosen(Policy::Consistent, &mut endpoints(&[100; 11]), 1_000, false);
     assert!(
         before.iter().zip(&after).all(|(one, other)| one == other || *other == 10),
-        "to the newcomer, and nowhere else"
+        "keys move only to the new instance"
     );
 }
 
@@ -107,7 +107,7 @@ fn consistent_hashing_bounds_the_load() {
     let eligible: Vec<u32> = (0..8).collect();
     for call in 1..=800_u32 {
         // All requests have the same key.
-        let index = balancer.choose(&mut endpoints, &eligible, 0, |_| 0).expect("somebody");
+        let index = balancer.choose(&mut endpoints, &eligible, 0, |_| 0).expect("an endpoint");
         endpoints[index as usize].outstanding += 1;
         assert!(endpoints.iter().all(|endpoint| endpoint.outstanding <= (call * 5).div_ceil(8 * 4)));
     }

@@ -2,10 +2,9 @@
 
 use std::fmt;
 
-use sim::concat;
 use sim::{
-    BootInfo, Context, Embeds, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
-    ProtocolTypes, Roster, Route, SeededBug, Settings,
+    BootInfo, Context, Event, Milestone, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes, Roster,
+    Route, SeededBug, Settings,
 };
 
 use crate::{
@@ -56,34 +55,19 @@ impl ProtocolTypes for TestSystem {
     }
 }
 
-impl Embeds<Inner> for TestSystem {
-    fn wrap_message(child: Message<String>) -> Message<String> {
-        child
-    }
-
-    fn wrap_timer(child: Timer) -> Timer {
-        child
-    }
-
-    fn wrap_record(child: Nothing) -> Nothing {
-        child
-    }
-
-    fn wrap_operation(child: Nothing) -> Nothing {
-        child
-    }
-
-    fn wrap_response(child: Nothing) -> Nothing {
-        child
+sim::embed! {
+    impl Embeds<Inner> for TestSystem {
+        message: same,
+        timer: same,
+        record: same,
+        operation: same,
+        response: same,
+        output: same,
     }
 }
 
-const OPTIONS: [OptionSpec; 1 + config::OPTIONS.len()] =
-    concat(&[OptionSpec::number("servers", "3", 1, 7, "How many")], &config::OPTIONS);
-const PROPERTIES: [Property<TestSystem>; properties::PROPERTY_COUNT] = properties::properties();
-
 impl Protocol for TestSystem {
-    const NAME: &'static str = "bare";
+    const NAME: &'static str = "distro";
     const TITLE: &'static str = "";
     const SUMMARY: &'static str = "";
     const SAMPLE_INPUT: &'static str = "open 1";
@@ -94,21 +78,11 @@ impl Protocol for TestSystem {
     type Stable = ();
     type Ghost = Ghost;
 
-    fn options() -> &'static [OptionSpec] {
-        &OPTIONS
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &config::SEEDED_BUGS
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        &config::MILESTONES
-    }
-
-    fn properties() -> &'static [Property<TestSystem>] {
-        &PROPERTIES
-    }
+    const OPTIONS: &'static [OptionSpec] =
+        sim::concat_slices![[OptionSpec::number("servers", "3", 1, 7, "Number of servers")], config::OPTIONS];
+    const SEEDED_BUGS: &'static [SeededBug] = &config::SEEDED_BUGS;
+    const MILESTONES: &'static [Milestone] = &config::MILESTONES;
+    const PROPERTIES: &'static [Property<TestSystem>] = &properties::properties();
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings, settings.number("servers") as u16)
@@ -123,7 +97,7 @@ impl Protocol for TestSystem {
     fn boot(setup: BootInfo<'_, TestSystem>, (): &(), ctx: &mut Context<'_, TestSystem>) -> Replica<String> {
         let mut replica = None;
         ctx.embed::<Inner>(|ctx| replica = Some(Replica::boot(*setup.config, ctx)), |output, ctx| ctx.output(output));
-        replica.expect("it has booted")
+        replica.expect("a booted replica")
     }
 
     fn step(node: &mut Replica<String>, event: Event<TestSystem>, ctx: &mut Context<'_, TestSystem>) {
@@ -157,12 +131,6 @@ impl Protocol for TestSystem {
         }
     }
 
-    fn workload(_: &str, _: NodeId, _: u64, _: u64) -> Option<Input> {
-        None
-    }
-
-    const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
-
     fn observe(ghost: &mut Ghost, seen: Observation<'_, TestSystem>) {
         ghost.observe(&seen);
     }
@@ -181,9 +149,5 @@ impl DistroSystem for TestSystem {
 
     fn distro_ghost(ghost: &Ghost) -> &Ghost {
         ghost
-    }
-
-    fn as_distro_output(output: &Output) -> Option<&Output> {
-        Some(output)
     }
 }

@@ -1,12 +1,12 @@
 //! Cluster-wide views: the sides of a partition, waits, and acknowledged writes.
 
 use describe::reachability::{Reachability, first_reachable, quorum_shortfall};
-use describe::{AckedWrite, AckedWrites, NodeGroup, Requirement, TimerPurpose, WaitsFor};
+use describe::{AckedWrite, AckedWrites, Epoch, NodeGroup, Requirement, TimerPurpose, WaitsFor};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
-use crate::embedding::{RaftSystem, current_voters, server, servers};
-use crate::properties::{is_candidate, is_on_disk};
+use crate::embedding::{RaftSystem, current_voters, leader, server, servers};
+use crate::properties::is_on_disk;
 use crate::server::{Server, ServerState};
 use crate::{Machine, Timer};
 
@@ -29,8 +29,8 @@ pub fn node_groups<P: RaftSystem>(world: &World<P>) -> Vec<NodeGroup> {
         let voters = outsider.map_or_else(|| all_voters.clone(), |id| config.initial_voters(*id).collect());
         let up = count_live_voters(world, &voters, &members);
         let can_progress = 2 * up > voters.len();
-        let description = if can_progress { "majority" } else { "no majority" }.into();
-        NodeGroup { members, share: Some((up as u32, voters.len() as u32)), label: description, can_progress }
+        let label = if can_progress { "majority" } else { "no majority" }.into();
+        NodeGroup { members, share: Some((up as u32, voters.len() as u32)), label, can_progress }
     };
     Reachability::of(world, &|id| config.is_server(id), &|client| reachable_server(world, client))
         .excluding(|a, b| config.is_in_second_cluster(a) != config.is_in_second_cluster(b))
@@ -41,16 +41,22 @@ pub fn node_groups<P: RaftSystem>(world: &World<P>) -> Vec<NodeGroup> {
 }
 
 /// Whether a leader can reach a quorum of its followers, and so can commit.
-pub fn has_reachable_quorum<P: RaftSystem>(world: &World<P>, leader: &Server<P::Machine>) -> bool {
+fn has_reachable_quorum<P: RaftSystem>(world: &World<P>, leader: &Server<P::Machine>) -> bool {
     leader.members.has_quorum(&|id| {
         let follows = || server(world, id).is_some_and(|server| server.lead == Some(leader.me));
         id == leader.me || (world.host(id).is_up() && follows() && world.network().is_connected(id, leader.me))
     })
 }
 
+/// The leader and its term, unless it cannot reach a quorum of its followers.
+pub fn quorum_leader<P: RaftSystem>(world: &World<P>) -> Option<(NodeId, Option<Epoch>)> {
+    let leader = leader(world)?;
+    has_reachable_quorum(world, leader).then(|| (leader.me, Some(super::term(leader.term))))
+}
+
 /// The requirement for a leader: a majority of the current voters.
-pub fn requirements<P: RaftSystem>(world: &World<P>, is_met: bool) -> Vec<Requirement> {
-    vec![Requirement::majority("leader", current_voters(world), is_met)]
+pub fn requirements<P: RaftSystem>(world: &World<P>) -> Vec<Requirement> {
+    vec![Requirement::majority("leader", current_voters(world), quorum_leader(world).is_some())]
 }
 
 /// Describes the effect of a timer that ends a wait; `None` for periodic timers.
@@ -102,7 +108,7 @@ fn server_wait<M: Machine>(server: &Server<M>) -> Option<WaitsFor> {
         Some(WaitsFor::new(server.me, description, missing).requiring(required as u32))
     };
     match &server.state {
-        ServerState::Candidate(tracker) if is_candidate(server) => {
+        ServerState::Candidate(tracker) => {
             wait_for_majority(text!("votes"), voters_without(&|id| tracker.votes.get(&id) == Some(&true)))
         }
         ServerState::Leader(leader) if server.log.last().index > server.committed => {

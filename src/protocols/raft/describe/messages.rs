@@ -97,16 +97,15 @@ fn term_label(number: u32) -> String {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
-        line(Shape::Election, Fill::Request, "vote request"),
-        line(Shape::Election, POSITIVE_REPLY, "vote granted"),
-        line(Shape::Election, NEGATIVE_REPLY, "vote rejected"),
-        line(Shape::Proposal, Fill::Request, "append entries"),
-        line(Shape::Proposal, POSITIVE_REPLY, "append acknowledged"),
-        line(Shape::Proposal, NEGATIVE_REPLY, "append rejected"),
-        line(Shape::Decision, Fill::Committed, "committed"),
-        line(Shape::Bulk, Fill::Request, "snapshot"),
-        line(Shape::Routine, Fill::Request, "heartbeat"),
+        LegendLine::new(Shape::Election, Fill::Request, "vote request"),
+        LegendLine::new(Shape::Election, POSITIVE_REPLY, "vote granted"),
+        LegendLine::new(Shape::Election, NEGATIVE_REPLY, "vote rejected"),
+        LegendLine::new(Shape::Proposal, Fill::Request, "append entries"),
+        LegendLine::new(Shape::Proposal, POSITIVE_REPLY, "append acknowledged"),
+        LegendLine::new(Shape::Proposal, NEGATIVE_REPLY, "append rejected"),
+        LegendLine::new(Shape::Decision, Fill::Committed, "committed"),
+        LegendLine::new(Shape::Bulk, Fill::Request, "snapshot"),
+        LegendLine::new(Shape::Routine, Fill::Request, "heartbeat"),
     ]
 }

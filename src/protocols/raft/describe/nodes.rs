@@ -35,7 +35,7 @@ pub fn node_view(world: &World<Raft>, id: NodeId) -> NodeView {
         }
         Some(Node::Client(client)) => client_view(world, id, client),
         None if world.roster().get(id).role == Role::Server => disk_view(world, id),
-        None => NodeView { label: text!("client"), role: "client".to_owned(), ..NodeView::default() },
+        None => NodeView::of_role("client"),
     }
 }
 
@@ -49,7 +49,7 @@ pub fn gauges<P: RaftSystem>(world: &World<P>, id: NodeId) -> Vec<Gauge> {
         Timer::Request(_) => Some("request timeout"),
         Timer::Heartbeat | Timer::ReadIndex | Timer::Retry | Timer::Deadline | Timer::Link | Timer::Stop => None,
     };
-    describe::gauges(world, id, |timer| label(P::as_raft_timer(timer)?))
+    describe::gauges(world, id, |timer| label(P::as_timer(timer)?))
 }
 
 /// The view of a running server, in any system that embeds Raft.
@@ -247,5 +247,5 @@ fn client_view(world: &World<Raft>, id: NodeId, client: &Client) -> NodeView {
         rows.push(Row::new("pending requests", client.requests.len()));
     }
     let gauges = gauges(world, id);
-    NodeView { label: text!("client"), role: "client".to_owned(), rows, gauges, ..NodeView::default() }
+    NodeView { rows, gauges, ..NodeView::of_role("client") }
 }

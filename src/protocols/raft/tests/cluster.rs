@@ -1,8 +1,9 @@
 //! Elections, replication, snapshots and membership changes.
 
-use sim::{CrashKind, Fault, NodeId, Span};
+use sim::{Completion, CrashKind, Fault, NodeId, Span};
 
-use super::{Run, leader};
+use super::{Run, leader, value};
+use crate::config::{ELECTED, SNAPSHOT_INSTALLED, STEPPED_DOWN};
 
 const SECOND: Span = Span::seconds(1);
 
@@ -16,17 +17,17 @@ fn a_leader_is_elected_and_commits() {
     run.input(4, "get x");
     run.run_for(SECOND);
     run.assert_invariants();
-    assert_eq!(run.count("elected"), 1);
-    run.saw("#4 Done(Value(\"1\"))");
+    assert_eq!(run.milestone_count(ELECTED), 1);
+    run.assert_completed(4, value("1"));
 }
 
 #[test]
 fn a_new_leader_is_elected_after_a_crash() {
-    for how in [CrashKind::Process, CrashKind::PowerLoss] {
+    for kind in [CrashKind::Process, CrashKind::PowerLoss] {
         let mut run = Run::new(2, &[], &[]);
         run.run_for(SECOND.times(3));
         let old = leader(&run);
-        run.crash(old, how);
+        run.crash(old, kind);
         run.run_for(SECOND.times(4));
         assert_ne!(leader(&run), old);
         run.restart(old);
@@ -50,8 +51,8 @@ fn pre_vote_keeps_a_rejoining_server_from_disrupting_the_leader() {
         run.set_partitioned(&[follower], &others, false);
         run.run_for(SECOND.times(5));
         run.assert_invariants();
-        assert!(run.count(" elected") >= elections, "pre_vote {pre_vote}\n{run}");
-        assert_eq!(run.count(" elected") == 1, pre_vote == "on", "pre_vote {pre_vote}\n{run}");
+        assert!(run.milestone_count(ELECTED) >= elections, "pre_vote {pre_vote}\n{run}");
+        assert_eq!(run.milestone_count(ELECTED) == 1, pre_vote == "on", "pre_vote {pre_vote}\n{run}");
     }
 }
 
@@ -70,11 +71,11 @@ fn a_former_leader_still_serves_its_clients() {
     run.set_partitioned(&[old], &others, false);
     run.run_for(SECOND.times(5));
     assert_ne!(leader(&run), old);
-    let before = run.count(" Done(");
+    let before = run.responses().len();
     write_through_every_server(&mut run);
     run.run_for(SECOND.times(2));
     run.assert_invariants();
-    assert_eq!(run.count(" Done(") - before, 3, "{run}");
+    assert_eq!(run.responses().len() - before, 3, "{run}");
 }
 
 #[test]
@@ -91,7 +92,7 @@ fn a_lagging_follower_gets_a_snapshot() {
     run.restart(follower);
     run.run_for(SECOND.times(5));
     run.assert_invariants();
-    run.saw("snapshot installed");
+    run.assert_milestone(SNAPSHOT_INSTALLED);
     assert_eq!(run.check_property("everyone_catches_up"), sim::PropertyResult::Holds);
 }
 
@@ -109,7 +110,7 @@ fn single_server_and_joint_membership_changes_complete() {
     run.input(6, "put x 1");
     run.run_for(SECOND.times(6));
     run.assert_invariants();
-    let members = &crate::embedding::leader(&run.world).expect("somebody leads").members;
+    let members = &crate::embedding::leader(&run.world).expect("a leader").members;
     assert!(!members.is_joint() && members.voters.len() == 4, "{members:?}");
     assert!(!members.voters.contains(&NodeId(old)));
 }
@@ -122,7 +123,7 @@ fn leadership_transfer_needs_no_election_timeout() {
     run.input(5, &format!("transfer n{}", transferee + 1));
     run.run_for(Span::millis(100));
     assert_eq!(leader(&run), transferee);
-    run.saw("#5 Done");
+    assert_eq!(run.responses_at(5).len(), 1, "{run}");
     run.assert_invariants();
 }
 
@@ -136,8 +137,8 @@ fn an_isolated_leader_steps_down_and_its_writes_are_indeterminate() {
     run.input(3, &format!("use n{}", old + 1));
     run.input(3, "put x 1");
     run.run_for(SECOND.times(6));
-    run.saw("stepped down");
-    run.saw("#3 Unknown");
+    run.assert_milestone(STEPPED_DOWN);
+    run.assert_completed(3, Completion::Indeterminate("timed out"));
     run.fault(Fault::Crash { node: NodeId(others[0]), kind: CrashKind::PowerLoss });
     run.assert_invariants();
 }
@@ -165,6 +166,6 @@ fn commands_that_name_unknown_servers_are_ignored() {
         run.input(3, invalid);
     }
     run.run_for(SECOND.times(2));
-    assert_eq!(run.count("unknown server"), 3);
+    assert_eq!(run.note_count("{0} ignores the command: unknown server"), 3);
     run.assert_invariants();
 }

@@ -1,4 +1,5 @@
-//! Election and lease timing under each rule set. The ranges are from real clusters and from the libraries' timer rules.
+//! Election and lease timing under each rule set. The ranges are from real clusters and from the libraries' timer
+//! rules.
 
 use sim::{Completion, CrashKind, Fault, NodeId, Span};
 

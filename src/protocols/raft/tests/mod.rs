@@ -4,7 +4,6 @@ mod cluster;
 mod elections;
 mod recovery;
 mod requests;
-mod seeds;
 
 use machines::key_value::Response;
 use sim::testing::HistoryEvent;

@@ -65,7 +65,7 @@ fn a_lost_write_is_reported_once_and_nothing_else_is() {
         call(&mut run, 3, "put y 1");
     }
     assert_eq!(call(&mut run, 3, "get x").0, value("1"));
-    let violated: Vec<&str> = run.violations.iter().map(|(name, _)| *name).collect();
+    let violated: Vec<&str> = run.violations.iter().map(|violation| violation.property).collect();
     assert_eq!((violated, acked_writes(&run.world).lost), (vec!["linearizable"], 1));
 }
 

@@ -11,11 +11,11 @@ fn run(options: &[(&str, &str)], bugs: &[&str]) -> Run {
 }
 
 fn health(run: &Run, at: u16, about: u16) -> Health {
-    run.world.node(NodeId(at)).expect("it runs").peer(NodeId(about)).state.health
+    run.world.node(NodeId(at)).expect("a running agent").peer(NodeId(about)).state.health
 }
 
 fn status(run: &Run, at: u16, about: u16) -> Status {
-    run.world.node(NodeId(at)).expect("it runs").peer(NodeId(about)).status
+    run.world.node(NodeId(at)).expect("a running agent").peer(NodeId(about)).status
 }
 
 #[test]
@@ -23,7 +23,7 @@ fn healthy_cluster_has_no_suspicions() {
     let mut run = run(&[("agents", "30"), ("jitter", "on")], &[]);
     run.run_for(Span::seconds(120));
     run.assert_invariants();
-    assert_eq!(run.count("suspects"), 0, "{run}");
+    assert_eq!(run.milestone_count("suspects"), 0, "{run}");
     assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
 }
 
@@ -46,7 +46,7 @@ fn crashed_member_fails_and_leaving_member_leaves() {
     for at in [0, 1, 2, 4, 6, 7] {
         assert_eq!((status(&run, at, 3), status(&run, at, 5)), (Status::Failed, Status::Left), "n{}", at + 1);
     }
-    assert_eq!(run.world.node(NodeId(5)).expect("its process stays").lifecycle, Lifecycle::Shutdown);
+    assert_eq!(run.world.node(NodeId(5)).expect("the process keeps running").lifecycle, Lifecycle::Shutdown);
     run.restart(3);
     run.input(5, "join");
     run.run_for(Span::seconds(60));
@@ -78,7 +78,7 @@ fn indirect_probes_bypass_a_cut_link() {
     correct.assert_invariants();
     let mut buggy = run(&[("agents", "6")], &["no_indirect_probes"]);
     cut(&mut buggy);
-    assert_eq!(buggy.violations[0].0, "one_bad_link_accuses_nobody");
+    assert_eq!(buggy.violations[0].property, "one_bad_link_accuses_nobody");
 }
 
 #[test]
@@ -87,6 +87,6 @@ fn user_event_reaches_every_agent_once() {
     run.input(3, "event deploy");
     run.run_for(Span::seconds(5));
     for id in run.world.roster().ids() {
-        assert_eq!(run.world.node(id).expect("it runs").events.len(), 1);
+        assert_eq!(run.world.node(id).expect("a running agent").events.len(), 1);
     }
 }

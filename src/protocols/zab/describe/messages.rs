@@ -106,15 +106,14 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
 }
 
 pub fn legend() -> Vec<LegendLine> {
-    let line = |shape, fill, label: &'static str| LegendLine { shape, fill, label: label.into() };
     vec![
-        line(Shape::Election, Fill::Request, "vote or new epoch"),
-        line(Shape::Election, POSITIVE_REPLY, "vote reply or ACKEPOCH"),
-        line(Shape::Proposal, Fill::Request, "request or proposal"),
-        line(Shape::Proposal, POSITIVE_REPLY, "ACK"),
-        line(Shape::Decision, Fill::Committed, "commit or reply"),
-        line(Shape::Decision, NEGATIVE_REPLY, "request rejected"),
-        line(Shape::Bulk, Fill::Request, "snapshot"),
-        line(Shape::Routine, Fill::Request, "ping"),
+        LegendLine::new(Shape::Election, Fill::Request, "vote or new epoch"),
+        LegendLine::new(Shape::Election, POSITIVE_REPLY, "vote reply or ACKEPOCH"),
+        LegendLine::new(Shape::Proposal, Fill::Request, "request or proposal"),
+        LegendLine::new(Shape::Proposal, POSITIVE_REPLY, "ACK"),
+        LegendLine::new(Shape::Decision, Fill::Committed, "commit or reply"),
+        LegendLine::new(Shape::Decision, NEGATIVE_REPLY, "request rejected"),
+        LegendLine::new(Shape::Bulk, Fill::Request, "snapshot"),
+        LegendLine::new(Shape::Routine, Fill::Request, "ping"),
     ]
 }

@@ -23,7 +23,7 @@ pub fn node_view(world: &World<Zab>, id: NodeId) -> NodeView {
         Some(Node::Server(server)) => server_view(world, server),
         Some(Node::Client(client)) => client_view(world, client),
         None if world.roster().get(id).role != Role::Client => disk_view(world, id),
-        None => NodeView { label: text!("client"), role: "client".to_owned(), ..NodeView::default() },
+        None => NodeView::of_role("client"),
     };
     view.gauges = gauges(world, id);
     view
@@ -294,5 +294,5 @@ fn client_view(world: &World<Zab>, client: &Client) -> NodeView {
     if !client.requests.is_empty() {
         rows.push(Row::new("pending requests", client.requests.len()));
     }
-    NodeView { label: text!("client"), role: "client".to_owned(), rows, ..NodeView::default() }
+    NodeView { rows, ..NodeView::of_role("client") }
 }

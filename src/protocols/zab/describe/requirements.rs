@@ -6,7 +6,8 @@ use sim::{NodeId, World};
 use crate::Timer;
 use crate::embedding::{ZabSystem, active_members};
 
-/// A leader needs more than half of the weight. Returns nothing for hierarchical quorums, which no single threshold describes.
+/// A leader needs more than half of the weight. Returns nothing for hierarchical quorums, which no single threshold
+/// describes.
 pub fn leader_quorum<P: ZabSystem>(world: &World<P>, is_met: bool) -> Vec<Requirement> {
     let members = active_members(world);
     if members.voters.values().any(|share| share.group > 0) {

@@ -1,6 +1,7 @@
 //! Elections and broadcast in the simulator.
 
-use sim::{CrashKind, PropertyResult, Span};
+use machines::key_value::Response;
+use sim::{Completion, CrashKind, Fault, NodeId, PropertyResult, Span};
 
 use super::Run;
 use crate::properties::established_leader;
@@ -15,7 +16,7 @@ fn established_cluster(options: &[(&str, &str)]) -> Run {
 
 #[track_caller]
 fn leader_and_epoch(run: &Run) -> (u16, u32) {
-    let (id, epoch) = established_leader(&run.world).unwrap_or_else(|| panic!("nobody leads:\n{run}"));
+    let (id, epoch) = established_leader(&run.world).unwrap_or_else(|| panic!("no leader:\n{run}"));
     (id.0, epoch)
 }
 
@@ -27,7 +28,7 @@ fn every_cluster_size_elects_the_highest_id_and_commits() {
         run.input(voters + 1, "put x 1");
         run.input(voters + 1, "get x");
         run.run_for(SECOND.times(2));
-        run.saw("Done(Value(\"1\"))");
+        run.assert_completed(voters + 1, Completion::Ok(Response::Value("1".into())));
         assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds, "{run}");
         run.assert_invariants();
     }
@@ -65,11 +66,28 @@ fn many_proposals_are_outstanding_under_load() {
     });
     assert!(outstanding.max() >= Some(10));
     run.run_for(SECOND);
-    assert_eq!(run.count("Done"), 12);
+    assert_eq!(run.responses().len(), 12);
     run.assert_invariants();
 }
 
-/// No invariant depends on the oracle's choice. It names a different server each round, so a leader is eventually established.
+#[test]
+fn a_lagging_server_rejects_a_client_that_has_seen_a_newer_zxid() {
+    let mut run = established_cluster(&[("voters", "3")]);
+    run.input(3, "use n2");
+    run.fault(Fault::Cut { from: NodeId(2), to: NodeId(0) });
+    run.input(3, "put x 1");
+    run.run_for(Span::millis(100));
+    run.input(3, "use n1");
+    run.input(3, "get x");
+    run.run_for(SECOND);
+    let rejection = "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}";
+    assert_eq!(run.note_count_at(0, rejection), 1, "{run}");
+    run.assert_completed(3, Completion::Ok(Response::Value("1".into())));
+    run.assert_invariants();
+}
+
+/// No invariant depends on the oracle's choice. It names a different server each round, so a leader is eventually
+/// established.
 #[test]
 fn invariants_hold_with_an_election_oracle() {
     for voters in ["1", "2", "3", "5"] {

@@ -94,7 +94,7 @@ fn votes_have_weights_and_count_in_groups() {
     assert_eq!((heavy.votes_needed(&|_| false), heavy.votes_needed(&|id| id.0 > 2)), (2, 1));
     let light = members(&[("voters", "5"), ("weightless", "2")]);
     assert!(light.has_quorum(&|id| id.0 < 2) && !light.has_quorum(&|id| id.0 > 1));
-    assert!(members(&[("voters", "1"), ("weightless", "8")]).has_quorum(&|_| true), "somebody decides");
+    assert!(members(&[("voters", "1"), ("weightless", "8")]).has_quorum(&|_| true), "one voter keeps its weight");
     // Two of three in two of three groups are four of nine.
     let groups = members(&[("voters", "9"), ("groups", "3")]);
     assert!(groups.has_quorum(&|id| [0, 1, 3, 4].contains(&id.0)));
@@ -105,7 +105,7 @@ fn votes_have_weights_and_count_in_groups() {
 #[test]
 fn a_reconfig_needs_a_quorum_of_both_configurations() {
     let old = members(&[("voters", "3")]);
-    let change = Change::parse("add n4 add n5 remove n1").expect("it is one");
+    let change = Change::parse("add n4 add n5 remove n1").expect("a valid change");
     let new = old.with_change(&change, Zxid::new(1, 4));
     assert_eq!(new.to_string(), "n2, n3, n4, n5");
     let mut quorum_configs = QuorumConfigs { current: Arc::new(old), last_seen: Arc::new(new) };
@@ -185,12 +185,12 @@ fn the_sync_plan_depends_on_the_learners_last_zxid() {
         assert_eq!(plan(&log, first_in_memory, limit, peer), expected, "{first_in_memory} {limit} {peer:?}");
     }
     let with_gap = log_of(&[(1, 1), (1, 3)]);
-    assert_eq!(plan(&with_gap, 1, 0, (1, 2)), trunc(1, 1), "within an epoch it goes back to the one before");
+    assert_eq!(plan(&with_gap, 1, 0, (1, 2)), trunc(1, 1), "TRUNC to the previous zxid of the same epoch");
     let mut purged = log.clone();
     purged.purge(2);
     assert_eq!(plan(&purged, 3, 0, (1, 2)), SyncPlan::Snap, "purged");
-    assert_eq!(plan(&Log::default(), 1, 0, (0, 0)), diff(0, 0), "nobody has anything");
-    assert_eq!(plan(&Log::default(), 1, 0, (1, 4)), trunc(0, 0), "all that it has is void");
+    assert_eq!(plan(&Log::default(), 1, 0, (0, 0)), diff(0, 0), "both logs are empty");
+    assert_eq!(plan(&Log::default(), 1, 0, (1, 4)), trunc(0, 0), "the whole log is truncated");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Tests of the views.
 
-use describe::{Describe, RoleStyle, Vote};
+use describe::{Availability, ClusterView, Panels, RoleStyle, Vote};
 use sim::{CrashKind, Fault, NodeId, Span};
 
 use super::Run;
@@ -43,8 +43,8 @@ fn a_partition_shows_the_stale_leader_and_the_side_with_a_quorum() {
     let sides = Zab::node_groups(&run.world).into_iter().map(|side| (side.share, side.label));
     let [two, three] = [(Some((2, 5)), "no quorum".into()), (Some((3, 5)), "quorum".into())];
     assert_eq!(sides.collect::<Vec<_>>(), [two, three]);
-    let ledger = Zab::acked_writes(&run.world);
-    assert_eq!((ledger.kept, ledger.lost, ledger.entries[0].replicas), (1, 0, 5));
+    let writes = Zab::acked_writes(&run.world);
+    assert_eq!((writes.kept, writes.lost, writes.entries[0].replicas), (1, 0, 5));
     assert!(Zab::waits(&run.world).iter().any(|waits| waits.description == "a quorum of ACKs for proposal 1:2"));
 }
 

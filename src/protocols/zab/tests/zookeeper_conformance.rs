@@ -2,7 +2,8 @@
 
 use sim::{CrashKind, Fault, NodeId, Span};
 
-use super::Run;
+use super::{Run, went_back_to_looking};
+use crate::config::{ELECTED, LEARNER_LOST, LEFT, SNAPSHOT_TAKEN};
 use crate::properties::{established_leader, server};
 use crate::zxid::Zxid;
 
@@ -34,7 +35,7 @@ fn a_follower_with_a_slow_disk_rejoins_under_load() {
     run.restart(0);
     write(&mut run, 3, 100, Span::millis(100));
     assert!(is_serving(&run, 0), "{run}");
-    assert_eq!(run.count("learner lost"), 1, "when it died\n{run}");
+    assert_eq!(run.milestone_count(LEARNER_LOST), 1, "only at the crash\n{run}");
     run.assert_invariants();
 }
 
@@ -49,7 +50,7 @@ fn a_server_that_joins_an_empty_ensemble_gets_a_snap() {
     run.run_for(SECOND);
     assert_eq!(sent(&run, "SNAP"), 1, "{run}");
     let processed = |id| server(&run.world, NodeId(id)).map(|server| server.last_processed_zxid);
-    assert_eq!(processed(2), Some(Zxid::new(1, 0)), "the longer history, though nobody wrote");
+    assert_eq!(processed(2), Some(Zxid::new(1, 0)), "the leader is at the start of its epoch");
     assert_eq!(processed(1), Some(Zxid::ZERO));
     run.assert_invariants();
 }
@@ -62,11 +63,11 @@ fn a_follower_slightly_behind_a_new_leader_gets_a_diff() {
     write(&mut run, 5, 4, Span::millis(50));
     run.crash(0, CrashKind::Process);
     write(&mut run, 6, 4, Span::millis(50));
-    let saved = run.count("#3 snapshot taken");
+    let saved = run.milestone_count_at(3, SNAPSHOT_TAKEN);
     run.crash(4, CrashKind::Process);
     run.run_for(SECOND.times(2));
     assert_eq!(established_leader(&run.world), Some((NodeId(3), 2)), "{run}");
-    assert!(run.count("#3 snapshot taken") >= saved);
+    assert!(run.milestone_count_at(3, SNAPSHOT_TAKEN) >= saved);
     let (diffs, snaps) = (sent(&run, "DIFF"), sent(&run, "SNAP"));
     run.restart(0);
     run.run_for(SECOND);
@@ -112,10 +113,10 @@ fn sync_at_the_leader_needs_no_quorum() {
     run.set_partitioned(&[2], &[0, 1], true);
     run.input(3, "put x 1");
     run.run_for(Span::millis(100));
-    let before = run.count("Done");
+    let before = run.responses().len();
     run.input(4, "sync");
     run.run_for(Span::millis(100));
-    assert_eq!(run.count("Done"), before + 1, "{run}");
+    assert_eq!(run.responses().len(), before + 1, "{run}");
 }
 
 /// `Leader.getEpochToPropose`: observers count for the epoch, and not for the quorum.
@@ -132,7 +133,7 @@ fn the_new_epoch_exceeds_the_accepted_epochs_of_observers() {
     for id in 0..4 {
         run.restart(id);
     }
-    while run.count("#2 elected") < 2 {
+    while run.milestone_count_at(2, ELECTED) < 2 {
         run.run_for(Span(50));
     }
     // The observer registers first.
@@ -147,12 +148,12 @@ fn the_new_epoch_exceeds_the_accepted_epochs_of_observers() {
 #[test]
 fn a_learner_tries_five_times_to_connect() {
     let mut run = Run::new(1, &[("voters", "3")], &[]);
-    while run.count("#0 note {0} becomes a follower") == 0 {
+    while run.note_count_at(0, "{0} becomes a follower of {1}") == 0 {
         run.run_for(Span(50));
     }
     run.crash(2, CrashKind::Process);
-    let (crashed_at, departures) = (run.world.now(), run.count("#0 left"));
-    while run.count("#0 left") == departures {
+    let (crashed_at, departures) = (run.world.now(), run.milestone_count_at(0, LEFT));
+    while run.milestone_count_at(0, LEFT) == departures {
         run.run_for(Span::millis(1));
     }
     let took = run.world.now().since(crashed_at);
@@ -171,6 +172,8 @@ fn a_commit_during_synchronization_fails_a_3_9_2_learner() {
             run.run_for(Span(after * 500));
             write(&mut run, 4, 1, SECOND);
         }
-        assert_eq!(run.count("ZOOKEEPER-4394") > 0, fails, "{release}\n{run}");
+        let reason =
+            "a COMMIT arrived during synchronization for a proposal that it had already logged (ZOOKEEPER-4394)";
+        assert_eq!(went_back_to_looking(&run, reason), fails, "{release}\n{run}");
     }
 }

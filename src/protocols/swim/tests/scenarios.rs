@@ -1,0 +1,3 @@
+//! Plays the scenarios and fuzzes a few seeds.
+
+lab::system_tests!(swim::Swim);

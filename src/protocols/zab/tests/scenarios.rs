@@ -1,0 +1,31 @@
+//! Plays the scenarios, and fuzzes.
+
+use lab::testing::{continue_with, fuzz_with_commands};
+
+lab::system_tests!(zab::Zab);
+
+/// No workload switches servers or turns a voter into an observer, so the fuzzer alone does not cover these commands.
+#[test]
+fn the_ensemble_serves_clients_after_faults_and_reconfigs() {
+    // An oracle may name different leaders forever, and packet loss may break any connection.
+    let options = [("election", "fast"), ("loss", "0"), ("clients", "2"), ("session_timeout", "3s")];
+    let commands = [
+        "c1 use n1",
+        "c1 use n3",
+        "c2 use n2",
+        "c1 reconfig observe n2",
+        "c2 reconfig add n2 observe n4",
+        "c2 reconfig add n4 add n5 remove n1",
+        "c1 put x a",
+        "c2 put x b",
+        "c1 get x",
+        "c2 get x",
+    ];
+    fuzz_with_commands(SYSTEM, &options, &commands, 1..100, |seed, engine| {
+        // The first read may fail on a connection that is already dead.
+        continue_with(engine, "c1 get x\nrun 4s");
+        let before = engine.ok_count();
+        continue_with(engine, "c1 put x last\nc1 get x\nrun 4s");
+        assert_eq!(engine.ok_count(), before + 2, "seed {seed}");
+    });
+}
