@@ -10,8 +10,8 @@ pub struct Property {
 
 /// Returns the properties in file order, including repeated keys. Lines may end in LF, CRLF or CR.
 pub fn parse(text: &str) -> Vec<Property> {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n");
-    let mut lines = text.split(['\n', '\r']).map(str::trim_start).zip(1..);
+    let text = worker_api::normalize_line_ends(text);
+    let mut lines = text.split('\n').map(str::trim_start).zip(1..);
     let mut properties = Vec::new();
     while let Some((first, line)) = lines.next() {
         if first.is_empty() || first.starts_with(['#', '!']) {

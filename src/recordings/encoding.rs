@@ -5,32 +5,31 @@ use std::io::Read;
 
 use flate2::read::MultiGzDecoder;
 use text::{Diagnostic, Text, text};
-use worker_api::decode_utf16;
+use worker_api::{decode_utf16, normalize_line_ends};
 
 /// The parsed history takes many times as much memory, and wasm has less of it.
 const MAX_DECOMPRESSED_BYTES: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
 
-/// Decodes UTF-8, or UTF-16 with a byte order mark, either of which may be gzipped. Lines end in LF or CRLF afterwards.
+/// Decodes UTF-8, or UTF-16 with a byte order mark, either of which may be gzipped. Lines end in LF afterwards.
 ///
 /// # Errors
 /// The first line that is not UTF-8, or why the file cannot be decompressed.
 pub fn decode(bytes: Vec<u8>) -> Result<String, Diagnostic> {
     let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { decompress(&bytes)? } else { bytes };
     if let Some(text) = decode_utf16(&bytes) {
-        return Ok(replace_lone_cr(text.into()).into_owned());
+        return Ok(normalized(text.into()).into_owned());
     }
-    String::from_utf8(bytes).map(|text| replace_lone_cr(text.into()).into_owned()).map_err(|error| {
+    String::from_utf8(bytes).map(|text| normalized(text.into()).into_owned()).map_err(|error| {
         let valid = String::from_utf8_lossy(&error.as_bytes()[..error.utf8_error().valid_up_to()]);
-        let line = 1 + replace_lone_cr(valid).matches('\n').count() as u32;
+        let line = 1 + normalized(valid).matches('\n').count() as u32;
         let hint = text!("the file must be UTF-8 or UTF-16 text, optionally compressed with gzip");
         Diagnostic { line, column: 1, message: text!("invalid UTF-8"), hint }
     })
 }
 
-/// Makes every line end in LF or CRLF, as `str::lines` requires. Copies the text only if it has a CR without an LF.
-pub(crate) fn replace_lone_cr(text: Cow<'_, str>) -> Cow<'_, str> {
-    let has_lone_cr = text.split('\r').skip(1).any(|rest| !rest.starts_with('\n'));
-    if has_lone_cr { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text }
+/// [`normalize_line_ends`], without copying a large file that does not need it.
+pub(crate) fn normalized(text: Cow<'_, str>) -> Cow<'_, str> {
+    if text.contains('\r') || text.starts_with('\u{feff}') { normalize_line_ends(&text).into() } else { text }
 }
 
 fn decompress(bytes: &[u8]) -> Result<Vec<u8>, Diagnostic> {

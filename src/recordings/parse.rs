@@ -55,8 +55,7 @@ pub struct ParsedHistory {
 /// # Errors
 /// The first error in the text, or that it has neither an operation nor a fault.
 pub fn parse(text: &str, format: Option<Format>) -> Result<ParsedHistory, Diagnostic> {
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let text = &*encoding::replace_lone_cr(text.into());
+    let text = &*encoding::normalized(text.into());
     // An error about the whole file points at its first non-blank line.
     let file_error = |message: Text| {
         let blank = text.lines().take_while(|line| line.trim().is_empty()).count() as u32;
