@@ -1,5 +1,6 @@
 //! Embeds the site in the binary. `NETSPLIT_SITE` is the folder of a built site, or `none`, which `.cargo/config.toml` sets for
 //! development. If it is unset, as under `cargo install --git`, this script builds the site.
+//! Without the feature `site`, as in a project that only uses the library, no site is built.
 
 use std::{
     env,
@@ -17,7 +18,7 @@ const TARGET: &str = "wasm32-unknown-unknown";
 fn main() -> ExitCode {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed=NETSPLIT_SITE");
-    match embed_site(&PathBuf::from(env::var_os("OUT_DIR").expect("cargo says it"))) {
+    match embed_site(&PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
             println!("cargo::error={reason}");
@@ -26,34 +27,36 @@ fn main() -> ExitCode {
     }
 }
 
-fn embed_site(out: &Path) -> Result<(), String> {
+fn embed_site(out: &Path) -> io::Result<()> {
     let site = match env::var_os("NETSPLIT_SITE") {
         Some(value) if value == "none" => None,
         Some(folder) => Some(PathBuf::from(folder)),
+        None if env::var_os("CARGO_FEATURE_SITE").is_none() => None,
         None => Some(build_site(out)?),
     };
     let mut list = String::from("&[");
     if let Some(site) = site {
         println!("cargo::rerun-if-changed={}", site.display());
-        pack_folder(&site, &site, out, &mut list).map_err(|error| format!("{}: {error}", site.display()))?;
+        pack_folder(&site, &site, out, &mut list)
+            .map_err(|error| io::Error::other(format!("{}: {error}", site.display())))?;
     }
     list.push(']');
-    fs::write(out.join("site.rs"), list).map_err(|error| error.to_string())
+    fs::write(out.join("site.rs"), list)
 }
 
 /// Runs `cargo xtask build`, writing only under `out`.
-fn build_site(out: &Path) -> Result<PathBuf, String> {
-    let output = Command::new(env::var_os("RUSTC").expect("cargo says it"))
+fn build_site(out: &Path) -> io::Result<PathBuf> {
+    let output = Command::new(env::var_os("RUSTC").expect("cargo sets it"))
         .args(["--print", "target-libdir", "--target", TARGET])
         .output();
     let library = output.map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned()).unwrap_or_default();
     if !Path::new(&library).is_dir() {
-        return Err(format!(
+        return Err(io::Error::other(format!(
             "the page inside is built for {TARGET}, which is missing: `rustup target add {TARGET}` brings it"
-        ));
+        )));
     }
     let (site, target_dir) = (out.join("site"), out.join("building"));
-    let mut xtask = Command::new(env::var_os("CARGO").expect("cargo says it"));
+    let mut xtask = Command::new(env::var_os("CARGO").expect("cargo sets it"));
     xtask
         .args(["run", "--locked", "--package", "xtask", "--profile", "tool", "--", "build", "--quick", "--into"])
         .arg(&site);
@@ -61,12 +64,12 @@ fn build_site(out: &Path) -> Result<PathBuf, String> {
     for variable in ["CARGO_ENCODED_RUSTFLAGS", "CARGO_BUILD_TARGET", "RUSTFLAGS"] {
         xtask.env_remove(variable);
     }
-    let status = xtask.env("CARGO_TARGET_DIR", &target_dir).status().map_err(|error| error.to_string())?;
+    let status = xtask.env("CARGO_TARGET_DIR", &target_dir).status()?;
     let _ = fs::remove_dir_all(&target_dir);
     if status.success() {
         Ok(site)
     } else {
-        Err("the page could not be built; what was said about it follows".to_owned())
+        Err(io::Error::other("the page could not be built; what was said about it follows"))
     }
 }
 
@@ -77,12 +80,12 @@ fn pack_folder(folder: &Path, site: &Path, out: &Path, list: &mut String) -> io:
             pack_folder(&path, site, out, list)?;
             continue;
         }
-        let name = path.strip_prefix(site).expect("it is below").to_string_lossy().replace('\\', "/");
+        let name = path.strip_prefix(site).expect("the file is in the site").to_string_lossy().replace('\\', "/");
         let gzipped = out.join(name.replace('/', "+") + ".gz");
         let mut encoder = GzEncoder::new(File::create(&gzipped)?, Compression::best());
         io::copy(&mut File::open(&path)?, &mut encoder)?;
         encoder.finish()?;
-        write!(list, "({name:?}, include_bytes!({gzipped:?})),").expect("a string takes it");
+        write!(list, "({name:?}, include_bytes!({gzipped:?})),").expect("writing to a string cannot fail");
     }
     Ok(())
 }

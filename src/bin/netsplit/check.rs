@@ -36,7 +36,7 @@ pub struct CheckArgs {
     #[arg(long, value_enum, value_name = "MEANING")]
     nil_reads: Option<NilReadsArg>,
     /// Give up after this long, with the verdict "unknown" and exit code 3
-    #[arg(long, value_name = "SECONDS", default_value_t = 60)]
+    #[arg(long, value_name = "SECONDS", default_value_t = netsplit::CHECK_TIME_LIMIT.as_secs())]
     limit: u64,
     /// Print a JSON report
     #[arg(long)]
@@ -85,7 +85,7 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         Verdict::Unknown => ("unknown", UNDECIDED),
     };
     if args.json {
-        let first = report.violation.as_ref().map(|violation| first_illegal(&history, violation));
+        let first = report.violation.as_ref().map(|violation| violation_json(&history, violation));
         let operations = history.operations.len();
         let conflict = conflict.map(|conflict| json!({"says": conflict.messages, "operations": conflict.operations}));
         let assumption = assumption.map(|assumption| {
@@ -135,12 +135,12 @@ fn read_bytes(file: &str) -> Result<Vec<u8>, BadInput> {
     Ok(bytes)
 }
 
-fn first_illegal(history: &History, violation: &HistoryViolation) -> Json {
+fn violation_json(history: &History, violation: &HistoryViolation) -> Json {
     let operation = &history.operations[violation.operation as usize];
     let anomaly = violation.anomaly.as_ref().map(|anomaly| {
         let operations: Vec<u32> = anomaly.steps.iter().map(|step| step.operation).collect();
-        let message: Vec<&str> = anomaly.steps.iter().map(|step| &*step.description).collect();
-        json!({"name": anomaly.name, "operations": operations, "says": message})
+        let messages: Vec<&str> = anomaly.steps.iter().map(|step| &*step.description).collect();
+        json!({"name": anomaly.name, "operations": operations, "says": messages})
     });
     json!({
         "operation": violation.operation,

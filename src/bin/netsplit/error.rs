@@ -5,33 +5,34 @@ use std::ops::Range;
 use std::process::ExitCode;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
-use text::Text;
-use worker_api::Diagnostic;
+use text::{Diagnostic, Text};
 
 const EXIT_BAD_INPUT: u8 = 2;
 
+#[derive(Debug, thiserror::Error)]
+#[error("{origin}: {diagnostic}")]
 pub struct BadInput {
     /// The file or argument that has the error.
-    pub source: String,
+    pub origin: String,
     diagnostic: Box<Diagnostic>,
     /// The source line to display.
     line: Option<String>,
 }
 
 impl BadInput {
-    pub fn new(source: impl Into<String>, message: impl Into<Text>, hint: impl Into<Text>) -> BadInput {
-        BadInput::of(source, Diagnostic::new(message, hint))
+    pub fn new(origin: impl Into<String>, message: impl Into<Text>, hint: impl Into<Text>) -> BadInput {
+        BadInput::of(origin, Diagnostic::new(message, hint))
     }
 
-    pub fn of(source: impl Into<String>, diagnostic: Diagnostic) -> BadInput {
-        BadInput { source: source.into(), diagnostic: Box::new(diagnostic), line: None }
+    pub fn of(origin: impl Into<String>, diagnostic: Diagnostic) -> BadInput {
+        BadInput { origin: origin.into(), diagnostic: Box::new(diagnostic), line: None }
     }
 
     /// A diagnostic whose line and column refer to `content`.
-    pub fn in_file(source: impl Into<String>, content: &str, diagnostic: Diagnostic) -> BadInput {
-        let lines = || content.trim_start_matches('\u{feff}').lines();
-        let line = diagnostic.line.checked_sub(1).and_then(|index| lines().nth(index as usize));
-        BadInput { line: line.map(str::to_owned), ..BadInput::of(source, diagnostic) }
+    pub fn in_file(origin: impl Into<String>, content: &str, diagnostic: Diagnostic) -> BadInput {
+        let content = worker_api::normalize_line_ends(content);
+        let line = diagnostic.line.checked_sub(1).and_then(|index| content.lines().nth(index as usize));
+        BadInput { line: line.map(str::to_owned), ..BadInput::of(origin, diagnostic) }
     }
 
     /// `action` completes "cannot …".
@@ -42,7 +43,7 @@ impl BadInput {
     /// Prints the error to standard error. Its first line is `FILE:LINE:COLUMN: error: …`, as editors expect.
     pub fn report(&self) -> ExitCode {
         let Diagnostic { line, column, message, hint } = &*self.diagnostic;
-        let place = if *line > 0 { format!("{}:{line}:{column}", self.source) } else { self.source.clone() };
+        let place = if *line > 0 { format!("{}:{line}:{column}", self.origin) } else { self.origin.clone() };
         let level = Level::ERROR.with_name(format!("{place}: error"));
         let mut group = Group::with_title(level.primary_title(message.as_str()));
         if let Some(source) = &self.line {

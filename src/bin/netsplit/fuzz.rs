@@ -2,16 +2,14 @@
 
 use std::io::ErrorKind;
 use std::process::ExitCode;
-use std::sync::{Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use clap::Args;
 use engine::system::Settings;
-use lab::fuzz::{FailingRun, Fuzzer};
-use lab::shrink;
+use lab::fuzz::Fuzzer;
+use netsplit::parallel_fuzz::{run_seeds, shrink_seed};
 use serde_json::json;
-use worker_api::fuzz_stats::FuzzStats;
-use worker_api::seed_queue::{FuzzCheckpoint, SeedQueue};
+use worker_api::seed_queue::FuzzCheckpoint;
 
 use crate::error::BadInput;
 use crate::jobs;
@@ -55,41 +53,37 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
         None => (from, Totals::default()),
     };
     let seconds = || earlier.seconds + started.elapsed().as_secs_f64();
-    let save = |path: &str, next: u64, runs: u64, non_trivial: u64| {
-        let state =
-            json!({"hunt": resume_key(args), "next": next, "runs": runs, "counted": non_trivial, "seconds": seconds()});
+    let save = |path: &str, next: u64, runs: u64, meaningful_runs: u64| {
+        let state = json!({"hunt": resume_key(args), "next": next, "runs": runs, "counted": meaningful_runs, "seconds": seconds()});
         std::fs::write(path, format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
     };
     // Fail early if the resume file cannot be written.
-    args.resume.as_deref().map_or(Ok(()), |path| save(path, from, earlier.runs, earlier.non_trivial))?;
+    args.resume.as_deref().map_or(Ok(()), |path| save(path, from, earlier.runs, earlier.meaningful_runs))?;
     let mut saved = Ok(());
     let progress = progress_bar(to.saturating_sub(from), "seeds");
-    let outcome = run_seeds(
-        &fuzzer,
-        from,
-        to,
-        jobs(args.jobs),
-        &mut |FuzzCheckpoint { runs, meaningful_runs: non_trivial, next_seed }| {
+    let outcome =
+        run_seeds(&fuzzer, from..to, jobs(args.jobs), &mut |FuzzCheckpoint { runs, meaningful_runs, next_seed }| {
             progress.set_position(runs);
-            let (runs, non_trivial) = (earlier.runs + runs, earlier.non_trivial + non_trivial);
-            saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next_seed, runs, non_trivial));
-        },
-    );
+            let (runs, meaningful_runs) = (earlier.runs + runs, earlier.meaningful_runs + meaningful_runs);
+            saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next_seed, runs, meaningful_runs));
+        });
     drop(progress);
-    let (runs, non_trivial) = (earlier.runs + outcome.tally.runs, earlier.non_trivial + outcome.tally.meaningful_runs);
+    let (runs, meaningful_runs) =
+        (earlier.runs + outcome.stats.runs, earlier.meaningful_runs + outcome.stats.meaningful_runs);
     let seconds = seconds();
     let counterexample = outcome.seed.and_then(|seed| shrink_seed(&fuzzer, seed));
     if args.json {
         let violation = counterexample.as_ref().map(|counterexample| {
             json!({
-                "property": counterexample.violation.property, "seed": counterexample.seed, "says": counterexample.violation.message,
+                "property": counterexample.violation.property, "seed": counterexample.seed,
+                "says": counterexample.violation.message,
                 "script": counterexample.script(&fuzzer), "entries": counterexample.command_count(),
             })
         });
-        let bug: Vec<&str> = fuzzer.settings.bugs().collect();
-        let bug = (!bug.is_empty()).then(|| bug.join(","));
+        let bugs: Vec<&str> = fuzzer.settings.bugs().collect();
+        let bugs = (!bugs.is_empty()).then(|| bugs.join(","));
         let report = json!({
-            "system": system.name(), "flaw": bug, "runs": runs, "counted": non_trivial,
+            "system": system.name(), "flaw": bugs, "runs": runs, "counted": meaningful_runs,
             "seconds": seconds, "violation": violation,
         });
         print(&format!("{report}\n"));
@@ -100,60 +94,13 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
             }
             None => styled(GOOD, "no property violated"),
         };
-        print(&format!("# {runs} runs ({non_trivial} non-trivial) in {seconds:.1} s: {verdict}\n"));
+        print(&format!("# {runs} runs ({meaningful_runs} non-trivial) in {seconds:.1} s: {verdict}\n"));
         if let Some(counterexample) = &counterexample {
             print(&format!("\n{}", counterexample.script(&fuzzer)));
         }
     }
     // A counterexample takes precedence over a failure to save progress.
     if counterexample.is_some() { Ok(ExitCode::FAILURE) } else { saved.map(|()| ExitCode::SUCCESS) }
-}
-
-pub struct FuzzOutcome {
-    pub tally: FuzzStats,
-    /// The smallest seed that violates a property.
-    pub seed: Option<u64>,
-}
-
-/// Runs the seeds on `jobs` threads until one violates a property. All smaller seeds are run too, so the result is deterministic.
-pub fn run_seeds(
-    fuzzer: &Fuzzer,
-    from: u64,
-    to: u64,
-    jobs: u64,
-    progress: &mut dyn FnMut(FuzzCheckpoint),
-) -> FuzzOutcome {
-    let shared = Mutex::new(SeedQueue::new(from..to));
-    let locked = || shared.lock().unwrap_or_else(PoisonError::into_inner);
-    std::thread::scope(|scope| {
-        let work = || {
-            loop {
-                let Some(seeds) = locked().take(1) else { break };
-                let (run, tally) = fuzzer.run_with_stats(seeds.start);
-                locked().record_batch(seeds, tally, run.violation.is_some());
-            }
-        };
-        let workers: Vec<_> = (0..jobs).map(|_| scope.spawn(work)).collect();
-        let mut last_progress = Instant::now();
-        while workers.iter().any(|worker| !worker.is_finished()) {
-            std::thread::sleep(Duration::from_millis(2));
-            if last_progress.elapsed() > Duration::from_millis(500) {
-                last_progress = Instant::now();
-                let checkpoint = locked().checkpoint();
-                progress(checkpoint);
-            }
-        }
-    });
-    let seeds = locked();
-    progress(seeds.checkpoint());
-    FuzzOutcome { tally: seeds.stats().clone(), seed: seeds.failing_seed() }
-}
-
-/// Shrinks the run of a seed to a minimal counterexample.
-pub fn shrink_seed(fuzzer: &Fuzzer, seed: u64) -> Option<FailingRun> {
-    let plan = fuzzer.plan(seed);
-    let run = plan.run(fuzzer.system);
-    shrink::shrink(fuzzer.system, seed, plan, run, &mut |_| true)
 }
 
 fn parse_seeds(text: &str) -> Result<(u64, u64), BadInput> {
@@ -186,7 +133,7 @@ fn resume_key(args: &FuzzArgs) -> String {
 #[derive(Default)]
 struct Totals {
     runs: u64,
-    non_trivial: u64,
+    meaningful_runs: u64,
     seconds: f64,
 }
 
@@ -203,5 +150,5 @@ fn load_resume_file(path: &str, resume_key: &str, from: u64) -> Result<(u64, Tot
     }
     let number = |name: &str| state[name].as_u64().ok_or_else(|| invalid("not a fuzzer resume file"));
     let seconds = state["seconds"].as_f64().unwrap_or_default();
-    Ok((number("next")?.max(from), Totals { runs: number("runs")?, non_trivial: number("counted")?, seconds }))
+    Ok((number("next")?.max(from), Totals { runs: number("runs")?, meaningful_runs: number("counted")?, seconds }))
 }

@@ -4,9 +4,9 @@ mod bench;
 mod check;
 mod compare;
 mod error;
-mod model_check;
 mod fuzz;
 mod list;
+mod model_check;
 mod open;
 mod play;
 mod run;
@@ -20,6 +20,7 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser, Subcommand, ValueEnum};
 use clap_complete::Shell;
+use netsplit::parallel_fuzz::jobs;
 
 use error::BadInput;
 
@@ -101,11 +102,6 @@ fn manual(folder: &Path) -> Result<ExitCode, BadInput> {
         clap_complete::generate_to(*shell, &mut cli, "netsplit", folder).map_err(bad)?;
     }
     Ok(ExitCode::SUCCESS)
-}
-
-/// The number of threads: as requested, or one per core.
-fn jobs(requested: Option<u64>) -> u64 {
-    requested.unwrap_or_else(|| std::thread::available_parallelism().map_or(1, |n| n.get() as u64)).max(1)
 }
 
 fn millis(micros: u64) -> f64 {

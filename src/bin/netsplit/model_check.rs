@@ -104,7 +104,10 @@ pub fn model_check(args: &ModelCheckArgs) -> Result<ExitCode, BadInput> {
             .violations
             .iter()
             .map(|counterexample| {
-                json!({"property": counterexample.property, "depth": counterexample.depth, "says": counterexample.message, "script": counterexample.script})
+                json!({
+                    "property": counterexample.property, "depth": counterexample.depth,
+                    "says": counterexample.message, "script": counterexample.script,
+                })
             })
             .collect();
         let summary = json!({

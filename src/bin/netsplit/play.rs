@@ -23,11 +23,11 @@ pub struct PlayArgs {
 }
 
 pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
-    let (played, input) = run.play(RecordOptions { hash: *json, ..RecordOptions::default() })?;
-    let cluster = input.imported.as_ref().map(|imported| ClusterReport::new(&run.script, imported, &played.settings));
+    let (playback, input) = run.play(RecordOptions { hash: *json, ..RecordOptions::default() })?;
+    let cluster = input.imported.as_ref().map(|imported| ClusterReport::new(&run.script, imported, &playback.settings));
     if *json {
         let name = Path::new(&run.script).file_stem().map_or(run.script.as_str().into(), |stem| stem.to_string_lossy());
-        let violations: Vec<_> = played
+        let violations: Vec<_> = playback
             .engine
             .properties()
             .into_iter()
@@ -38,26 +38,26 @@ pub fn play(PlayArgs { run, json }: &PlayArgs) -> Result<ExitCode, BadInput> {
             })
             .collect();
         let report = json!({
-            "system": played.system.name(),
+            "system": playback.system.name(),
             "scenario": name,
-            "seed": played.settings.seed,
-            "ok": played.ok(),
-            "virtual_ms": millis(played.end.time.0),
-            "actions": played.engine.event_count() + played.schedule.len() as u64,
+            "seed": playback.settings.seed,
+            "ok": playback.ok(),
+            "virtual_ms": millis(playback.end.time.0),
+            "actions": playback.engine.event_count() + playback.schedule.len() as u64,
             "violations": violations,
-            "failures": played.failures.iter().map(|(line, reason)| json!({"line": line, "says": reason})).collect::<Vec<_>>(),
-            "trace_hash": format!("{:016x}", played.engine.trace_hash()),
+            "failures": playback.failures.iter().map(|(line, reason)| json!({"line": line, "says": reason})).collect::<Vec<_>>(),
+            "trace_hash": format!("{:016x}", playback.engine.trace_hash()),
             "configuration": cluster.as_ref().map(ClusterReport::to_json),
         });
         print(&format!("{report}\n"));
     } else {
         print(&cluster.as_ref().map(ClusterReport::to_text).unwrap_or_default());
-        print(&coloured(&played.transcript));
+        print(&coloured(&playback.transcript));
     }
-    for (line, reason) in &played.failures {
+    for (line, reason) in &playback.failures {
         anstream::eprintln!("{}:{line}: {}", run.script, styled(BAD, reason));
     }
-    Ok(if played.ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if playback.ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// The cluster that was built from a `zoo.cfg`, and the lines that had no effect on it.

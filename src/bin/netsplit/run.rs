@@ -8,7 +8,7 @@ use engine::play::{self, Playback};
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Settings, System};
 use sim::Span;
-use worker_api::Diagnostic;
+use text::Diagnostic;
 
 use crate::error::BadInput;
 
@@ -115,7 +115,7 @@ pub fn read_input(argument: &str) -> Result<Input, BadInput> {
     Ok(Input { script, imported })
 }
 
-/// Reads a text file in any encoding that `check` accepts, with lines that end in LF or CRLF.
+/// Reads a text file in any encoding that `check` accepts, with lines that end in LF.
 pub fn read_text(path: &str) -> Result<String, BadInput> {
     let bytes = std::fs::read(path).map_err(|error| BadInput::io("read", path, &error))?;
     recordings::decode(bytes.clone()).or_else(|diagnostic| {

@@ -8,9 +8,9 @@ use catalogue::SYSTEMS;
 use clap::{Args, value_parser};
 use engine::system::{self, Settings, System};
 use lab::fuzz::Fuzzer;
+use netsplit::parallel_fuzz::{FuzzOutcome, run_seeds, shrink_seed};
 
 use crate::error::BadInput;
-use crate::fuzz::{FuzzOutcome, run_seeds, shrink_seed};
 use crate::jobs;
 use crate::run::find_system;
 use crate::terminal::{print, progress_bar};
@@ -81,10 +81,10 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
             None => "no property violated".to_owned(),
             Some(seed) => format!("seed {seed} violates a property"),
         };
-        let tally = outcome.tally;
+        let stats = outcome.stats;
         let line = format!(
             "\nWithout a seeded bug: {} runs ({} non-trivial) in {seconds:.0} s; {clean}.\n",
-            tally.runs, tally.meaningful_runs
+            stats.runs, stats.meaningful_runs
         );
         text += &line;
         eprintln!("{}: {}", system.name(), line.trim());
@@ -100,7 +100,7 @@ pub fn scorecard(args: &ScorecardArgs) -> Result<ExitCode, BadInput> {
 fn timed_run(fuzzer: &Fuzzer, from: u64, to: u64, jobs: u64) -> (FuzzOutcome, f64) {
     let started = Instant::now();
     let progress = progress_bar(to - from, "seeds");
-    let outcome = run_seeds(fuzzer, from, to, jobs, &mut |checkpoint| progress.set_position(checkpoint.runs));
+    let outcome = run_seeds(fuzzer, from..to, jobs, &mut |checkpoint| progress.set_position(checkpoint.runs));
     (outcome, started.elapsed().as_secs_f64())
 }
 
@@ -115,7 +115,7 @@ fn seeded_bug_row(system: &'static dyn System, bug: &str, args: &ScorecardArgs, 
         let from = start * SEEDS_PER_ATTEMPT;
         let (outcome, took) = timed_run(&fuzzer, from, from + args.runs, jobs);
         found += u64::from(outcome.seed.is_some());
-        runs.push(outcome.tally.runs);
+        runs.push(outcome.stats.runs);
         seconds.push(took);
         first = first.or(outcome.seed);
     }

@@ -34,13 +34,13 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
         // The specification has no PreVote or CheckQuorum.
         run.overrides.options.extend([TLA_OPTION, "pre_vote=off", "check_quorum=off"].map(str::to_owned));
     }
-    let (played, _) = run.play(RecordOptions { trace: true, ..RecordOptions::default() }).map_err(|bad| {
-        if bad.source.ends_with(TLA_OPTION) {
+    let (playback, _) = run.play(RecordOptions { trace: true, ..RecordOptions::default() }).map_err(|bad| {
+        if bad.origin.ends_with(TLA_OPTION) {
             return BadInput::new(&run.script, "the etcd-raft format is only for Raft runs", "try `raft/opening`");
         }
         bad
     })?;
-    let name = |line: &TraceLine| played.engine.node_name(line.node);
+    let name = |line: &TraceLine| playback.engine.node_name(line.node);
     let mut out = BufWriter::new(io::stdout().lock());
     let mut clocks = VectorClocks::default();
     let mut write_event = |line: &TraceLine| match format {
@@ -72,7 +72,7 @@ pub fn trace(run: &RunArgs, format: Format) -> Result<ExitCode, BadInput> {
         Format::EtcdRaft => Ok(()),
     };
     // A reader that has gone away is not an error.
-    let _closed = played.engine.trace().iter().try_for_each(&mut write_event).and_then(|()| out.flush());
+    let _closed = playback.engine.trace().iter().try_for_each(&mut write_event).and_then(|()| out.flush());
     Ok(ExitCode::SUCCESS)
 }
 

@@ -41,21 +41,21 @@ pub struct WhyArgs {
 }
 
 pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
-    let (played, input) = args.run.play(RecordOptions::default())?;
+    let (playback, input) = args.run.play(RecordOptions::default())?;
     let at = match &args.at {
         Some(text) => Some(Position { time: Time::ZERO + duration("at", text)?, seq: u32::MAX }),
         None => input.script.playhead,
     };
-    let question = question(args, &played.engine.frame())?;
+    let question = question(args, &playback.engine.frame())?;
     let progress = progress_bar(0, "re-runs");
-    let answer = why::explain(played, at, &question, &mut |answer| {
-        progress.set_length(answer.total_runs.into());
-        progress.set_position(answer.runs.into());
+    let explanation = why::explain(playback, at, &question, &mut |explanation| {
+        progress.set_length(explanation.total_runs.into());
+        progress.set_position(explanation.runs.into());
         true
     });
     drop(progress);
-    let answer = answer.map_err(|diagnostic| BadInput::of(args.run.script.clone(), diagnostic))?;
-    print(&if args.json { as_json(&answer) } else { as_text(&answer) });
+    let explanation = explanation.map_err(|diagnostic| BadInput::of(args.run.script.clone(), diagnostic))?;
+    print(&if args.json { as_json(&explanation) } else { as_text(&explanation) });
     Ok(ExitCode::SUCCESS)
 }
 
@@ -91,9 +91,9 @@ fn cause_label(cause: &Cause) -> String {
     cause.at.map_or_else(|| cause.line.clone(), |at| format!("{} at {}", cause.line, Span(at.0)))
 }
 
-fn as_text(answer: &Explanation) -> String {
-    let Explanation { narrative, blockers, counterfactuals, related_scenario, .. } = answer;
-    let mut text = format!("{}\n", answer.summary());
+fn as_text(explanation: &Explanation) -> String {
+    let Explanation { narrative, blockers, counterfactuals, related_scenario, .. } = explanation;
+    let mut text = format!("{}\n", explanation.summary());
     let mut section = |title: &str, lines: Vec<String>| {
         if !lines.is_empty() {
             text.push_str(&format!("\n{}\n", styled(HEADING, title)));
@@ -120,16 +120,16 @@ fn as_text(answer: &Explanation) -> String {
     text
 }
 
-fn as_json(answer: &Explanation) -> String {
+fn as_json(explanation: &Explanation) -> String {
     let cause = |cause: &Cause| json!({"says": cause.description, "line": cause.line, "at_ms": cause.at.map(|at| millis(at.0))});
     let report = json!({
-        "cause": answer.summary(),
-        "missing": answer.blockers.iter().map(|requirement| json!({"says": requirement.description, "since_ms": millis(requirement.since.0)})).collect::<Vec<_>>(),
-        "story": answer.narrative.iter().map(|event| json!({"at_ms": millis(event.at.0), "says": event.text})).collect::<Vec<_>>(),
-        "proofs": answer.counterfactuals.iter().map(|rerun| json!({
+        "cause": explanation.summary(),
+        "missing": explanation.blockers.iter().map(|requirement| json!({"says": requirement.description, "since_ms": millis(requirement.since.0)})).collect::<Vec<_>>(),
+        "story": explanation.narrative.iter().map(|event| json!({"at_ms": millis(event.at.0), "says": event.text})).collect::<Vec<_>>(),
+        "proofs": explanation.counterfactuals.iter().map(|rerun| json!({
             "without": rerun.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": rerun.outcome, "says": rerun.description, "decides": rerun.is_decisive,
         })).collect::<Vec<_>>(),
-        "scenario": answer.related_scenario.as_ref().map(|(name, _)| name),
+        "scenario": explanation.related_scenario.as_ref().map(|(name, _)| name),
     });
     format!("{report}\n")
 }
