@@ -2,7 +2,7 @@
 
 use stateright::{Model, Property};
 
-pub struct TwoPhaseState {
+pub struct TwoPhase {
     pub participants: u8,
 }
 
@@ -15,7 +15,7 @@ pub enum RmState {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Coordinator {
+pub enum TmState {
     Init,
     Committed,
     Aborted,
@@ -24,7 +24,7 @@ pub enum Coordinator {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
     participants: Vec<RmState>,
-    coordinator: Coordinator,
+    coordinator: TmState,
     /// The participants whose Prepared message was received (`tmPrepared`), and was sent.
     received: u8,
     sent: u8,
@@ -43,14 +43,14 @@ pub enum Step {
     ReceiveAbort(u8),
 }
 
-impl Model for TwoPhaseState {
+impl Model for TwoPhase {
     type State = State;
     type Action = Step;
 
     fn init_states(&self) -> Vec<State> {
         vec![State {
             participants: vec![RmState::Working; usize::from(self.participants)],
-            coordinator: Coordinator::Init,
+            coordinator: TmState::Init,
             received: 0,
             sent: 0,
             commit_sent: false,
@@ -59,7 +59,7 @@ impl Model for TwoPhaseState {
     }
 
     fn actions(&self, state: &State, steps: &mut Vec<Step>) {
-        let undecided = state.coordinator == Coordinator::Init;
+        let undecided = state.coordinator == TmState::Init;
         if undecided {
             steps.push(Step::Abort);
             if state.received.count_ones() == u32::from(self.participants) {
@@ -85,8 +85,8 @@ impl Model for TwoPhaseState {
     fn next_state(&self, state: &State, step: Step) -> Option<State> {
         let mut next = state.clone();
         match step {
-            Step::Commit => (next.coordinator, next.commit_sent) = (Coordinator::Committed, true),
-            Step::Abort => (next.coordinator, next.abort_sent) = (Coordinator::Aborted, true),
+            Step::Commit => (next.coordinator, next.commit_sent) = (TmState::Committed, true),
+            Step::Abort => (next.coordinator, next.abort_sent) = (TmState::Aborted, true),
             Step::ReceivePrepared(at) => next.received |= 1 << at,
             Step::Prepare(at) => {
                 next.participants[usize::from(at)] = RmState::Prepared;

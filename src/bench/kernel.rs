@@ -26,7 +26,7 @@ struct TraceBuffer {
     entries: Vec<CompactEntry>,
 }
 
-#[expect(dead_code, reason = "written to be read by whoever asks, which is nobody here")]
+#[expect(dead_code, reason = "only the cost of writing is measured")]
 struct CompactEntry {
     time: u64,
     subject: u64,
@@ -55,11 +55,11 @@ impl<P: Protocol> Observer<P> for TraceBuffer {
 }
 
 fn world<S: Variant>(nodes: &str, pings: &str, observer: &mut impl Observer<PingPong<S>>) -> World<PingPong<S>> {
-    let specs = PingPong::<S>::options();
+    let specs = PingPong::<S>::OPTIONS;
     let mut settings = Settings::defaults(specs);
-    for (name, value) in [("players", nodes), ("balls", pings), ("connections", "given")] {
+    for (name, value) in [("nodes", nodes), ("pings", pings), ("connections", "given")] {
         let spec = NETWORK_OPTIONS.iter().chain(specs).find(|spec| spec.name == name).expect("a known option");
-        settings.set(spec, value).expect("a fitting value");
+        settings.set(spec, value).expect("a valid value");
     }
     World::new(&settings, observer)
 }
@@ -67,9 +67,9 @@ fn world<S: Variant>(nodes: &str, pings: &str, observer: &mut impl Observer<Ping
 fn deliver<S: Variant>(world: &mut World<PingPong<S>>, messages: u32, observer: &mut impl Observer<PingPong<S>>) {
     let mut delivered = 0;
     while delivered < messages {
-        let action = world.pop_event().expect("a ball is in the air");
+        let action = world.pop_event().expect("a message is in flight");
         delivered += u32::from(matches!(action, Action::Queued(QueuedEvent::Arrive(_))));
-        world.apply(action, observer).expect("what is due happens");
+        world.apply(action, observer).expect("a queued event applies");
     }
 }
 

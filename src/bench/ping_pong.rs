@@ -1,8 +1,8 @@
 //! A minimal protocol for measuring the kernel: pairs of nodes bounce messages back and forth.
 
 use sim::{
-    BootInfo, Context, Event, Milestone, NodeId, NodeKind, OptionRange, OptionSpec, Property, Protocol, ProtocolTypes,
-    Roster, Route, SeededBug, Settings, Span, StateValue,
+    BootInfo, Context, Event, NodeId, NodeKind, OptionRange, OptionSpec, Protocol, ProtocolTypes, Roster, Route,
+    Settings, Span, StateValue,
 };
 
 /// Selects the kernel features that a benchmark uses.
@@ -38,7 +38,7 @@ impl Variant for StreamsWithTimer {
 pub struct PingPong<S>(S);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
-pub struct Ball {
+pub struct Ping {
     pub number: u32,
     pub hits: u64,
 }
@@ -51,34 +51,32 @@ pub struct Node {
 }
 
 impl<S: Variant> ProtocolTypes for PingPong<S> {
-    type Message = Ball;
+    type Message = Ping;
     type Timer = ();
     type Record = ();
     type Input = String;
     type Output = ();
     type Operation = String;
     type Response = String;
-    const MESSAGES: &'static [&'static str] = &["Ball"];
+    const MESSAGES: &'static [&'static str] = &["Ping"];
 
-    fn message_kind(_: &Ball) -> u8 {
+    fn message_kind(_: &Ping) -> u8 {
         0
     }
 
-    fn route(_: &Ball) -> Route {
+    fn route(_: &Ping) -> Route {
         S::ROUTE
     }
 
     fn timer_name((): &()) -> String {
-        "patience".to_owned()
+        "timeout".to_owned()
     }
 }
 
 impl<S: Variant> Protocol for PingPong<S> {
-    const NAME: &'static str = "volley";
-    const TITLE: &'static str = "Volley";
-    const SUMMARY: &'static str = "Neighbours send a ball to and fro.";
-    const SAMPLE_INPUT: &'static str = "";
-    const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
+    const NAME: &'static str = "ping_pong";
+    const TITLE: &'static str = "Ping-pong";
+    const SUMMARY: &'static str = "Pairs of nodes bounce messages.";
 
     type Role = ();
     /// The number of nodes, and of messages in flight per pair.
@@ -87,39 +85,18 @@ impl<S: Variant> Protocol for PingPong<S> {
     type Stable = ();
     type Ghost = ();
 
-    fn options() -> &'static [OptionSpec] {
-        const {
-            &[
-                OptionSpec {
-                    name: "players",
-                    title: "Players",
-                    default: "2",
-                    range: OptionRange::Number { from: 2, to: 50 },
-                },
-                OptionSpec {
-                    name: "balls",
-                    title: "Balls of each pair",
-                    default: "1",
-                    range: OptionRange::Number { from: 1, to: 1_000 },
-                },
-            ]
-        }
-    }
-
-    fn seeded_bugs() -> &'static [SeededBug] {
-        &[]
-    }
-
-    fn milestones() -> &'static [Milestone] {
-        &[]
-    }
-
-    fn properties() -> &'static [Property<Self>] {
-        &[]
-    }
+    const OPTIONS: &'static [OptionSpec] = &[
+        OptionSpec { name: "nodes", title: "Nodes", default: "2", range: OptionRange::Number { from: 2, to: 50 } },
+        OptionSpec {
+            name: "pings",
+            title: "Pings per pair",
+            default: "1",
+            range: OptionRange::Number { from: 1, to: 1_000 },
+        },
+    ];
 
     fn configure(settings: &Settings) -> (u16, u32) {
-        (settings.number("players") as u16, settings.number("balls") as u32)
+        (settings.number("nodes") as u16, settings.number("pings") as u32)
     }
 
     fn roster((nodes, _): &(u16, u32)) -> Roster<()> {
@@ -142,9 +119,9 @@ impl<S: Variant> Protocol for PingPong<S> {
 
     fn step(node: &mut Node, event: Event<Self>, ctx: &mut Context<'_, Self>) {
         match event {
-            Event::Message { from, body: Ball { number, hits } } => {
+            Event::Message { from, body: Ping { number, hits } } => {
                 node.hits += 1;
-                ctx.send(from, Ball { number, hits: hits + 1 });
+                ctx.send(from, Ping { number, hits: hits + 1 });
                 if S::RESETS_TIMER {
                     ctx.set_timer((), Span::seconds(1));
                 }
@@ -152,7 +129,7 @@ impl<S: Variant> Protocol for PingPong<S> {
             Event::Connected { peer, .. } => {
                 let initiated = node.initiates.filter(|(other, _)| *other == peer);
                 for number in 0..initiated.map_or(0, |(_, pings)| pings) {
-                    ctx.send(peer, Ball { number, hits: 0 });
+                    ctx.send(peer, Ping { number, hits: 0 });
                 }
             }
             _ => {}
@@ -163,9 +140,5 @@ impl<S: Variant> Protocol for PingPong<S> {
 
     fn parse_input(text: &str) -> Result<String, text::Text> {
         Ok(text.to_owned())
-    }
-
-    fn workload(_: &str, _: NodeId, _: u64, _: u64) -> Option<String> {
-        None
     }
 }

@@ -1,4 +1,4 @@
-//! Injects faults into real etcd, ZooKeeper and Consul clusters on loopback and writes down what clients observe.
+//! Injects faults into real etcd, ZooKeeper and Consul clusters on loopback and records the clients' observations.
 //!
 //! `cargo xtask conformance` runs this program. docs/conformance.md describes the method, and tests/it/conformance.rs
 //! runs the same experiments in the simulator.

@@ -11,11 +11,11 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use etcd::store::{Body, Compare, Pair, Refusal, Request, Target};
+use etcd::store::{Compare, KeyValue, Request, ResponseBody, StoreError, Target};
 use serde_json::Value;
-use sim::dice::Rng;
+use sim::rng::Rng;
 
-const FNV_OFFSET_BASIS: u64 = 1;
+const SEED: u64 = 1;
 const REQUESTS: u64 = 600;
 const LAST: u64 = REQUESTS - 1;
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/systems/etcd/tests/recorded.txt");
@@ -63,7 +63,7 @@ impl Server {
     }
 
     /// Runs etcdctl and returns its standard output and standard error.
-    fn ctl(&mut self, args: &[&str], input: &str, patience: Option<Duration>) -> Result<(String, String), Error> {
+    fn ctl(&mut self, args: &[&str], input: &str, kill_after: Option<Duration>) -> Result<(String, String), Error> {
         let mut child = Command::new("etcdctl")
             .env("ETCDCTL_API", "3")
             .args(["--endpoints", &self.address, "--write-out", "json"])
@@ -75,8 +75,8 @@ impl Server {
         if let Some(mut pipe) = child.stdin.take() {
             pipe.write_all(input.as_bytes())?;
         }
-        if let Some(patience) = patience {
-            sleep(patience);
+        if let Some(kill_after) = kill_after {
+            sleep(kill_after);
             let _ended = child.kill();
         }
         let output = child.wait_with_output()?;
@@ -85,72 +85,78 @@ impl Server {
     }
 
     /// Maps the model's lease number to the server's lease id.
-    fn name(&self, lease: u64) -> String {
+    fn lease_id(&self, lease: u64) -> String {
         let known = usize::try_from(lease).ok().and_then(|lease| self.leases.get(lease.checked_sub(1)?));
         format!("{:x}", known.unwrap_or(&1))
     }
 
-    fn pairs(&self, answer: &Value) -> Vec<Pair> {
+    fn pairs(&self, answer: &Value) -> Vec<KeyValue> {
         let number = |pair: &Value, field: &str| pair[field].as_u64().unwrap_or(0);
-        let pair = |pair: &Value| Pair {
+        let pair = |pair: &Value| KeyValue {
             key: word(&pair["key"]),
             value: word(&pair["value"]),
-            created: number(pair, "create_revision"),
-            modified: number(pair, "mod_revision"),
+            create_revision: number(pair, "create_revision"),
+            mod_revision: number(pair, "mod_revision"),
             version: number(pair, "version"),
-            lease: self.leases.iter().position(|lease| *lease == number(pair, "lease")).map(|place| place as u64 + 1),
+            lease: self.leases.iter().position(|lease| *lease == number(pair, "lease")).map(|index| index as u64 + 1),
         };
         answer["kvs"].as_array().into_iter().flatten().map(pair).collect()
     }
 
-    fn ask(&mut self, request: &Request) -> Result<(Option<u64>, Body), Error> {
+    fn send(&mut self, request: &Request) -> Result<(Option<u64>, ResponseBody), Error> {
         let mut input = String::new();
-        let words = match request {
+        let line = match request {
             Request::Txn { when, then, otherwise } => {
-                input = self.script(when, then, otherwise);
+                input = self.txn_input(when, then, otherwise);
                 "txn".to_owned()
             }
             Request::Put { key, value, lease: Some(lease) } => {
-                format!("put {key} {value} --lease={}", self.name(*lease))
+                format!("put {key} {value} --lease={}", self.lease_id(*lease))
             }
-            Request::Revoke { lease } => format!("lease revoke {}", self.name(*lease)),
+            Request::Revoke { lease } => format!("lease revoke {}", self.lease_id(*lease)),
             other => other.to_string(),
         };
-        let (said, complaint) = self.ctl(&words.split(' ').collect::<Vec<_>>(), &input, None)?;
-        let refusals = [Refusal::Compacted, Refusal::FutureRevision, Refusal::Duplicate, Refusal::LeaseNotFound, Refusal::NoSpace];
-        if let Some(why) = refusals.into_iter().find(|why| complaint.contains(why.words())) {
-            return Ok((None, Body::Refused(why)));
+        let (stdout, stderr) = self.ctl(&line.split(' ').collect::<Vec<_>>(), &input, None)?;
+        let errors = [
+            StoreError::Compacted,
+            StoreError::FutureRevision,
+            StoreError::DuplicateKey,
+            StoreError::LeaseNotFound,
+            StoreError::NoSpace,
+        ];
+        if let Some(error) = errors.into_iter().find(|error| stderr.contains(error.short_message())) {
+            return Ok((None, ResponseBody::Refused(error)));
         }
-        let answer: Value = serde_json::from_str(&said).unwrap_or_default();
+        let answer: Value = serde_json::from_str(&stdout).unwrap_or_default();
         let revision = answer["header"]["revision"].as_u64().or(answer["revision"].as_u64());
         let body = match request {
-            Request::Range(_) => Body::Range(self.pairs(&answer)),
-            Request::Delete(_) => Body::Deleted(answer["deleted"].as_u64().unwrap_or(0)),
+            Request::Range(_) => ResponseBody::Range(self.pairs(&answer)),
+            Request::Delete(_) => ResponseBody::Deleted(answer["deleted"].as_u64().unwrap_or(0)),
             Request::Grant { .. } => {
                 self.leases.push(answer["ID"].as_u64().unwrap_or(0));
-                Body::Granted { lease: self.leases.len() as u64, ttl: answer["TTL"].as_u64().unwrap_or(0) }
+                ResponseBody::Granted { lease: self.leases.len() as u64, ttl: answer["TTL"].as_u64().unwrap_or(0) }
             }
             Request::Txn { .. } => {
                 let answers = answer["responses"].as_array().into_iter().flatten().map(|answer| {
                     let answer = &answer["Response"];
                     if answer["ResponseRange"].is_object() {
-                        Body::Range(self.pairs(&answer["ResponseRange"]))
+                        ResponseBody::Range(self.pairs(&answer["ResponseRange"]))
                     } else if answer["ResponseDeleteRange"].is_object() {
-                        Body::Deleted(answer["ResponseDeleteRange"]["deleted"].as_u64().unwrap_or(0))
+                        ResponseBody::Deleted(answer["ResponseDeleteRange"]["deleted"].as_u64().unwrap_or(0))
                     } else {
-                        Body::Done
+                        ResponseBody::Done
                     }
                 });
                 let answers = answers.collect();
-                Body::Txn { succeeded: answer["succeeded"].as_bool().unwrap_or(false), answers }
+                ResponseBody::Txn { succeeded: answer["succeeded"].as_bool().unwrap_or(false), answers }
             }
-            _ => Body::Done,
+            _ => ResponseBody::Done,
         };
         Ok((revision, body))
     }
 
     /// Formats a transaction for etcdctl: three sections, each followed by an empty line.
-    fn script(&self, when: &[Compare], then: &[Request], otherwise: &[Request]) -> String {
+    fn txn_input(&self, when: &[Compare], then: &[Request], otherwise: &[Request]) -> String {
         let mut text = String::new();
         for Compare { target, key, number } in when {
             let target = match target {
@@ -169,10 +175,10 @@ impl Server {
         text + "\n"
     }
 
-    fn watch(&mut self, words: &str) -> Result<String, Error> {
-        let args: Vec<&str> = words.split(' ').collect();
-        let (said, _) = self.ctl(&args, "", Some(Duration::from_millis(250)))?;
-        let answer: Value = said.lines().next().and_then(|line| serde_json::from_str(line).ok()).unwrap_or_default();
+    fn watch(&mut self, line: &str) -> Result<String, Error> {
+        let args: Vec<&str> = line.split(' ').collect();
+        let (stdout, _) = self.ctl(&args, "", Some(Duration::from_millis(250)))?;
+        let answer: Value = stdout.lines().next().and_then(|line| serde_json::from_str(line).ok()).unwrap_or_default();
         if let Some(revision) = answer["CompactRevision"].as_u64().filter(|revision| *revision > 0) {
             return Ok(format!("compacted to {revision}"));
         }
@@ -194,27 +200,27 @@ fn word(text: &Value) -> std::sync::Arc<str> {
 }
 
 /// Samples a request; most are valid.
-fn draw(dice: &mut Rng, revision: u64, leases: u64, turn: u64) -> String {
+fn sample_request(rng: &mut Rng, revision: u64, leases: u64, ordinal: u64) -> String {
     let keys = ["a", "ab", "b", "c"];
-    let (key, other) = (*dice.one_of(&keys), *dice.one_of(&keys));
-    let prefix = if dice.chance(30) { " --prefix" } else { "" };
-    let past = dice.below(revision + 2) + 1;
-    let lease = dice.below(leases + 1) + 1;
-    match dice.below(24) {
-        0..=6 => format!("put {key} {turn}"),
-        7 => format!("put {key} {turn} --lease={lease}"),
+    let (key, other) = (*rng.choose(&keys), *rng.choose(&keys));
+    let prefix = if rng.chance(30) { " --prefix" } else { "" };
+    let past = rng.below(revision + 2) + 1;
+    let lease = rng.below(leases + 1) + 1;
+    match rng.below(24) {
+        0..=6 => format!("put {key} {ordinal}"),
+        7 => format!("put {key} {ordinal} --lease={lease}"),
         8 | 9 => format!("get {key}{prefix}"),
         10..=12 => format!("get {key}{prefix} --rev={past}"),
         13 | 14 => format!("del {key}{prefix}"),
-        15 => format!("compact {}", past.saturating_sub(dice.below(20)).max(1)),
-        16 => format!("lease grant {}", dice.one_of(&[1_000, 5_000])),
+        15 => format!("compact {}", past.saturating_sub(rng.below(20)).max(1)),
+        16 => format!("lease grant {}", rng.choose(&[1_000, 5_000])),
         17 => format!("lease revoke {lease}"),
         18 | 19 => format!("watch {key}{prefix} --rev={past}"),
-        20 => format!("txn create {key} = 0 then put {key} {turn}, get {key} else get {key}{prefix}"),
+        20 => format!("txn create {key} = 0 then put {key} {ordinal}, get {key} else get {key}{prefix}"),
         21 => format!(
-            "txn mod {key} = {past}, version {other} = 1 then del {key} else put {key} {turn}, put {other} {turn}"
+            "txn mod {key} = {past}, version {other} = 1 then del {key} else put {key} {ordinal}, put {other} {ordinal}"
         ),
-        22 => format!("txn version {key} = {} then put {key} {turn}, del {other} else get {other}", dice.below(4)),
+        22 => format!("txn version {key} = {} then put {key} {ordinal}, del {other} else get {other}", rng.below(4)),
         _ => format!("txn create {key} = {past} then get {key} else del {key}, get {other}"),
     }
 }
@@ -224,22 +230,22 @@ fn main() -> Result<(), Error> {
     let version = server.ctl(&["version"], "", None)?.0;
     let mut table = format!("# What etcd answered to requests drawn from seed {SEED}, and at which revision.\n");
     let _ = writeln!(table, "# {}", version.lines().next().unwrap_or_default());
-    let (mut dice, mut revision) = (Rng::new(FNV_OFFSET_BASIS), 1);
-    for turn in 0..REQUESTS {
+    let (mut rng, mut revision) = (Rng::new(SEED), 1);
+    for ordinal in 0..REQUESTS {
         // A short lease would expire during the recording, so it comes last.
-        let words = match turn {
+        let line = match ordinal {
             LAST => "lease grant 1".to_owned(),
-            _ => draw(&mut dice, revision, server.leases.len() as u64, turn),
+            _ => sample_request(&mut rng, revision, server.leases.len() as u64, ordinal),
         };
-        let answer = if words.starts_with("watch") {
-            server.watch(&words)?
+        let answer = if line.starts_with("watch") {
+            server.watch(&line)?
         } else {
-            let request = Request::parse(&words).map_err(|error| Error::other(error.to_string()))?;
-            let (now, body) = server.ask(&request)?;
+            let request = Request::parse(&line).map_err(|error| Error::other(error.to_string()))?;
+            let (now, body) = server.send(&request)?;
             revision = now.unwrap_or(revision);
-            format!("{revision}: {}", body.facts())
+            format!("{revision}: {}", body.to_record_line())
         };
-        let _ = writeln!(table, "{words} -> {answer}");
+        let _ = writeln!(table, "{line} -> {answer}");
     }
     std::fs::write(Path::new(TABLE), table)
 }

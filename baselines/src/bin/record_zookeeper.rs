@@ -9,11 +9,11 @@ use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
 use machines::Machine;
-use sim::dice::Rng;
-use zookeeper::tree::{Body, CreateMode, Refusal, Request, Stat, Tree, Txn};
+use sim::rng::Rng;
+use zookeeper::tree::{self, DataTree, ErrorCode, Request, Response, Stat, Txn};
 use zookeeper_client::{Acls, AddWatchMode, Client, CreateMode, Error as ZooError, EventType, MultiWriteError};
 
-const FNV_OFFSET_BASIS: u64 = 1;
+const SEED: u64 = 1;
 const REQUESTS: u64 = 700;
 const CLASSES: &str = "/usr/share/java/*";
 const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/systems/zookeeper/tests/recorded.txt");
@@ -64,22 +64,22 @@ impl Server {
     }
 }
 
-fn refused(error: &ZooError) -> Result<Refusal, String> {
+fn error_code(error: &ZooError) -> Result<ErrorCode, String> {
     Ok(match error {
-        ZooError::NoNode => Refusal::NoNode,
-        ZooError::NodeExists => Refusal::NodeExists,
-        ZooError::NotEmpty => Refusal::NotEmpty,
-        ZooError::BadVersion => Refusal::BadVersion,
-        ZooError::NoChildrenForEphemerals => Refusal::NoChildrenForEphemerals,
+        ZooError::NoNode => ErrorCode::NoNode,
+        ZooError::NodeExists => ErrorCode::NodeExists,
+        ZooError::NotEmpty => ErrorCode::NotEmpty,
+        ZooError::BadVersion => ErrorCode::BadVersion,
+        ZooError::NoChildrenForEphemerals => ErrorCode::NoChildrenForEphemerals,
         other => return Err(format!("unexpected: {other}")),
     })
 }
 
-fn mode(life: CreateMode, is_sequential: bool) -> CreateMode {
-    match (life, is_sequential) {
-        (CreateMode::Ephemeral, true) => CreateMode::EphemeralSequential,
-        (CreateMode::Ephemeral, false) => CreateMode::Ephemeral,
-        (CreateMode::Container, _) => CreateMode::Container,
+fn client_mode(mode: tree::CreateMode, is_sequential: bool) -> CreateMode {
+    match (mode, is_sequential) {
+        (tree::CreateMode::Ephemeral, true) => CreateMode::EphemeralSequential,
+        (tree::CreateMode::Ephemeral, false) => CreateMode::Ephemeral,
+        (tree::CreateMode::Container, _) => CreateMode::Container,
         (_, true) => CreateMode::PersistentSequential,
         _ => CreateMode::Persistent,
     }
@@ -87,46 +87,46 @@ fn mode(life: CreateMode, is_sequential: bool) -> CreateMode {
 
 fn stat(stat: &zookeeper_client::Stat) -> Stat {
     Stat {
-        created: stat.czxid as u64,
-        modified: stat.mzxid as u64,
-        children_changed: stat.pzxid as u64,
-        created_at: 0,
-        modified_at: 0,
+        czxid: stat.czxid as u64,
+        mzxid: stat.mzxid as u64,
+        pzxid: stat.pzxid as u64,
+        ctime: 0,
+        mtime: 0,
         version: stat.version as u32,
-        children_version: stat.cversion as u32,
-        owner: None,
-        length: stat.data_length as u32,
-        children: stat.num_children as u32,
+        cversion: stat.cversion as u32,
+        ephemeral_owner: None,
+        data_length: stat.data_length as u32,
+        num_children: stat.num_children as u32,
     }
 }
 
 /// Sends a request to the real server and converts the response to the model's type.
-async fn ask(client: &Client, request: &Request) -> Result<Body, String> {
+async fn send(client: &Client, request: &Request) -> Result<Response, String> {
     let version = |version: &Option<u32>| version.map(|version| version as i32);
     let answer = match request {
-        Request::Create { path, data, life, is_sequential } => {
-            let options = mode(*life, *is_sequential).with_acls(Acls::anyone_all());
+        Request::Create { path, data, mode, is_sequential } => {
+            let options = client_mode(*mode, *is_sequential).with_acls(Acls::anyone_all());
             let created = client.create(path, data.as_bytes(), &options).await;
             created.map(|(_, number)| {
-                Body::Created(if *is_sequential { format!("{path}{number}").into() } else { path.clone() })
+                Response::Created(if *is_sequential { format!("{path}{number}").into() } else { path.clone() })
             })
         }
-        Request::Delete { path, version: at } => client.delete(path, version(at)).await.map(|()| Body::Done),
+        Request::Delete { path, version: at } => client.delete(path, version(at)).await.map(|()| Response::Done),
         Request::Set { path, data, version: at } => {
-            client.set_data(path, data.as_bytes(), version(at)).await.map(|found| Body::Stat(stat(&found)))
+            client.set_data(path, data.as_bytes(), version(at)).await.map(|found| Response::Stat(stat(&found)))
         }
         Request::Get { path, .. } => client.get_data(path).await.map(|(data, found)| {
             let data = String::from_utf8_lossy(&data).into_owned().into();
-            Body::Data { data, stat: stat(&found) }
+            Response::Data { data, stat: stat(&found) }
         }),
         Request::Exists { path, .. } => client
             .check_stat(path)
             .await
             .and_then(|found| found.ok_or(ZooError::NoNode))
-            .map(|found| Body::Stat(stat(&found))),
+            .map(|found| Response::Stat(stat(&found))),
         Request::Children { path, .. } => client.list_children(path).await.map(|mut names| {
             names.sort();
-            Body::Children(names.into_iter().map(Into::into).collect())
+            Response::Children(names.into_iter().map(Into::into).collect())
         }),
         Request::Multi(requests) => {
             let mut writer = client.new_multi_writer();
@@ -144,23 +144,23 @@ async fn ask(client: &Client, request: &Request) -> Result<Body, String> {
                 .map_err(|error| error.to_string())?;
             }
             return match writer.commit().await {
-                Ok(_) => Ok(Body::Multi(Vec::new())),
+                Ok(_) => Ok(Response::Multi(Vec::new())),
                 Err(MultiWriteError::OperationFailed { index, source }) => {
-                    Ok(Body::Aborted { place: index as u32, why: refused(&source)? })
+                    Ok(Response::Aborted { index: index as u32, error: error_code(&source)? })
                 }
                 Err(error) => Err(error.to_string()),
             };
         }
-        _ => return Err("it is not drawn".to_owned()),
+        _ => return Err("this request is never sampled".to_owned()),
     };
-    answer.or_else(|error| refused(&error).map(Body::Refused))
+    answer.or_else(|error| error_code(&error).map(Response::Refused))
 }
 
-fn draw(dice: &mut Rng) -> String {
-    let path = *dice.one_of(&["/t/a", "/t/b", "/t/c", "/t/a/x", "/t/a/y", "/t/b/x"]);
-    let other = *dice.one_of(&["/t/a", "/t/b", "/t/a/x"]);
-    let (value, version) = (dice.below(100), dice.below(4));
-    match dice.below(16) {
+fn sample_request(rng: &mut Rng) -> String {
+    let path = *rng.choose(&["/t/a", "/t/b", "/t/c", "/t/a/x", "/t/a/y", "/t/b/x"]);
+    let other = *rng.choose(&["/t/a", "/t/b", "/t/a/x"]);
+    let (value, version) = (rng.below(100), rng.below(4));
+    match rng.below(16) {
         0..=2 => format!("create {path} {value}"),
         3 => format!("create -e {path} {value}"),
         4 => format!("create -s {path}/n- {value}"),
@@ -184,34 +184,38 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let mut table =
         "# Requests to ZooKeeper 3.8.0 (Debian), what it answered, and what a recursive watch was told.\n".to_owned();
     let mut watcher = client.watch("/t", AddWatchMode::PersistentRecursive).await?;
-    let (mut dice, mut ours) = (Rng::new(FNV_OFFSET_BASIS), Tree::default());
+    let (mut rng, mut model) = (Rng::new(SEED), DataTree::default());
     let mut from = None;
-    for turn in 0..REQUESTS {
-        let words = if turn == 0 { "create /t".to_owned() } else { draw(&mut dice) };
-        let request = Request::parse(&words).map_err(|error| error.to_string())?;
-        let answer = ask(&client, &request).await?;
+    for ordinal in 0..REQUESTS {
+        let line = if ordinal == 0 { "create /t".to_owned() } else { sample_request(&mut rng) };
+        let request = Request::parse(&line).map_err(|error| error.to_string())?;
+        let answer = send(&client, &request).await?;
         if from.is_none() {
             let first = client.check_stat("/t").await?.ok_or("its first node is gone")?;
             from = Some(first.czxid as u64 - 1);
         }
-        let facts = match answer {
+        let recorded = match answer {
             // Only the success of a multi is recorded; later reads show its effects.
-            Body::Multi(_) => "done".to_owned(),
-            answer => answer.facts(from.unwrap_or_default()),
+            Response::Multi(_) => "done".to_owned(),
+            answer => answer.to_record_line(from.unwrap_or_default()),
         };
-        let _ = writeln!(table, "{request} -> {facts}");
+        let _ = writeln!(table, "{request} -> {recorded}");
         // The model predicts how many watch events to wait for.
-        ours.apply_at(turn + 1, &Txn::from(request));
-        let told = ours.news.drain(..).filter(|change| change.what != zookeeper::tree::What::Children).count();
-        for _ in 0..told {
+        model.apply_at(ordinal + 1, &Txn::from(request));
+        let expected_events = model
+            .pending_changes
+            .drain(..)
+            .filter(|change| change.event_type != tree::EventType::NodeChildrenChanged)
+            .count();
+        for _ in 0..expected_events {
             let event = tokio::time::timeout(Duration::from_secs(2), watcher.changed()).await?;
-            let what = match event.event_type {
+            let kind = match event.event_type {
                 EventType::NodeCreated => "created",
                 EventType::NodeDeleted => "deleted",
                 EventType::NodeDataChanged => "changed",
                 other => return Err(format!("unexpected: {other:?}").into()),
             };
-            let _ = writeln!(table, "event -> {what} {}", event.path);
+            let _ = writeln!(table, "event -> {kind} {}", event.path);
         }
     }
     std::fs::write(Path::new(TABLE), table)?;

@@ -28,13 +28,13 @@ pub fn compare() {
 fn simulate() {
     let script = format!("system raft\nuntil committed\nworkload c1 writes every 1ms\nuntil committed x{PROPOSALS}\n");
     let script = Script::parse(&script).expect("a script");
-    let played = catalogue::play(&script, RecordOptions::default()).expect("a system");
-    assert!(Playback::ok(&played), "all is committed, and no invariant violated");
+    let playback = catalogue::play(&script, RecordOptions::default()).expect("a system");
+    assert!(Playback::ok(&playback), "all is committed, and no invariant violated");
 }
 
 struct Cluster {
     servers: Vec<RawNode<MemStorage>>,
-    on_their_way: VecDeque<Message>,
+    in_flight: VecDeque<Message>,
     applied: Vec<u64>,
 }
 
@@ -48,7 +48,7 @@ impl Cluster {
         };
         let mut cluster = Cluster {
             servers: (1..=SERVERS).map(server).collect(),
-            on_their_way: VecDeque::new(),
+            in_flight: VecDeque::new(),
             applied: vec![0; SERVERS as usize],
         };
         cluster.servers[0].campaign().expect("a voter");
@@ -67,15 +67,15 @@ impl Cluster {
 
     fn settle(&mut self) {
         loop {
-            for place in 0..self.servers.len() {
-                while self.servers[place].has_ready() {
-                    self.handle_ready(place);
+            for index in 0..self.servers.len() {
+                while self.servers[index].has_ready() {
+                    self.handle_ready(index);
                 }
             }
-            if self.on_their_way.is_empty() {
+            if self.in_flight.is_empty() {
                 return;
             }
-            for message in std::mem::take(&mut self.on_their_way) {
+            for message in std::mem::take(&mut self.in_flight) {
                 let to = message.to as usize - 1;
                 self.servers[to].step(message).expect("a member's message");
             }
@@ -83,24 +83,24 @@ impl Cluster {
     }
 
     /// In the order that the crate's documentation asks for.
-    fn handle_ready(&mut self, place: usize) {
-        let server = &mut self.servers[place];
+    fn handle_ready(&mut self, index: usize) {
+        let server = &mut self.servers[index];
         let store = server.raft.raft_log.store.clone();
         let mut ready = server.ready();
-        self.on_their_way.extend(ready.take_messages());
+        self.in_flight.extend(ready.take_messages());
         let mut committed = ready.take_committed_entries();
         store.wl().append(ready.entries()).expect("entries that follow");
         if let Some(state) = ready.hs() {
             store.wl().set_hardstate(state.clone());
         }
-        self.on_their_way.extend(ready.take_persisted_messages());
+        self.in_flight.extend(ready.take_persisted_messages());
         let mut rest = server.advance(ready);
         if let Some(commit) = rest.commit_index() {
             store.wl().mut_hard_state().set_commit(commit);
         }
-        self.on_their_way.extend(rest.take_messages());
+        self.in_flight.extend(rest.take_messages());
         committed.extend(rest.take_committed_entries());
         server.advance_apply();
-        self.applied[place] += committed.iter().filter(|entry| !entry.data.is_empty()).count() as u64;
+        self.applied[index] += committed.iter().filter(|entry| !entry.data.is_empty()).count() as u64;
     }
 }
