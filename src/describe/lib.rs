@@ -7,7 +7,7 @@
 //! |---|---|
 //! | [`ClusterView`] | A [`NodeView`] per node and a [`MessageView`] per message |
 //! | [`Controls`] | Scenarios, commands and node menus |
-//! | [`Panels`] | Timeline tracks, metrics, charts and tables |
+//! | [`Panels`] | The [`board`], timeline tracks, metrics, charts and tables |
 //! | [`Availability`] | Waits, requirements and deadlines, for explaining outages |
 //! | [`HistoryChecking`] | The consistency guarantee to clients |
 //! | [`FuzzHints`], [`ModelCheckHints`] | Faults, settings and inputs to explore |
@@ -19,6 +19,7 @@
 //! and no type here is specific to one protocol.
 
 mod availability;
+pub mod board;
 mod cluster_view;
 mod controls;
 mod fuzz_hints;

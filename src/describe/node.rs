@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, Protocol, Span, Time, World};
 use text::Text;
 
+use crate::board::Status;
 use crate::{Badge, BelievedLock, CallStream, Load, LockQueueView, LogView, ResourceLog};
 
 /// The displayed state of one node.
@@ -54,6 +55,12 @@ pub struct NodeView {
     pub load: Option<Load>,
     /// Its outgoing request flows, when requests are too frequent to draw individually.
     pub call_streams: Vec<CallStream>,
+    /// For a caller, the instances in its list.
+    pub listed_instances: Vec<NodeId>,
+    /// Its health as the system sees it, which can differ from its true state: a critical agent, a suspect member.
+    pub status: Option<Status>,
+    /// Whether it takes no part in this run, so that the stage can hide it.
+    pub is_idle: bool,
 }
 
 impl NodeView {

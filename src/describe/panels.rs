@@ -4,12 +4,18 @@ use serde::{Deserialize, Serialize};
 use sim::{Protocol, Time, World};
 use text::Text;
 
+use crate::board::Section;
 use crate::{Epoch, Metric, Table, TimeSeries, TrackValue};
 
-/// A system's contributions to the timeline, the summary, the charts and the trace.
+/// A system's contributions to the board, the timeline, the summary, the charts and the trace.
 pub trait Panels: Protocol {
     /// Whether the protocol's notes describe the results of operations. Otherwise the narration shows the responses.
     const NOTES_COVER_OPERATIONS: bool = true;
+
+    /// Returns the sections of the board, most important first. Called once per displayed frame, not per event.
+    fn board(_world: &World<Self>) -> Vec<Section> {
+        Vec::new()
+    }
 
     /// Returns the acknowledged writes and their durability.
     fn acked_writes(_world: &World<Self>) -> AckedWrites {

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use text::Text;
 
 use super::Certainty;
+use super::board::Status;
 
 /// The current value of one timeline track; omitted tracks are blank. At most one per subject and track.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,6 +28,8 @@ pub enum TrackKind {
     Belief,
     /// A quantity: the label is a number, and an omitted track is 0.
     Level,
+    /// A health check's result, which determines the colour of the bar.
+    Health(Status),
 }
 
 /// A protocol-specific figure in the summary.
