@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span, Time};
-use text::Text;
+use text::{Text, text};
 
 use crate::{Epoch, Gauge, LogView, ThreadView};
 
@@ -59,6 +59,18 @@ impl Section {
     #[must_use]
     pub fn with_note(self, note: impl Into<Text>) -> Section {
         Section { note: note.into(), ..self }
+    }
+
+    /// Limits a table to `max_rows` rows. If it has more, the last row says how many are left out.
+    #[must_use]
+    pub fn truncated(mut self, max_rows: usize) -> Section {
+        if let SectionBody::Table { rows, .. } = &mut self.body
+            && rows.len() > max_rows
+        {
+            let count = rows.drain(max_rows.saturating_sub(1)..).count();
+            rows.push(TableRow::new([Cell::text(text!("{count} more"))]).dimmed_if(true));
+        }
+        self
     }
 
     /// Sets the text that a table shows while it has no rows.

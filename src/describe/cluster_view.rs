@@ -15,6 +15,11 @@ pub trait ClusterView: Protocol {
     /// How the leader is chosen, as a clause.
     const ELECTION_RULE: &'static str = "";
 
+    /// Whether the run has needed a leader so far. If not, the page shows neither the leader nor its absence.
+    fn uses_leader(_world: &World<Self>) -> bool {
+        Self::HAS_LEADER
+    }
+
     /// Describes a node. While it is down, the view is derived from its disk.
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView;
 

@@ -12,6 +12,8 @@ use crate::{Badge, BelievedLock, CallStream, Load, LockQueueView, LogView, Resou
 pub struct NodeView {
     /// The role in a word or two: `primary`, `backup of n1`.
     pub label: Text,
+    /// Another label that `is` conditions match but the page does not show, for a role that is irrelevant in this run.
+    pub hidden_label: Text,
     /// A short second line below the label: `SNAP 40 %`, `votes n5`.
     pub detail: Text,
     /// The first word of the role, for selectors such as `crash primary`.
