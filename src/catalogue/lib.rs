@@ -42,6 +42,18 @@ systems! {
 /// The system and scenario of a first visit: it has a leader to crash and an election to watch.
 pub const OPENING: (&str, &str) = ("zab", "opening");
 
+/// The scenarios that the menu recommends first, as (system, scenario), in the order for learning.
+pub const FEATURED: [(&str, &str); 8] = [
+    ("replication", "opening"),
+    ("raft", "opening"),
+    ("lock_queue", "paused_holder_no_fencing"),
+    ("two_phase_commit", "opening"),
+    ("etcd", "opening"),
+    ("zookeeper", "opening"),
+    ("consul", "opening"),
+    ("nacos", "opening"),
+];
+
 /// Pairs of scenarios to offer side by side: one system with two settings, or the same fault in two systems.
 pub const SIDE_BY_SIDE: [[&str; 2]; 9] = [
     ["etcd/deposed_by_a_guest", "etcd/guest_asks_first"],

@@ -1,7 +1,7 @@
 //! Builds a [`Frame`] from the protocol's description of itself and the kernel's state.
 
 use describe::reachability::connected_components;
-use describe::{Deadline, Describe, RoleStyle, WaitsFor};
+use describe::{Deadline, Describe, RoleStyle, TimeSeries, WaitsFor};
 use litemap::LiteMap;
 use sim::{ConnectionState, Expectation, Health as WorldHealth, LinkFaults, NodeId, NodeKind, World};
 use text::{Text, text};
@@ -14,12 +14,13 @@ use crate::command::NodeSelector;
 use crate::outage::outages;
 use crate::recorder::OutcomeCounts;
 use crate::run::{Run, is_server};
-use crate::{PropertyChecking as _, PropertyReport};
+use crate::{PropertyChecking as _, PropertyReport, Viewing as _};
 
 pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
     let world = &run.world;
     let ids: Vec<NodeId> = world.roster().ids().collect();
-    let stats = run_stats(run, &ids);
+    let time_series = P::time_series(world);
+    let stats = run_stats(run, &ids, time_series.first());
     let nodes: Vec<NodeFrame> = ids.iter().map(|&id| node_frame(world, id, stats.leader)).collect();
     let waits = P::waits(world);
     let membership = P::membership(world);
@@ -36,8 +37,9 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         legend: P::legend(),
         stats,
         properties: run.properties().into_iter().map(property_frame).collect(),
-        time_series: P::time_series(world),
+        time_series,
         tables: P::tables(world),
+        board: P::board(world),
         membership,
     }
 }
@@ -325,13 +327,17 @@ fn in_flight_messages<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<InFl
     messages
 }
 
-fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> RunStats {
+fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId], calls: Option<&TimeSeries>) -> RunStats {
     let world = &run.world;
     let acked_writes = P::acked_writes(world);
     let operations = &run.recorder.operations;
     RunStats {
-        leaderless: P::HAS_LEADER.then(|| run.recorder.timeline.leaders.total_leaderless(world.now())),
+        leaderless: P::uses_leader(world).then(|| run.recorder.timeline.leaders.total_leaderless(world.now())),
         last_leaderless: run.recorder.timeline.leaders.last_leaderless_span(world.now()),
+        first_election: run.recorder.timeline.leaders.first_election,
+        unavailable: unavailability(run, calls),
+        operations: [operations.totals.ok, operations.totals.failed, operations.totals.indeterminate],
+        calls: calls.map(call_totals).unwrap_or_default(),
         leader: P::leader(world).map(|(id, _)| id),
         sides: sides(world, ids, &operations.counts),
         counted_since: operations.counted_since.clone(),
@@ -345,6 +351,36 @@ fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId]) -> RunStats {
             &run.recorder.milestone_counts,
         ),
     }
+}
+
+/// A system whose latest operations have all been unsuccessful this often does not count as serving.
+const MIN_UNSUCCESSFUL_STREAK: u32 = 3;
+
+/// Why the system is not serving its clients now, if it is not.
+fn unavailability<P: Describe>(run: &Run<P>, calls: Option<&TimeSeries>) -> Option<Text> {
+    // The last bucket is still filling.
+    let recent_calls = calls.and_then(|calls| calls.buckets.iter().rev().nth(1));
+    let count = run.recorder.operations.unsuccessful_streak;
+    if let Some(requirement) = run.unmet_requirements().into_iter().next() {
+        Some(match requirement.reachable_from {
+            Some(id) => {
+                text!("{node} lacks {missing}", node = run.world.roster().name(id), missing = requirement.description)
+            }
+            None => text!("No {missing}", missing = requirement.description),
+        })
+    } else if recent_calls.is_some_and(|counts| counts.first() == Some(&0) && counts.iter().any(|count| *count > 0)) {
+        Some(text!("No call between services succeeds"))
+    } else if count >= MIN_UNSUCCESSFUL_STREAK {
+        Some(text!("The last {count} requests did not succeed"))
+    } else {
+        (P::uses_leader(&run.world) && P::leader(&run.world).is_none()).then(|| text!("No leader"))
+    }
+}
+
+/// The sum of each series over the whole run.
+fn call_totals(calls: &TimeSeries) -> Vec<(Text, u32)> {
+    let total = |index: usize| calls.buckets.iter().map(|bucket| bucket[index]).sum();
+    calls.series.iter().enumerate().map(|(index, name)| (name.clone(), total(index))).collect()
 }
 
 /// Groups the servers by reachability, and sums the outcomes of the operations sent to each group.

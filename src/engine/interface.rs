@@ -1,11 +1,11 @@
 //! The object-safe interface of a run, as one trait per job, and the data that it returns.
 
 use checkers::models::Checker;
-use describe::Guarantee;
+use describe::{Guarantee, Requirement, WaitsFor};
 use sim::{Expectation, NoEffect, Span, Time};
 use text::{Diagnostic, Text};
 use worker_api::frame::{Frame, Position, Violation};
-use worker_api::why::Outage;
+use worker_api::outage::Outage;
 use worker_api::{FaultBar, LeaderBar, Mark, ResourceArrival, Sentence, TraceLine, TrackInterval};
 
 use crate::client_history::ClientHistory;
@@ -23,6 +23,8 @@ pub trait Engine:
 {
     /// Returns an independent copy of the run. Most of the state is shared until it changes.
     fn fork(&self) -> Box<dyn Engine>;
+    /// Like `fork`, but the copy stops recording the data for viewers, the formatted trace and the transcript.
+    fn fork_headless(&self) -> Box<dyn Engine>;
 }
 
 /// Moves a run through simulated time.
@@ -99,7 +101,11 @@ pub trait Viewing {
     fn narration(&self, newest: usize) -> Vec<Sentence>;
     fn pacing(&self) -> &Pacing;
     fn median_latency(&self) -> Span;
-    /// The current outages, cluster-wide ones first.
+    /// The wait-for graph.
+    fn waits(&self) -> Vec<WaitsFor>;
+    /// The conditions for serving clients that do not hold now.
+    fn unmet_requirements(&self) -> Vec<Requirement>;
+    /// The current outages, cluster-wide ones first. Some of them may end by themselves, as when a lease expires.
     fn outages(&self) -> Vec<Outage>;
     /// Whether the thing that `outage` reports as missing is still missing.
     fn is_outage_active(&self, outage: &Outage) -> bool;

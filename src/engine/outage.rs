@@ -7,7 +7,7 @@ use describe::reachability::connected_components;
 use describe::{Describe, Requirement, WaitsFor};
 use sim::{Health, NodeId, World};
 use text::{Text, text};
-use worker_api::why::Outage;
+use worker_api::outage::Outage;
 
 /// Returns the unmet requirements first, then the waits for nodes that cannot respond.
 pub fn outages<P: Describe>(world: &World<P>, waits: &[WaitsFor]) -> Vec<Outage> {
@@ -31,12 +31,10 @@ pub fn outages<P: Describe>(world: &World<P>, waits: &[WaitsFor]) -> Vec<Outage>
 
 /// Whether the thing that `outage` reports as missing is still missing.
 pub fn is_outage_active<P: Describe>(world: &World<P>, outage: &Outage) -> bool {
-    match outage.waiter {
-        Some(_) => {
-            P::waits(world).iter().any(|wait| wait.waiter.node == outage.waiter && wait.description == outage.missing)
-        }
-        None => P::requirements(world).iter().any(|need| need.description == outage.missing && !need.is_met),
-    }
+    let is_unmet =
+        |need: &Requirement| !need.is_met && need.reachable_from == outage.waiter && need.description == outage.missing;
+    let is_awaited = |wait: &WaitsFor| wait.waiter.node == outage.waiter && wait.description == outage.missing;
+    P::requirements(world).iter().any(is_unmet) || outage.waiter.is_some() && P::waits(world).iter().any(is_awaited)
 }
 
 struct Connectivity<'w, P: Describe> {

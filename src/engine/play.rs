@@ -24,6 +24,21 @@ pub struct Playback {
     pub failures: Vec<(u32, Text)>,
     /// Liveness properties that the script expects to be violated at its end, with all faults healed.
     pub liveness_violations: Vec<(String, Violation)>,
+    /// The first `expect` that failed or `until` that timed out.
+    pub first_unmet: Option<UnmetCondition>,
+}
+
+/// A condition of a script that did not hold.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UnmetCondition {
+    pub condition: Condition,
+    /// The statement without its timeout: `expect no leader`.
+    pub statement: String,
+    /// Where an `until` started to wait; `None` for an `expect`.
+    pub waiting_from: Option<Position>,
+    /// Where it failed or timed out, and the number of commands before it.
+    pub at: Position,
+    pub command_count: usize,
 }
 
 /// `settle` ends after this long without activity.
@@ -89,6 +104,7 @@ pub fn play_with_limit(
         liveness_violations: Vec::new(),
         expected_to_hold: Vec::new(),
         reported: Vec::new(),
+        first_unmet: None,
     };
     player.validate_script(script)?;
     player.engine.enable_transcript(false, false);
@@ -115,6 +131,7 @@ pub fn play_with_limit(
         transcript: player.transcript,
         failures: player.failures,
         liveness_violations,
+        first_unmet: player.first_unmet,
         engine: player.engine,
     })
 }
@@ -133,6 +150,7 @@ struct Player {
     expected_to_hold: Vec<(u32, String)>,
     /// Properties whose violation is already reported as a failure.
     reported: Vec<String>,
+    first_unmet: Option<UnmetCondition>,
 }
 
 impl Player {
@@ -243,7 +261,8 @@ impl Player {
     fn run_until_condition(&mut self, line: u32, condition: &Condition, within: Span) {
         let deadline = self.engine.position().time + within;
         let milestone_baseline = std::mem::take(&mut self.milestone_baseline);
-        let start = self.engine.position().time;
+        let from = self.engine.position();
+        let start = from.time;
         self.step_while(|engine| {
             !engine.satisfies(condition, &milestone_baseline)
                 && engine.next_event_time().is_some_and(|next| next <= deadline)
@@ -253,6 +272,7 @@ impl Player {
             let reason = self.engine.explain(condition);
             let waited =
                 self.engine.unreachable_reason(condition).map_or(within, |_| self.engine.position().time.since(start));
+            self.record_unmet(condition, Some(from), Position { time: start + waited, seq: u32::MAX });
             self.fail(line, text!("timed out after {waited}: {reason}"));
         }
         self.milestone_baseline = self.engine.milestone_counts();
@@ -298,6 +318,7 @@ impl Player {
                 self.reported.push(name.clone());
             }
             let reason = self.engine.explain(condition);
+            self.record_unmet(condition, None, self.engine.position());
             self.write(time, &format!("expect {text}: FAILED, {reason}"));
             self.failures.push((line, text!("expected `{words}`: {reason}", words = Text::verbatim(text))));
         }
@@ -312,6 +333,17 @@ impl Player {
                 self.liveness_violations.push((name.clone(), violation));
             }
         }
+    }
+
+    fn record_unmet(&mut self, condition: &Condition, waiting_from: Option<Position>, at: Position) {
+        let keyword = if waiting_from.is_some() { "until" } else { "expect" };
+        self.first_unmet.get_or_insert_with(|| UnmetCondition {
+            condition: condition.clone(),
+            statement: format!("{keyword} {}", format_condition(condition)),
+            waiting_from,
+            at,
+            command_count: self.schedule.len(),
+        });
     }
 
     fn fail(&mut self, line: u32, text: Text) {

@@ -7,6 +7,7 @@
 //! - [`session`] holds a user's branches and handles the page's interactive requests.
 //! - [`fuzz`] samples runs with faults, and [`shrink`] minimizes a failing one.
 //! - [`why`] finds causes by re-running without them, and [`comparison`] compares runs.
+//! - [`outage`] simulates ahead to tell which waits are stuck, and which repairs would end them.
 //! - [`worker`] dispatches the page's requests to all of these.
 //! - [`testing`] plays and fuzzes one system from its own tests.
 
@@ -15,6 +16,8 @@ pub mod comparison;
 pub mod fuzz;
 mod fuzz_requests;
 mod inputs;
+mod lesson;
+pub mod outage;
 pub mod pace;
 mod sample;
 pub mod session;
@@ -23,7 +26,6 @@ pub mod shrink;
 pub mod testing;
 pub mod timeline;
 mod trace_reader;
-mod what_if;
 pub mod why;
 pub mod worker;
 

@@ -101,6 +101,11 @@ impl Timeline {
         self.cursor.steps
     }
 
+    /// The number of schedule entries that have been executed.
+    pub fn executed_entries(&self) -> usize {
+        self.cursor.next_entry
+    }
+
     pub fn checkpoint_count(&self) -> usize {
         self.checkpoints.len()
     }
@@ -157,6 +162,12 @@ impl Timeline {
     /// Returns a copy of the run at the cursor, which can advance without affecting the timeline.
     pub fn replay_from_cursor(&self) -> Replay {
         Replay::new(self.cursor.clone(), &self.schedule)
+    }
+
+    /// Like [`Timeline::replay_from_cursor`], without recording the data for viewers.
+    pub fn headless_replay(&self) -> Replay {
+        let Snapshot { engine, next_entry, steps } = &self.cursor;
+        Replay::new(Snapshot { engine: engine.fork_headless(), next_entry: *next_entry, steps: *steps }, &self.schedule)
     }
 
     /// Returns a replay from the last checkpoint before a trace entry, or `None` if the entry precedes all checkpoints.

@@ -4,7 +4,7 @@
 
 use std::rc::Rc;
 
-use catalogue::{SYSTEMS, chinese};
+use catalogue::{FEATURED, SYSTEMS, chinese};
 use engine::system;
 use text::Catalog;
 use worker_api::{ScenarioInfo, SystemInfo, encode, translated};
@@ -53,7 +53,11 @@ pub fn read(path: &str) -> Option<Vec<u8>> {
 fn menus() -> (Vec<SystemInfo>, Vec<SystemInfo>) {
     let common = COMMON_CHINESE.join("\n");
     let both = SYSTEMS.iter().zip(chinese()).map(|(system, (_, table))| {
-        let info = system::system_info(*system);
+        let mut info = system::system_info(*system);
+        for scenario in &mut info.scenarios {
+            let rank = FEATURED.iter().position(|featured| *featured == (system.name(), scenario.name.as_str()));
+            scenario.featured = rank.map(|rank| rank as u8);
+        }
         // Translating to English as well drops the templates, which the menu does not need.
         let mut english = translated(&info, &Rc::default());
         let mut chinese = translated(&info, &Rc::new(Catalog::parse(&format!("{common}\n{table}"))));

@@ -1,5 +1,6 @@
 //! A frame: the complete visible state of a run at one position, as plain data.
 
+use describe::board::Section;
 use describe::{
     AckedWrite, Deadline, LegendLine, MembershipMatrix, MessageView, NodeGroup, NodeView, Table, TimeSeries, WaitsFor,
 };
@@ -7,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, NodeKind, OperationId, Span, Time};
 use text::Text;
 
-use crate::why::Outage;
+use crate::outage::Outage;
 
 /// One instant of one branch. Nodes are listed in roster order, so that `nodes[id.0]` is the node `id`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,7 +20,7 @@ pub struct Frame {
     pub operations: Vec<OperationFrame>,
     pub node_groups: Vec<NodeGroup>,
     pub waits: Vec<WaitsFor>,
-    /// Conditions that waiting alone cannot resolve, such as a missing quorum.
+    /// The things that are missing because of faults, such as a quorum.
     pub outages: Vec<Outage>,
     /// Timeouts and expiries that will end a wait.
     pub deadlines: Vec<Deadline>,
@@ -29,6 +30,7 @@ pub struct Frame {
     pub time_series: Vec<TimeSeries>,
     pub tables: Vec<Table>,
     pub membership: MembershipMatrix,
+    pub board: Vec<Section>,
 }
 
 /// A point in a run: the simulated time, and the number of events that have already happened in that microsecond.
@@ -189,6 +191,14 @@ pub struct RunStats {
     pub leaderless: Option<Span>,
     /// The length of the latest period without a leader, which may be ongoing.
     pub last_leaderless: Span,
+    /// The time from the start to the first leader; `None` until then. It is part of `leaderless`.
+    pub first_election: Option<Span>,
+    /// Why the system is not serving its clients now, if it is not.
+    pub unavailable: Option<Text>,
+    /// The numbers of ok, failed and indeterminate operations in the whole run.
+    pub operations: [u32; 3],
+    /// The calls between services in the whole run, by outcome. The first outcome is success.
+    pub calls: Vec<(Text, u32)>,
     /// The current leader, as recognized by a quorum or by the operator.
     pub leader: Option<NodeId>,
     /// One entry per side of the current partition, or a single entry without one.

@@ -7,7 +7,7 @@
 //!
 //! Messages are encoded with postcard, which depends on the order of fields and variants.
 //!
-//! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`why`] and [`comparison`].
+//! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`outage`], [`why`] and [`comparison`].
 //! - Link formats: [`share`] for runs and [`recording_link`] for recorded histories.
 //! - Logic that both sides need: [`seed_queue`], [`search`], [`system_name`], [`mark_dedup`] and [`pace`].
 
@@ -22,6 +22,7 @@ mod link_tests;
 pub mod mark_dedup;
 mod menu;
 mod messages;
+pub mod outage;
 pub mod pace;
 pub mod recording_link;
 pub mod search;
@@ -41,13 +42,13 @@ use text::Catalog;
 
 pub use comparison::BranchComparison;
 pub use input_text::{decode_utf16, normalize_line_ends};
-pub use menu::{ScenarioInfo, SystemInfo, Vocabulary};
+pub use menu::{NEW_CLUSTER, ScenarioGroup, ScenarioInfo, Subject, SystemInfo, Vocabulary};
 pub use messages::{Envelope, Reply, Request, RunSource, SampledOutcome, ScheduleEdit, SeedOutcomes, TraceChunk};
 pub use suggest::{closest, did_you_mean};
 pub use text::Diagnostic;
 pub use trace::{TraceKind, TraceLine};
 pub use view::{
-    BranchView, FaultBar, LeaderBar, Mark, MarkKind, OptionView, Pace, PaceSegment, ResourceArrival, RunInfo,
+    BranchView, FaultBar, LeaderBar, Lesson, Mark, MarkKind, OptionView, Pace, PaceSegment, ResourceArrival, RunInfo,
     ScheduleEntryView, SeededBugView, Sentence, SentenceKind, TimelineView, TrackInterval, View,
 };
 

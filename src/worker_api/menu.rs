@@ -3,6 +3,9 @@
 use serde::{Deserialize, Serialize};
 use text::Text;
 
+/// The scenario name that opens an empty, running cluster of any system.
+pub const NEW_CLUSTER: &str = "new";
+
 /// A system's entry in the menu.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SystemInfo {
@@ -31,7 +34,7 @@ pub struct Vocabulary {
     pub options: Vec<(String, Text)>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScenarioInfo {
     pub name: String,
     pub title: Text,
@@ -45,4 +48,90 @@ pub struct ScenarioInfo {
     pub settings: Vec<String>,
     /// Further words for search; the engine leaves this empty.
     pub search_terms: Vec<String>,
+    pub group: ScenarioGroup,
+    pub subjects: Vec<Subject>,
+    /// Its rank among the few scenarios of all systems that are recommended first; the engine leaves this empty.
+    pub featured: Option<u8>,
+}
+
+/// The sections of a system's scenarios, in the order for learning.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum ScenarioGroup {
+    Start,
+    Basics,
+    #[default]
+    Failures,
+    Operations,
+    /// Seeded and historical bugs.
+    Bugs,
+}
+
+impl ScenarioGroup {
+    pub const ALL: [ScenarioGroup; 5] = [
+        ScenarioGroup::Start,
+        ScenarioGroup::Basics,
+        ScenarioGroup::Failures,
+        ScenarioGroup::Operations,
+        ScenarioGroup::Bugs,
+    ];
+
+    /// The word after `# Group:` in a scenario's header.
+    pub fn name(self) -> &'static str {
+        match self {
+            ScenarioGroup::Start => "start",
+            ScenarioGroup::Basics => "basics",
+            ScenarioGroup::Failures => "failures",
+            ScenarioGroup::Operations => "operations",
+            ScenarioGroup::Bugs => "bugs",
+        }
+    }
+}
+
+/// A broad topic that gathers scenarios across systems.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Subject {
+    Replication,
+    LeaderElection,
+    Partitions,
+    Locks,
+    Transactions,
+    FailureDetection,
+    ServiceDiscovery,
+    LoadBalancing,
+}
+
+impl Subject {
+    pub const ALL: [Subject; 8] = [
+        Subject::Replication,
+        Subject::LeaderElection,
+        Subject::Partitions,
+        Subject::Locks,
+        Subject::Transactions,
+        Subject::FailureDetection,
+        Subject::ServiceDiscovery,
+        Subject::LoadBalancing,
+    ];
+
+    /// Whether an English term from a scenario's `# Topics:` line belongs to this subject.
+    pub fn includes(self, topic: &str) -> bool {
+        let keywords: &[&str] = match self {
+            Subject::Replication => &[
+                " replication",
+                "replication lag",
+                "read replica",
+                "durability",
+                "atomic broadcast",
+                "snapshot",
+                "log matching",
+            ],
+            Subject::LeaderElection => &["election", "PreVote", "leader latch", "leadership transfer"],
+            Subject::Partitions => &["partition", "CAP", "split brain"],
+            Subject::Locks => &["distributed lock", "mutex", "fencing token", "deadlock"],
+            Subject::Transactions => &["distributed transaction", "2PC"],
+            Subject::FailureDetection => &["failure detection", "gossip", "health check"],
+            Subject::ServiceDiscovery => &["service discovery", "service registry"],
+            Subject::LoadBalancing => &["load balancing", "retry storm", "hashing"],
+        };
+        keywords.iter().any(|keyword| topic.contains(keyword))
+    }
 }

@@ -10,7 +10,8 @@ use crate::comparison::BranchComparison;
 use crate::frame::Position;
 use crate::fuzz::{BatchResult, Counterexample, FuzzTarget};
 use crate::history::{CheckedRecording, HistoryView, Recording};
-use crate::why::{Explanation, WhatIf, WhyRequest};
+use crate::outage::WhatIf;
+use crate::why::{Explanation, WhyRequest};
 use crate::{Diagnostic, TraceLine, View};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -99,10 +99,7 @@ mod tests {
             name: name.into(),
             title: title.into(),
             caption: caption.into(),
-            symptoms: Vec::new(),
-            topics: Vec::new(),
-            settings: Vec::new(),
-            search_terms: Vec::new(),
+            ..ScenarioInfo::default()
         };
         let scenarios = vec![
             card("skew", "Clock skew", "A split brain at full capacity."),

@@ -44,6 +44,23 @@ pub struct RunInfo {
     pub milestones: Vec<(String, Text)>,
     /// The selection stored in the link that opened the run.
     pub selection: Option<String>,
+    /// Present if the current branch derives from a scenario.
+    pub lesson: Option<Lesson>,
+}
+
+/// How to present a scenario.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Lesson {
+    /// The position at which the scenario's subject begins.
+    pub start: Position,
+    pub end: Position,
+    pub description: Text,
+    /// The result that the run shows; empty if the scenario states none.
+    pub conclusion: Text,
+    /// The following scenario of the same system, as (name, title).
+    pub next: Option<(String, Text)>,
+    /// Whether the run is still the scenario's own. After an edit, `end` and `conclusion` may no longer be true.
+    pub is_unchanged: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

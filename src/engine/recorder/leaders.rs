@@ -10,6 +10,8 @@ pub struct LeaderLog {
     pub current: Option<LeaderBar>,
     /// Nodes that consider themselves leader without the backing of a quorum.
     pub unconfirmed: Vec<LeaderBar>,
+    /// The time from the start to the first leader.
+    pub first_election: Option<Span>,
     /// The total length of the finished periods without a leader.
     leaderless: Span,
     /// The length of the latest of them.
@@ -28,6 +30,7 @@ impl LeaderLog {
         if current.is_none() {
             self.last_leaderless = self.last_leaderless_span(now);
             self.leaderless = self.leaderless + self.last_leaderless;
+            self.first_election.get_or_insert(self.last_leaderless);
         }
         if let Some(mut bar) = self.current.take() {
             bar.to = Some(now);

@@ -19,6 +19,8 @@ pub struct OperationLog {
     sent_to: LiteMap<NodeId, NodeId>,
     /// Outcomes over the whole run.
     pub totals: OutcomeCounts,
+    /// The number of operations that have failed or timed out since the last successful one.
+    pub unsuccessful_streak: u32,
     pub counted_since: Option<(Time, Text)>,
     /// The completion time of each successful operation.
     pub ok_times: ChunkedLog<Time>,
@@ -59,6 +61,7 @@ impl OperationLog {
                 Outcome::Pending => {}
             }
         }
+        self.unsuccessful_streak = if frame.outcome == Outcome::Ok { 0 } else { self.unsuccessful_streak + 1 };
         let recent = self.recent.entry(client).or_default();
         recent.push_back(frame);
         if recent.len() > MAX_RECENT_OPERATIONS {

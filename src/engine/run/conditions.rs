@@ -187,7 +187,10 @@ impl<P: Describe> Run<P> {
     /// The label that `is` conditions match, prefixed with `paused` or `down` if the node is not running.
     fn label(&self, id: NodeId) -> Text {
         let view = P::node_view(&self.world, id);
-        let label = if view.detail.is_empty() { view.label } else { Text::clauses([view.label, view.detail]) };
+        let mut label = view.label;
+        for part in [view.hidden_label, view.detail].into_iter().filter(|part| !part.is_empty()) {
+            label = Text::clauses([label, part]);
+        }
         match self.world.host(id).health {
             Health::Up => label,
             Health::Paused => text!("paused {label}"),

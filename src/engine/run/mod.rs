@@ -75,6 +75,14 @@ impl<P: Describe> Engine for Run<P> {
     fn fork(&self) -> Box<dyn Engine> {
         Box::new(self.clone())
     }
+
+    fn fork_headless(&self) -> Box<dyn Engine> {
+        let mut fork = self.clone();
+        fork.recorder.has_viewer = false;
+        fork.recorder.transcript = None;
+        (fork.recorder.trace.lines, fork.recorder.trace.hash) = (None, None);
+        Box::new(fork)
+    }
 }
 
 impl<P: Describe> Stepping for Run<P> {

@@ -1,9 +1,9 @@
 //! The data for viewers: how it is updated after each step, and how it is read.
 
-use describe::{Describe, Epoch, RoleStyle};
+use describe::{Describe, Epoch, Requirement, RoleStyle, WaitsFor};
 use sim::{ChunkedLog, NodeId, Span, Time};
 use worker_api::frame::Frame;
-use worker_api::why::Outage;
+use worker_api::outage::Outage;
 use worker_api::{ResourceArrival, Sentence};
 
 use super::{Run, is_server};
@@ -61,6 +61,16 @@ impl<P: Describe> Viewing for Run<P> {
 
     fn median_latency(&self) -> Span {
         self.world.network_config().latency.median()
+    }
+
+    fn waits(&self) -> Vec<WaitsFor> {
+        P::waits(&self.world)
+    }
+
+    fn unmet_requirements(&self) -> Vec<Requirement> {
+        let mut requirements = P::requirements(&self.world);
+        requirements.retain(|requirement| !requirement.is_met);
+        requirements
     }
 
     fn outages(&self) -> Vec<Outage> {

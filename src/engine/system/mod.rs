@@ -17,7 +17,7 @@ pub use checkers::models::Checker;
 pub use sim::Settings;
 
 pub use self::adapter::{CheckerLookup, SystemAdapter};
-pub use self::menu::{caption, symptoms, system_info, title, topics};
+pub use self::menu::{caption, conclusion, group, next_scenario, start_field, symptoms, system_info, title, topics};
 pub(crate) use self::settings::validate_script;
 pub use self::settings::{
     apply_setting_line, model_check_settings, set_bug, set_option, settings, size_option_count, validate,

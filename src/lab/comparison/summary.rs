@@ -1,10 +1,8 @@
 //! Summarizes a run up to some time.
 
-use describe::TimeSeries;
 use engine::Engine;
 use engine::system::System;
 use sim::Time;
-use text::Text;
 use worker_api::comparison::{RunSummary, SideSummary};
 use worker_api::frame::Frame;
 
@@ -34,15 +32,9 @@ pub fn summarize_in_detail(run: &RunInputs, engine: &dyn Engine, frame: &Frame) 
     RunSummary {
         sides: sides(engine, frame).or_else(|| healed_sides(run, engine)).unwrap_or_default(),
         reads: read_staleness(&engine.timeline_data().client_history.timed_history()),
-        calls: frame.time_series.iter().flat_map(totals).collect(),
+        calls: frame.stats.calls.clone(),
         ..summarize(run.system, engine, frame)
     }
-}
-
-/// The sum of each series over the whole run.
-fn totals(series: &TimeSeries) -> Vec<(Text, u32)> {
-    let total = |part: usize| series.buckets.iter().map(|bar| bar[part]).sum();
-    series.series.iter().enumerate().map(|(part, name)| (name.clone(), total(part))).collect()
 }
 
 /// Returns `None` unless the servers are partitioned.

@@ -12,16 +12,18 @@ mod view;
 
 use std::collections::VecDeque;
 
+use engine::schedule::Schedule;
 use engine::script::Script;
 use engine::system::{System, Systems};
 use sim::Time;
 use text::{Text, text};
 use worker_api::frame::Position;
-use worker_api::{Diagnostic, Pace, Reply, Request, RunSource};
+use worker_api::{Diagnostic, Lesson, Pace, Reply, Request, RunSource};
 
 use self::branches::UndoEntry;
 use self::navigation::ConditionSearch;
 use crate::branch::Branch;
+use crate::outage::LookAhead;
 use crate::sample::SeedSampler;
 use crate::timeline::Timeline;
 use crate::trace_reader::TraceReader;
@@ -59,6 +61,10 @@ struct OpenRun {
     sampler: Option<(u32, Time, SeedSampler)>,
     /// An unfinished `RunUntil`.
     search: Option<ConditionSearch>,
+    /// The scenario's lesson, and the schedule that it describes.
+    lesson: Option<(Lesson, Schedule)>,
+    /// Valid for one revision and one number of executed schedule entries.
+    look_ahead: ((u32, usize), LookAhead),
 }
 
 impl Session {

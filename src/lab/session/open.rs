@@ -2,21 +2,31 @@
 
 use std::collections::VecDeque;
 
+use engine::Engine;
 use engine::play::{self, Playback};
 use engine::schedule::Schedule;
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Systems};
+use sim::{Span, Time};
 use text::{Text, text};
 use worker_api::frame::Position;
-use worker_api::{Diagnostic, RunSource, share};
+use worker_api::{Diagnostic, NEW_CLUSTER, RunSource, share};
 
 use super::{OpenRun, SEEK_BUDGET};
 use crate::branch::{Branch, SourceScript};
+use crate::lesson::lesson;
 use crate::timeline::Timeline;
+
+const START_UP_POLL_INTERVAL: Span = Span::millis(500);
+const MAX_START_UP: Span = Span::seconds(30);
 
 impl OpenRun {
     pub(super) fn new(systems: Systems, source: RunSource, revision: u32) -> Result<OpenRun, Diagnostic> {
         let (text, scenario, resume) = match source {
+            RunSource::Scenario { system, name } if name == NEW_CLUSTER => {
+                let system = system::find(systems, &system)?.name();
+                (format!("# {}\n\nsystem {system}\n", text!("New cluster")), name, None)
+            }
             RunSource::Scenario { system, name } => {
                 (system::scenario(system::find(systems, &system)?, &name)?.to_owned(), name, None)
             }
@@ -28,11 +38,15 @@ impl OpenRun {
         let playback = play::play(systems, &script, RecordOptions::default())?;
         let notice = failed_expectation(&playback);
         let start = playback.system.start(&playback.settings, RecordOptions::default());
+        let timeline_data = playback.engine.timeline_data();
+        let has_lesson = !scenario.is_empty() && scenario != NEW_CLUSTER;
+        let lesson =
+            has_lesson.then(|| (lesson(&scenario, &text, &playback, &timeline_data.pacing), playback.schedule.clone()));
         let mut branch =
             Branch::root(script.title.clone(), playback.settings, playback.schedule.clone(), playback.end.time);
         branch.liveness_violations = playback.liveness_violations;
         branch.source_script = source_script(&script, &playback.schedule, playback.end);
-        branch.set_timeline_data(playback.engine.timeline_data(), playback.end);
+        branch.set_timeline_data(timeline_data, playback.end);
         let mut open = OpenRun {
             system: playback.system,
             timeline: Timeline::new(start, playback.schedule),
@@ -47,14 +61,28 @@ impl OpenRun {
             reader: None,
             sampler: None,
             search: None,
+            lesson,
+            look_ahead: Default::default(),
             scenario,
             script,
         };
         if let Some(at) = resume.or(open.script.playhead) {
             open.compare_digest(at);
             open.timeline.seek(at, SEEK_BUDGET);
+        } else if open.scenario == NEW_CLUSTER {
+            open.skip_start_up();
         }
         Ok(open)
+    }
+
+    /// Runs until the system can serve clients and has nothing else in flight.
+    fn skip_start_up(&mut self) {
+        let is_ready = |engine: &dyn Engine| engine.is_quiescent() && engine.frame().stats.unavailable.is_none();
+        let mut time = Time::ZERO;
+        while time < Time::ZERO + MAX_START_UP && (time == Time::ZERO || !is_ready(self.timeline.engine())) {
+            time += START_UP_POLL_INTERVAL;
+            self.timeline.seek(Position::at(time), SEEK_BUDGET);
+        }
     }
 
     /// Opens a script of the same system as a new branch, at its playhead or else at `fallback`.

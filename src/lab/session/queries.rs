@@ -10,9 +10,9 @@ use super::OpenRun;
 use crate::branch::Branch;
 use crate::comparison::compare_branches;
 use crate::inputs::RunInputs;
+use crate::outage::what_ifs;
 use crate::sample::SeedSampler;
 use crate::trace_reader::TraceReader;
-use crate::what_if::what_ifs;
 
 /// The number of runs for "Does it always happen?".
 const SAMPLED_SEEDS: u32 = 100;
@@ -40,8 +40,9 @@ impl OpenRun {
         TraceChunk { revision: self.revision, entries, has_more, message_names }
     }
 
-    pub(super) fn what_ifs(&self) -> Reply {
-        Reply::WhatIfs(what_ifs(self.timeline.engine()))
+    pub(super) fn what_ifs(&mut self) -> Reply {
+        let frame = self.frame();
+        Reply::WhatIfs(what_ifs(&self.timeline, &frame))
     }
 
     pub(super) fn history(&self) -> Reply {

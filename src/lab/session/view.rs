@@ -1,15 +1,18 @@
 //! Builds the [`View`] of the open run.
 
 use engine::action_text::describe_line;
+use engine::command::Command;
 use engine::schedule::ScheduleEntry;
 use sim::{NETWORK_OPTIONS, OptionRange, OptionSpec, Time};
 use text::{Text, text};
+use worker_api::frame::Frame;
 use worker_api::{
-    BranchView, FaultBar, MarkKind, OptionView, PaceSegment, RunInfo, ScheduleEntryView, SeededBugView, TimelineView,
-    View,
+    BranchView, FaultBar, Lesson, MarkKind, OptionView, PaceSegment, RunInfo, ScheduleEntryView, SeededBugView,
+    TimelineView, View,
 };
 
 use super::OpenRun;
+use crate::outage::LookAhead;
 
 /// Limits on the data sent to the page for a long run.
 const MAX_MARKS: usize = 400;
@@ -26,8 +29,8 @@ impl OpenRun {
             _ => self.pace_here(),
         };
         self.pace = Some(pace);
+        let mut frame = self.frame();
         let engine = self.timeline.engine();
-        let mut frame = engine.frame();
         for (name, violation) in &self.branch().liveness_violations {
             // The property may have recovered after the end of the script.
             let is_still_violated =
@@ -50,6 +53,27 @@ impl OpenRun {
             is_seeking_condition: self.search.is_some(),
             undo: self.undo.last().map(|undo| undo.label.clone()),
         }
+    }
+
+    /// The current frame, with only those outages and blocked waits that do not end by themselves.
+    pub(super) fn frame(&mut self) -> Frame {
+        let version = (self.revision, self.timeline.executed_entries());
+        if self.look_ahead.0 != version {
+            self.look_ahead = (version, LookAhead::default());
+        }
+        let mut frame = self.timeline.engine().frame();
+        self.look_ahead.1.confirm(self.timeline.engine(), &mut frame);
+        frame
+    }
+
+    /// Returns `None` on a branch that runs another script than the scenario.
+    fn lesson(&self) -> Option<Lesson> {
+        let (lesson, schedule) = self.lesson.as_ref()?;
+        let (branch, original) = (self.branch(), &self.branches[0]);
+        let is_no_caption = |entry: &&ScheduleEntry| !matches!(entry.command, Command::Say(_));
+        let is_unchanged = branch.settings == original.settings
+            && branch.schedule.iter().filter(is_no_caption).eq(schedule.iter().filter(is_no_caption));
+        branch.title.contains(&original.title).then(|| Lesson { is_unchanged, ..lesson.clone() })
     }
 
     fn run_info(&self) -> RunInfo {
@@ -94,6 +118,7 @@ impl OpenRun {
             sample_input: system.sample_input().to_owned(),
             milestones: system.milestone_names().into_iter().map(|name| (name.to_owned(), name.into())).collect(),
             selection: self.script.selection.clone(),
+            lesson: self.lesson(),
         }
     }
 

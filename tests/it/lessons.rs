@@ -1,0 +1,110 @@
+//! Every scenario has a place in the menu, starts at its subject, and has a conclusion.
+
+use catalogue::{FEATURED, SYSTEMS};
+use engine::system;
+use lab::session::Session;
+use sim::Time;
+use worker_api::frame::Position;
+use worker_api::{NEW_CLUSTER, PaceSegment, Reply, Request, RunSource, ScenarioGroup, View};
+
+const MAX_WAIT_MS: u64 = 5_000;
+
+fn view_of(reply: Reply) -> View {
+    let Reply::View(view) = reply else { panic!("{reply:?}") };
+    *view
+}
+
+fn open(session: &mut Session, system: &str, name: &str) -> View {
+    let source = RunSource::Scenario { system: system.to_owned(), name: name.to_owned() };
+    view_of(session.handle(Request::Open { source }))
+}
+
+/// The screen time between two simulated times at automatic speed.
+fn screen_ms(segments: &[PaceSegment], from: Time, to: Time) -> u64 {
+    let starts = [Time::ZERO].into_iter().chain(segments.iter().map(|segment| segment.until));
+    let parts = starts.zip(segments).map(|(start, segment)| {
+        let overlap = segment.until.min(to).0.saturating_sub(start.max(from).0);
+        u64::from(segment.screen_ms) * overlap / segment.until.since(start).0.max(1)
+    });
+    parts.sum()
+}
+
+#[test]
+fn every_scenario_has_a_group_and_a_conclusion() {
+    let mut failures = Vec::new();
+    for system in SYSTEMS {
+        let (name, scenarios) = (system.name(), system.scenarios());
+        let is_start = |text: &str| system::group(text) == Some(ScenarioGroup::Start);
+        if scenarios[0].0 != "opening" || !is_start(scenarios[0].1) {
+            failures.push(format!("{name}: the first scenario must be `opening`, in the group `start`"));
+        }
+        if scenarios.iter().filter(|(_, text)| is_start(text)).count() > 3 {
+            failures.push(format!("{name}: more than three scenarios are in the group `start`"));
+        }
+        for (scenario, text) in scenarios {
+            if system::group(text).is_none() || system::conclusion(text).is_empty() || *scenario == NEW_CLUSTER {
+                failures.push(format!("{name}/{scenario}: needs `# Group:`, `# Conclusion:` and an unreserved name"));
+            }
+        }
+    }
+    for (name, scenario) in FEATURED {
+        if let Err(error) = catalogue::find(name).and_then(|system| system::scenario(system, scenario)) {
+            failures.push(format!("featured: {error}"));
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+/// The first relevant event is the first command from the start position on. If the start-up is the subject, it is the
+/// first burst of activity.
+#[test]
+fn the_first_relevant_event_comes_within_five_seconds() {
+    let mut failures = Vec::new();
+    for system in SYSTEMS {
+        let mut session = Session::new(SYSTEMS);
+        for (name, text) in system.scenarios() {
+            let view = open(&mut session, system.name(), name);
+            let (start, segments) = (view.run.lesson.expect("a scenario has a lesson").start, &view.timeline.pacing);
+            let field = system::start_field(text);
+            let starts = [Time::ZERO].into_iter().chain(segments.iter().map(|segment| segment.until));
+            let first_burst = starts.zip(segments).find(|(_, segment)| !segment.is_idle && segment.until > start.time);
+            let first_command = view.schedule.iter().find(|entry| entry.at >= start).map(|entry| entry.at.time);
+            let starts_at_a_time = field.is_some_and(|field| field == "boot" || sim::Span::parse(field).is_some());
+            let event = match first_command {
+                Some(time) if !starts_at_a_time => Some(time),
+                _ => first_burst.map(|(time, _)| time),
+            };
+            let names_no_command = field.is_some_and(|words| {
+                !starts_at_a_time && !view.schedule.iter().any(|entry| entry.line.starts_with(words))
+            });
+            let wait = event.map(|time| screen_ms(segments, start.time, time));
+            if names_no_command || wait.is_none_or(|wait| wait > MAX_WAIT_MS) {
+                failures.push(format!("{}/{name}: start {field:?}, first event after {wait:?} ms", system.name()));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn a_scenario_starts_after_its_election_and_its_conclusion_lapses_with_an_edit() {
+    let mut session = Session::new(SYSTEMS);
+    let lesson = open(&mut session, "zookeeper", "opening").run.lesson.expect("a scenario has a lesson");
+    assert!(lesson.is_unchanged && lesson.next.is_some() && lesson.start < lesson.end);
+    let at_start = view_of(session.handle(Request::Seek { to: lesson.start }));
+    assert!(at_start.frame.stats.leader.is_some());
+    let edited = view_of(session.handle(Request::Execute { at: at_start.frame.at, line: "crash n1".to_owned() }));
+    assert_eq!(edited.run.lesson.map(|lesson| lesson.is_unchanged), Some(false));
+    let source = RunSource::Script { text: "system zookeeper\nrun 1s\n".to_owned() };
+    assert_eq!(view_of(session.handle(Request::Open { source })).run.lesson, None);
+}
+
+#[test]
+fn a_new_cluster_of_every_system_is_empty_and_ready() {
+    for system in SYSTEMS {
+        let view = open(&mut Session::new(SYSTEMS), system.name(), NEW_CLUSTER);
+        assert!(view.schedule.is_empty() && view.run.lesson.is_none(), "{}", system.name());
+        assert!(view.frame.at > Position::default(), "{}", system.name());
+        assert_eq!(view.frame.stats.unavailable, None, "{}", system.name());
+    }
+}
