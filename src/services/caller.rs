@@ -226,6 +226,15 @@ impl Caller {
         self.balancer.set_endpoints(&self.endpoints);
     }
 
+    pub fn balancer(&self) -> &Balancer {
+        &self.balancer
+    }
+
+    /// The address and the key of the latest attempt, while any attempt is in flight.
+    pub fn latest_attempt(&self) -> Option<(Address, u16)> {
+        self.attempts.back().map(|attempt| (attempt.address, attempt.key))
+    }
+
     /// The progress of an instance's slow start in thousandths, or `None` once it has ended.
     pub fn slow_start_progress(&self, target: &Target, now: Time) -> Option<u64> {
         let elapsed = now.since(target.discovered_at?).0 * 1_000;

@@ -4,6 +4,7 @@ use describe::{CallStream, Fill, Load, LogProgress, MessageView, NodeAction, Nod
 use sim::{NodeId, Time, World};
 use text::{Text, text};
 
+pub use super::board::board;
 use super::caller::{Caller, MAX_INDIVIDUAL_RATE};
 use super::histogram::{Histogram as Counted, Outcomes};
 use super::instance::{Instance, Phase};
@@ -98,7 +99,8 @@ fn caller_view<P: ServiceSystem>(world: &World<P>, caller: &Caller, now: Time) -
     let known: Vec<Text> = caller.listed.iter().take(8).map(Text::data).collect();
     rows.push(Row::new("known instances", if known.is_empty() { text!("none") } else { Text::list(known) }));
     let detail = text!("{rate} req/s", rate = caller.rate);
-    NodeView { detail, rows, progress, call_streams: streams.collect(), ..role_view(Role::Caller) }
+    let listed_instances = caller.listed.iter().map(|address| config.node(address.instance)).collect();
+    NodeView { detail, rows, progress, listed_instances, call_streams: streams.collect(), ..role_view(Role::Caller) }
 }
 
 fn scaler_view(scaler: &Scaler) -> NodeView {
@@ -186,9 +188,9 @@ pub fn tables<P: ServiceSystem>(world: &World<P>) -> Vec<Table> {
         });
     }
     if !ghost.crashes.is_empty() {
-        let rows = ghost.crashes.iter().map(|death| {
-            let mut row = vec![Text::data(death.address), death.calls.into()];
-            row.extend(death.stage_durations(world.now()).iter().map(|span| format!("{} ms", span.0 / 1_000).into()));
+        let rows = ghost.crashes.iter().map(|crash| {
+            let mut row = vec![Text::data(crash.address), crash.calls.into()];
+            row.extend(crash.stage_durations(world.now()).iter().map(|span| format!("{} ms", span.0 / 1_000).into()));
             row
         });
         let columns = [

@@ -17,6 +17,7 @@
 
 pub mod address;
 pub mod balancer;
+mod board;
 pub mod caller;
 pub mod host;
 pub mod config;

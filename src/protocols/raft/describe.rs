@@ -1,10 +1,12 @@
 //! Views of the protocol for the page and the command line.
 
+mod board;
 pub mod nodes;
 pub mod cluster;
 pub mod messages;
 
 use checker_types::ModelKind;
+use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
     AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
@@ -14,6 +16,7 @@ use describe::{
 use sim::{NodeId, Settings, World};
 use text::{Text, text};
 
+pub use self::board::log_section;
 pub use self::cluster::quorum_leader;
 use super::input::{CLUSTER_COMMANDS, STORE_COMMANDS};
 use super::server::Node;
@@ -50,6 +53,10 @@ impl ClusterView for Raft {
 
 impl Panels for Raft {
     const NOTES_COVER_OPERATIONS: bool = false;
+
+    fn board(world: &World<Self>) -> Vec<Section> {
+        vec![log_section(world), board::state_section(world)]
+    }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         cluster::acked_writes(world)

@@ -1,8 +1,10 @@
 //! Views of the protocol for the page and the command line.
 
+mod board;
 pub mod nodes;
 pub mod messages;
 
+use describe::board::Section;
 use describe::{
     Availability, ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric,
     MetricSource, ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
@@ -40,6 +42,10 @@ impl ClusterView for Swim {
 }
 
 impl Panels for Swim {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        vec![board::member_section(world)]
+    }
+
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         nodes::tracks(world)
     }

@@ -3,11 +3,13 @@
 pub mod log;
 pub mod acked_writes;
 pub mod requirements;
+mod board;
 mod nodes;
 pub mod cluster;
 pub mod messages;
 
 use checker_types::ModelKind;
+use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
     AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
@@ -17,6 +19,7 @@ use describe::{
 use sim::{NodeId, Settings, World};
 use text::Text;
 
+pub use self::board::log_section;
 use super::machine::Machine;
 use super::properties::{established_leader, server, servers};
 use super::server::{Node, Server};
@@ -54,6 +57,10 @@ impl ClusterView for Zab {
 
 impl Panels for Zab {
     const NOTES_COVER_OPERATIONS: bool = false;
+
+    fn board(world: &World<Self>) -> Vec<Section> {
+        vec![log_section(world, |id| server(world, id)), board::state_section(world)]
+    }
 
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         acked_writes::acked_writes(world, &world.ghost().acknowledged)

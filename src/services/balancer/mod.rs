@@ -73,6 +73,11 @@ impl Balancer {
         }
     }
 
+    /// The sorted positions on the hash ring, each with the index of its endpoint. Empty for other policies.
+    pub fn ring_points(&self) -> &[(u64, u32)] {
+        &self.ring.points
+    }
+
     /// Picks one of the `eligible` indexes for a request. `sample` returns a uniform random number below its argument.
     pub fn choose(
         &mut self,

@@ -11,7 +11,7 @@ const VIRTUAL_NODES: u64 = 64;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ring {
     /// Positions on the ring, each with the index of its endpoint.
-    points: Vec<(u64, u32)>,
+    pub points: Vec<(u64, u32)>,
 }
 
 impl Ring {

@@ -94,7 +94,7 @@ pub fn server_view<P: RaftSystem>(world: &World<P>, server: &Server<P::Machine>)
 }
 
 /// The log, with markers for the commit index and the last durable entry.
-fn log_with_pointers<M: Machine>(server: &Server<M>) -> LogView {
+pub(super) fn log_with_pointers<M: Machine>(server: &Server<M>) -> LogView {
     let mut log_view = cells(&server.log, |index| {
         if index <= server.applied {
             CellState::Applied
@@ -114,7 +114,7 @@ fn log_with_pointers<M: Machine>(server: &Server<M>) -> LogView {
     log_view
 }
 
-fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> LogView {
+pub(super) fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry<M>)| LogCell {
         label: index.to_string(),
         title: entry.request.as_ref().map_or_else(|| text!("no-op entry"), |request| Text::verbatim(request.label())),
@@ -133,6 +133,7 @@ fn rows<P: RaftSystem>(world: &World<P>, server: &Server<P::Machine>) -> Vec<Row
         Row::new("voted for", server.vote.map_or_else(|| text!("none"), |id| name(id).into())),
         Row::new("last log index", server.log.last().index),
         Row::new("commit index", server.committed),
+        Row::new("applied index", server.applied),
         Row::new("disk", text!("synced up to index {index}", index = server.disk.durable_index)),
         Row::new("voters", names(&server.members.voters)),
     ];

@@ -1,5 +1,6 @@
 //! The view of an agent and of its member list.
 
+use describe::board;
 use describe::{
     CallStream, Certainty, LogProgress, MemberStatus, MembershipMatrix, NodeView, RoleStyle, Row, TrackKind,
     TrackValue, gauges,
@@ -7,14 +8,16 @@ use describe::{
 use sim::{NodeId, Protocol, Span, Time, World};
 use text::{Text, text};
 
+use super::board::Opinions;
 use crate::agent::{Agent, Lifecycle};
 use crate::peer::{Health, Peer, Status};
 use crate::properties::running_members;
 use crate::{Swim, Timer};
 
 pub fn node_view(world: &World<Swim>, id: NodeId) -> NodeView {
+    let status = Some(Opinions::about(world, id).summary().0).filter(|status| *status != board::Status::Ok);
     let Some(agent) = world.node(id) else {
-        return NodeView { label: text!("member"), role: "agent".to_owned(), ..NodeView::default() };
+        return NodeView { label: text!("member"), role: "agent".to_owned(), status, ..NodeView::default() };
     };
     let (label, role_style) = match agent.lifecycle {
         Lifecycle::Joining => ("joining", RoleStyle::Looking),
@@ -34,6 +37,7 @@ pub fn node_view(world: &World<Swim>, id: NodeId) -> NodeView {
             Timer::ProbeDeadline => Some("probe deadline"),
             _ => None,
         }),
+        status,
         progress: progress(agent),
         rows: rows(world, agent),
         call_streams: suspicion_streams(agent, running_members(world)),
@@ -163,13 +167,13 @@ pub fn tracks(world: &World<Swim>) -> Vec<TrackValue> {
                 _ => {}
             }
         }
-        let (label, certainty) = match (suspected, dead) {
+        let (label, certainty, status) = match (suspected, dead) {
             (0, 0) => return None,
-            (_, dead) if 2 * dead > all => ("dead", Certainty::Settled),
-            _ => ("suspected", Certainty::Uncertain),
+            (_, dead) if 2 * dead > all => ("dead", Certainty::Settled, board::Status::Critical),
+            _ => ("suspected", Certainty::Uncertain, board::Status::Warning),
         };
         let (subject, label) = (world.roster().name(id).to_owned(), Text::from(label));
-        Some(TrackValue { subject, track: Text::default(), label, certainty, kind: TrackKind::Authoritative })
+        Some(TrackValue { subject, track: Text::default(), label, certainty, kind: TrackKind::Health(status) })
     };
     world.roster().ids().filter_map(member_value).collect()
 }
