@@ -19,6 +19,7 @@
 mod animation;
 mod app;
 mod axis;
+mod board;
 mod browser;
 mod app_services;
 mod driver;

@@ -14,13 +14,12 @@ use self::effects::{
     use_timeline_sync,
 };
 use self::input::use_intents;
+use crate::board::Board;
 use crate::browser::{fragment, history, storage, theme};
 use crate::driver::Driver;
 use crate::driver_sync::use_driver_sync;
 use crate::hooks::{use_focus_restore, use_media_query};
-use crate::panels::{
-    LiveRegion, Overlay, SidePanel, TimeControls, Tooltip, dock, drawer, scenario_description, toast, top_bar,
-};
+use crate::panels::{LiveRegion, Overlay, SidePanel, TimeControls, Tooltip, dock, drawer, toast, top_bar};
 use crate::presentation::Presentation;
 use crate::projector::{projector_panels, without_future};
 use crate::recording::use_recording;
@@ -75,15 +74,18 @@ pub fn App(props: &AppProps) -> Html {
         <div {class}>
             { top_bar(strings, view.as_ref(), state.tool, is_narrow, &on_intent) }
             <Stage driver={driver.clone()} view={view.clone()} label_version={driver.label_version()} selection={state.selection} is_playing={state.is_playing}
-                speed={state.speed} {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view).then(|| props.first_picture.clone())} tool={state.tool}
+                speed={state.speed} {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view && fragment::current().is_none()).then(|| props.first_picture.clone())} tool={state.tool}
                 arrangement={state.arrangement.clone()} hint={state.hint().filter(|_| !is_projected)} has_previous_run={state.has_previous_run} projected={is_projected} on_intent={on_intent.clone()} />
             if let (true, Some(view)) = (is_projected, &view) {
                 { projector_panels(&driver, &state, view, &on_intent) }
             } else {
+                if let Some(view) = view.as_ref().filter(|_| !shows_recording) {
+                    <Board {strings} view={view.clone()} selection={state.selection} on_intent={on_intent.clone()} />
+                }
                 if let Some(drawer_view) = state.drawer {
                     { drawer(&driver, &state, view.as_ref(), drawer_view, &on_intent) }
                 }
-                <SidePanel {strings} view={view.clone()} selection={state.selection} operation_trace={driver.operation_trace()} why={state.why.clone()} what_ifs={state.what_ifs.clone()} is_playing={state.is_playing} hint={state.hint()} intro={scenario_description(state.catalog.as_ref(), view.as_ref())} {is_narrow} on_intent={on_intent.clone()} />
+                <SidePanel {strings} view={view.clone()} selection={state.selection} operation_trace={driver.operation_trace()} why={state.why.clone()} what_ifs={state.what_ifs.clone()} is_playing={state.is_playing} hint={state.hint()} {is_narrow} on_intent={on_intent.clone()} />
                 { dock(&driver, &state, is_narrow, &on_intent) }
             }
             <Overlay {strings} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()} view={view.clone()}

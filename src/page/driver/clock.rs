@@ -179,7 +179,7 @@ impl Driver {
     }
 
     /// Pauses or seeks if playback has reached the end of the requested burst, the stop position or the loop's end.
-    pub(super) fn on_advanced(&self, view: &View) {
+    pub(super) fn on_advanced(&self, view: &View, before: Option<&View>) {
         let (in_burst, now) = (view.pace.is_burst, view.frame.at.time);
         if let Some(playback) = self.clock.burst_playback.get() {
             match playback.phase {
@@ -211,13 +211,18 @@ impl Driver {
                 BurstPhase::Waiting { .. } | BurstPhase::Playing => {}
             }
         }
-        if let Some(to) = self.clock.stop_at.get().filter(|to| now >= to.time) {
+        if let Some(to) = before.and_then(|before| self.next_stop(before)).filter(|to| now >= to.time) {
             self.set_playing(false);
             self.seek(to);
         }
         if let Some(from) = self.clock.loop_range.get().and_then(|range| range.restart_time(view.frame.at.time)) {
             self.seek(Position::at(from));
         }
+    }
+
+    /// Returns the position at which playback from `view` pauses. A loop ignores the end of a lesson.
+    fn next_stop(&self, view: &View) -> Option<Position> {
+        self.clock.stop_at.get().or_else(|| self.lesson_end(view).filter(|_| self.clock.loop_range.get().is_none()))
     }
 
     /// Returns the target of a [`Self::play_to`] that is in progress.
@@ -259,6 +264,10 @@ impl Driver {
         self.clock.external_pace.set(Some(pace));
     }
 
+    pub(super) fn has_external_clock(&self) -> bool {
+        self.clock.external_pace.get().is_some()
+    }
+
     /// Whether a run is open and no request is outstanding.
     pub fn is_idle(&self) -> bool {
         !self.connection.is_opening.get() && self.connection.worker.borrow().as_ref().is_some_and(WorkerClient::is_idle)
@@ -284,7 +293,7 @@ impl Driver {
             accumulator.target_time(shown, speed, &self.pace(&view))
         };
         drop(accumulator);
-        let stop_at = self.clock.stop_at.get().map_or(Time::MAX, |stop_at| stop_at.time);
+        let stop_at = self.next_stop(&view).map_or(Time::MAX, |stop_at| stop_at.time);
         if let Some(to) = due.map(|to| to.min(stop_at)) {
             self.send(Request::Advance { to });
         }

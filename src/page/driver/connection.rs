@@ -49,6 +49,7 @@ impl Driver {
 
     /// Opens a run, first starting a worker for its system if necessary.
     pub fn open(&self, source: RunSource) {
+        self.cancel_lesson_request();
         let system = match site::system_for(&source) {
             Ok(Some(system)) => system,
             // Any worker can reject a script that names no system, and report where the name is missing.

@@ -6,6 +6,7 @@
 //!
 //! - `connection` and `replies`: the worker and its replies
 //! - `clock` and `playback`: when and how fast time advances
+//! - `lesson`: where a scenario starts and pauses
 //! - `renderer` and `instruments`: the canvas and the per-frame DOM updates
 //! - `queries`: data that is fetched only while a view needs it
 //! - `navigation`: the browser's history
@@ -14,6 +15,7 @@
 mod screenshots;
 pub mod clock;
 mod connection;
+mod lesson;
 mod navigation;
 pub mod instruments;
 mod renderer;
@@ -27,11 +29,12 @@ use std::rc::{Rc, Weak};
 use gloo::timers::callback::Timeout;
 use worker_api::frame::Position;
 use worker_api::history::HistoryView;
-use worker_api::why::WhatIf;
+use worker_api::outage::WhatIf;
 use worker_api::{Diagnostic, Request, SeedOutcomes, View};
 
 use self::clock::PlaybackClock;
 use self::connection::WorkerConnection;
+use self::lesson::LessonPlayback;
 use self::navigation::Navigation;
 use self::queries::Queries;
 use self::renderer::Renderer;
@@ -112,6 +115,7 @@ pub struct Driver {
     screenshots: ScreenshotQueue,
     current_view: RefCell<Option<Rc<View>>>,
     clock: PlaybackClock,
+    lesson: LessonPlayback,
     pub renderer: Renderer,
     queries: Queries,
     publisher: Publisher,
@@ -141,6 +145,7 @@ impl Driver {
             screenshots: ScreenshotQueue::default(),
             current_view: RefCell::default(),
             clock: PlaybackClock::default(),
+            lesson: LessonPlayback::default(),
             renderer: Renderer::new(options),
             queries: Queries::default(),
             publisher: Publisher {
@@ -184,6 +189,12 @@ impl Driver {
         self.sync_pixel_ratio();
         self.advance_clock(elapsed_ms);
         self.poll_history();
+        if self.is_seeking_lesson_start() {
+            return;
+        }
+        if self.is_idle() {
+            self.fetch_what_ifs();
+        }
         if self.renderer.is_dirty.replace(false) {
             self.redraw(elapsed_ms);
         }

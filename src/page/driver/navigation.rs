@@ -108,6 +108,7 @@ impl Driver {
         match fragment::parse_scenario(&fragment) {
             Some((system, name)) => {
                 self.open(RunSource::Scenario { system, name });
+                self.play_as_lesson();
                 self.set_playing(true);
             }
             // A recorded history is shown on top of a run, so one must be open.

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use describe::OperationId;
 use worker_api::Request;
 use worker_api::frame::Position;
-use worker_api::why::Outage;
+use worker_api::outage::Outage;
 
 use super::{Driver, DriverEvent};
 use crate::animation::performance_now;
@@ -32,6 +32,8 @@ pub struct Queries {
     pub history_poller: RefCell<HistoryPoller>,
     /// The timeline revision and outage for which what-ifs were last requested.
     last_outage: RefCell<Option<(u32, Outage)>>,
+    /// The position for which they were last requested.
+    last_what_if_position: Cell<Position>,
 }
 
 impl Driver {
@@ -139,17 +141,21 @@ impl Driver {
         self.send(Request::Trace { after });
     }
 
-    /// Requests the predicted effect of healing each fault, once per outage.
+    /// Requests the predicted effect of healing each fault: once per outage, and again wherever playback is paused, since
+    /// the predicted durations hold only for one position.
     pub(super) fn fetch_what_ifs(&self) {
         let Some(view) = self.view() else { return };
         let outage = view.frame.outages.first().map(|outage| (view.timeline.revision, outage.clone()));
-        if *self.queries.last_outage.borrow() == outage {
-            return;
-        }
         let has_outage = outage.is_some();
-        *self.queries.last_outage.borrow_mut() = outage;
-        self.emit(DriverEvent::WhatIfs(Vec::new()));
-        if has_outage {
+        let is_new = *self.queries.last_outage.borrow() != outage;
+        if is_new {
+            *self.queries.last_outage.borrow_mut() = outage;
+            self.emit(DriverEvent::WhatIfs(Vec::new()));
+        }
+        // The side-by-side page advances its runs without playing them.
+        let is_paused = !self.is_playing() && !self.has_external_clock();
+        if has_outage && (is_new || is_paused && self.queries.last_what_if_position.get() != view.frame.at) {
+            self.queries.last_what_if_position.set(view.frame.at);
             self.send(Request::WhatIfs);
         }
     }

@@ -74,6 +74,7 @@ impl Driver {
             | Reply::RunComparison { .. }
             | Reply::File { .. } => {}
             Reply::Error(error) => {
+                self.update_lesson(request, None);
                 match request {
                     Request::Open { .. } => self.finish_navigation(None),
                     Request::Advance { .. } => self.set_playing(false),
@@ -88,7 +89,8 @@ impl Driver {
         }
     }
 
-    fn show_view(&self, request: &Request, view: View) {
+    fn show_view(&self, request: &Request, mut view: View) {
+        reveal_used_resources(&mut view);
         let view = Rc::new(view);
         let before = self.current_view.replace(Some(view.clone()));
         let is_opened = matches!(request, Request::Open { .. });
@@ -103,6 +105,7 @@ impl Driver {
                 self.queries.pending_event.set(None);
             }
         }
+        self.update_lesson(request, Some(&view));
         self.update_trace_limit();
         self.renderer.is_dirty.set(true);
         self.publisher.is_stale.set(true);
@@ -110,7 +113,10 @@ impl Driver {
             self.send(request.clone());
         }
         self.fetch_trace();
-        self.fetch_what_ifs();
+        // While paused, this waits for an idle worker, so that dragging the playhead stays responsive.
+        if self.is_playing() || self.has_external_clock() {
+            self.fetch_what_ifs();
+        }
         let is_undoable = match request {
             Request::Open { source } => matches!(source, RunSource::Counterexample { .. }),
             request => matches!(request, Request::Execute { .. } | Request::Edit { .. } | Request::Configure { .. }),
@@ -124,7 +130,7 @@ impl Driver {
         }
         let is_advance = matches!(request, Request::Advance { .. });
         if is_advance {
-            self.on_advanced(&view);
+            self.on_advanced(&view, before.as_deref());
         }
         if !is_advance {
             let changes_script = !matches!(
@@ -142,13 +148,22 @@ impl Driver {
             if matches!(request, Request::Seek { .. }) && self.is_capturing() {
                 return self.take_screenshot();
             }
-            self.publish(notice);
+            if !self.is_seeking_lesson_start() || notice.is_some() {
+                self.publish(notice);
+            }
             if is_opened {
                 self.finish_navigation(before.as_deref());
             }
         } else if notice.is_some() {
             self.publish(notice);
         }
+    }
+}
+
+/// Shows a resource from the start if the run is known to write to it later, so that the layout does not change midway.
+fn reveal_used_resources(view: &mut View) {
+    for node in view.frame.nodes.iter_mut().filter(|node| node.view.is_idle) {
+        node.view.is_idle = view.timeline.arrivals.iter().all(|arrival| arrival.node != node.id);
     }
 }
 

@@ -7,6 +7,7 @@ use super::canvas::{self, Canvas};
 use super::font::Font;
 use super::palette::Palette;
 use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::stage::placement::polyline::Polyline;
 
 pub struct Brush<'a> {
     pub canvas: &'a Canvas,
@@ -85,6 +86,11 @@ impl<'a> Brush<'a> {
         self.canvas.begin_path();
         self.canvas.move_to(segment.a.x, segment.a.y);
         self.canvas.line_to(segment.b.x, segment.b.y);
+        self.stroke(colour, width);
+    }
+
+    pub fn polyline(&self, line: &Polyline, colour: &str, width: f64) {
+        self.path(line.points(), false);
         self.stroke(colour, width);
     }
 

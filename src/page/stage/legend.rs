@@ -131,7 +131,8 @@ fn lines_by_priority(frame: &Frame) -> Vec<LegendLine> {
 }
 
 fn is_on_stage(frame: &Frame, line: LegendLine) -> bool {
-    let views = || frame.nodes.iter().filter(|node| node.health == Health::Up).map(|node| &node.view);
+    let views =
+        || frame.nodes.iter().filter(|node| node.health == Health::Up && !node.view.is_idle).map(|node| &node.view);
     let streams = || views().flat_map(|view| &view.call_streams);
     let has_role = |role: RoleStyle| views().any(|view| view.role_style == role);
     match line {

@@ -44,12 +44,12 @@ use self::input::{InputProps, use_pointer_input};
 use self::legend::Legend;
 use self::placement::arrangement::Arrangement;
 use self::placement::hit_test::Hit;
-use self::placement::layout::{Layout, Screen, magnification};
+use self::placement::layout::{Layout, Roster, Screen, magnification};
 use crate::driver::Driver;
 use crate::driver::playback::PlaybackSpeed;
 use crate::hooks::{use_media_query, use_size};
 use crate::intent::Intent;
-use crate::state::selection::Selection;
+pub use crate::state::selection::Selection;
 use crate::state::shared_view::SharedView;
 use crate::state::tour::Hint;
 use crate::strings::Strings;
@@ -113,6 +113,8 @@ pub fn Stage(props: &StageProps) -> Html {
     let canvas_ref = use_canvas(driver, size, screen, &glossary, *hover);
     let zoom = magnification(screen, size.0);
     let layout = view.as_ref().map(|view| layout_of(&view.frame, size, screen, arrangement)).unwrap_or_default();
+    // Keep an equal layout from an earlier render, since it has cached routes.
+    let layout = (*use_memo(layout, Layout::clone)).clone();
     // Memoized: with fifty nodes this dominates the render time, and messages do not affect it.
     let handles = {
         let links = view.iter().flat_map(|view| &view.frame.links).map(|link| (link.a, link.b)).collect::<Vec<_>>();
@@ -234,6 +236,5 @@ fn term_tooltips(driver: &Driver, glossary: &Glossary) -> Vec<Html> {
 
 fn layout_of(frame: &Frame, (width, height): (f64, f64), screen: Screen, arrangement: &Arrangement) -> Layout {
     let zoom = magnification(screen, width);
-    let kinds: Vec<_> = frame.nodes.iter().map(|node| node.kind).collect();
-    Layout::with_members(screen, &kinds, frame.membership.members, width / zoom, height / zoom).arranged(arrangement)
+    Layout::for_roster(screen, &Roster::of(frame), width / zoom, height / zoom).arranged(arrangement)
 }

@@ -16,7 +16,7 @@ use crate::stage::draw::label::{
     Label, LabelLine, LabelOptions, build_label, draw_label, label_lines, underline_terms,
 };
 use crate::stage::draw::large_cluster::{MAX_MESSAGE_GLYPHS, draw_dot, draw_merged, merge_by_link};
-use crate::stage::draw::link::{LinkStyle, draw_link};
+use crate::stage::draw::link::{LinkStyle, draw_broker_links, draw_impairments, draw_link};
 use crate::stage::draw::lock::{draw_lock_state, lock_state_areas};
 use crate::stage::draw::matrix::draw_matrix;
 use crate::stage::draw::message::{draw_direction_arrows, draw_in_flight, draw_names, draw_queue_counts};
@@ -35,7 +35,7 @@ use crate::stage::placement::arrangement::Arrangement;
 use crate::stage::placement::geometry::{Area, Point, Segment, point};
 use crate::stage::placement::hit_test::Hit;
 use crate::stage::placement::labels::{LabelRequest, Obstacles};
-use crate::stage::placement::layout::{Layout, NodePlacement, Screen, magnification};
+use crate::stage::placement::layout::{Layout, NodePlacement, Roster, Screen, magnification};
 use crate::stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TYPICAL_ROWS};
 use crate::stage::placement::pattern::LayoutPattern;
 use crate::state::selection::Selection;
@@ -92,10 +92,8 @@ pub struct Painter {
     context: Canvas,
     palette: Palette,
     layout: Layout,
-    /// The node kinds that `layout` was computed for.
-    kinds: Vec<NodeKind>,
-    /// The size of the membership matrix that `layout` was computed for.
-    members: u16,
+    /// The nodes that `layout` was computed for.
+    roster: Roster,
     arrangement: Arrangement,
     screen: Screen,
     /// The canvas size in CSS pixels.
@@ -123,8 +121,7 @@ impl Painter {
             context,
             palette,
             layout: Layout::default(),
-            kinds: Vec::new(),
-            members: 0,
+            roster: Roster::default(),
             arrangement: Arrangement::default(),
             screen: Screen::default(),
             size: (0.0, 0.0),
@@ -184,8 +181,7 @@ impl Painter {
 
     fn lay_out(&mut self) {
         let (width, height) = (self.size.0 / self.magnification(), self.size.1 / self.magnification());
-        self.layout =
-            Layout::with_members(self.screen, &self.kinds, self.members, width, height).arranged(&self.arrangement);
+        self.layout = Layout::for_roster(self.screen, &self.roster, width, height).arranged(&self.arrangement);
     }
 
     pub fn reload_theme(&mut self) {
@@ -196,17 +192,12 @@ impl Painter {
 
     /// Paints a frame. Returns true if a transition is in progress and needs another repaint.
     pub fn paint(&mut self, frame: &Frame, options: &RenderOptions, elapsed_ms: f64) -> bool {
-        let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
-        let members = frame.membership.members;
-        if kinds != self.kinds
-            || members != self.members
-            || options.arrangement != self.arrangement
-            || options.screen != self.screen
-        {
-            if kinds != self.kinds {
+        let roster = Roster::of(frame);
+        if roster != self.roster || options.arrangement != self.arrangement || options.screen != self.screen {
+            if roster != self.roster {
                 self.transitions.reset();
             }
-            (self.kinds, self.members) = (kinds, members);
+            self.roster = roster;
             self.arrangement = options.arrangement.clone();
             self.screen = options.screen;
             self.lay_out();
@@ -235,12 +226,13 @@ impl Painter {
         let mut markers = layers.draw_vote_arrows(&mut transitions);
         markers.extend(layers.draw_peer_statuses());
         let (label_boxes, lines) = layers.draw_labels(&mut transitions, &markers);
-        let avoid = if transitions.sides.is_empty() { Vec::new() } else { layers.side_label_obstacles(&label_boxes) };
+        let mut avoid =
+            if transitions.sides.is_empty() { Vec::new() } else { layers.side_label_obstacles(&label_boxes) };
         for (side, clients) in layers.sides_with_clients(&transitions.sides) {
             let tag = partition::client_tag(frame, side, options.strings);
             brush.with_alpha(transitions.partition_progress, || {
                 let clients = (&clients[..], tag.as_deref());
-                partition::draw_side_label(&brush, &layout, (side, options.strings), clients, &avoid)
+                partition::draw_side_label(&brush, &layout, (side, options.strings), clients, &mut avoid)
             });
         }
         layers.draw_messages();
@@ -268,12 +260,8 @@ impl Layers<'_> {
     fn sides_with_clients<'a>(&'a self, sides: &'a [NodeGroup]) -> Vec<(&'a NodeGroup, Vec<&'a NodePlacement>)> {
         let mut with_clients: Vec<(&NodeGroup, Vec<&NodePlacement>)> =
             sides.iter().map(|side| (side, Vec::new())).collect();
-        for (node, placement) in self
-            .frame
-            .nodes
-            .iter()
-            .zip(&self.layout.placements)
-            .filter(|(_, placement)| placement.kind == NodeKind::Client)
+        for (node, placement) in
+            self.layout.nodes(self.frame).filter(|(_, placement)| placement.kind == NodeKind::Client)
         {
             let own = partition::side_of(sides, &self.frame.links, node.id);
             for (_, clients) in
@@ -307,6 +295,8 @@ impl Layers<'_> {
         let highlights = transitions.highlights(hovered.into_iter().chain(selected));
         let (many, is_large) = (layout.has_many_servers(), layout.is_large_cluster());
         let mut highlighted: Vec<(&LinkFrame, f64, bool)> = Vec::new();
+        let is_down = |id: NodeId| frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.health.is_down());
+        draw_broker_links(brush, layout, &frame.links);
         for link in &frame.links {
             let pair = (link.a, link.b);
             let cut = link.a_to_b.is_cut || link.b_to_a.is_cut;
@@ -317,7 +307,12 @@ impl Layers<'_> {
             if is_large && !cut {
                 continue;
             }
-            let plain = LinkStyle { is_highlighted: false, is_busy, is_followed: followed == Some(pair) };
+            let plain = LinkStyle {
+                is_highlighted: false,
+                is_busy,
+                is_followed: followed == Some(pair),
+                is_endpoint_down: is_down(link.a) || is_down(link.b),
+            };
             if many && !cut && !is_busy {
                 brush.with_alpha(0.45, || draw_link(brush, layout, link, &plain));
             } else {
@@ -325,9 +320,12 @@ impl Layers<'_> {
             }
         }
         for (link, strength, is_busy) in highlighted {
-            brush.with_alpha(strength, || {
-                draw_link(brush, layout, link, &LinkStyle { is_highlighted: true, is_busy, is_followed: false })
-            });
+            let is_endpoint_down = is_down(link.a) || is_down(link.b);
+            let style = LinkStyle { is_highlighted: true, is_busy, is_followed: false, is_endpoint_down };
+            brush.with_alpha(strength, || draw_link(brush, layout, link, &style));
+        }
+        if !is_large {
+            draw_impairments(brush, layout, &frame.links);
         }
     }
 
@@ -337,7 +335,7 @@ impl Layers<'_> {
         let violations = frame.properties.iter().filter_map(|property| property.violation.as_ref());
         let in_violation: Vec<NodeId> = violations.flat_map(|violation| violation.nodes.iter().copied()).collect();
         let is_large = layout.is_large_cluster();
-        for (node, placement) in frame.nodes.iter().zip(&layout.placements) {
+        for (node, placement) in layout.nodes(frame) {
             let selected = options.selection.is_some_and(|selection| selection.has_node(node.id));
             let style = NodeStyle { selected, in_violation: in_violation.contains(&node.id) };
             let is_agent = node.kind == NodeKind::Client && node.id.0 < frame.membership.members;
@@ -361,7 +359,7 @@ impl Layers<'_> {
         }
     }
 
-    /// Draws a node's lock queues, log, resource writes and client lock state.
+    /// Draws a node's lock queues, resource writes and client lock state.
     fn draw_ownership(&self, placement: &NodePlacement, node: &NodeFrame) {
         let Layers { brush, layout, frame, options } = *self;
         draw_side_tables(brush, layout, placement, node, frame.at.time, options.strings);
@@ -425,11 +423,11 @@ impl Layers<'_> {
             |brevity| self.label_requests(&self.labels(brevity), partition_progress),
             self.obstacles(markers),
         );
-        for (index, label) in self.labels(transitions.brevity).iter().enumerate() {
+        for (index, (label, (id, _))) in self.labels(transitions.brevity).iter().zip(layout.placed()).enumerate() {
             let Some(label) = label else { continue };
             if let Some((area, align)) = transitions.labels(index, label.size) {
                 draw_label(brush, layout, label, area, align);
-                drawn.push((NodeId(index as u16), area));
+                drawn.push((id, area));
                 lines.extend(label_lines(brush, layout, label, area, align));
             }
         }
@@ -443,7 +441,7 @@ impl Layers<'_> {
     /// Builds each node's label at a given brevity.
     fn labels(&self, brevity: u8) -> Vec<Option<Label<'_>>> {
         let Layers { brush, layout, frame, options } = *self;
-        let labels = frame.nodes.iter().map(|node| {
+        let labels = layout.nodes(frame).map(|(node, _)| {
             let selected = options.selection.is_some_and(|selection| selection.has_node(node.id));
             let label_options = LabelOptions { selected, rate: options.rate, strings: options.strings, brevity };
             build_label(brush, layout, node, frame.at.time, &label_options)
@@ -455,16 +453,24 @@ impl Layers<'_> {
         let Layers { layout, frame, .. } = *self;
         let (near, far) = (16.0 * layout.scale().max(0.7), layout.partition_margin() + 10.0);
         let is_inside = |id: NodeId| frame.node_groups.iter().any(|side| side.members.contains(&id));
-        let request = |((label, placement), id): ((&Option<Label>, &NodePlacement), NodeId)| {
+        let request = |(label, (id, placement)): (&Option<Label>, (NodeId, &NodePlacement))| {
+            let label = label.as_ref()?;
             // A server's label goes outside its side's outline; a client's stays close to the client.
             let out = if placement.kind != NodeKind::Client && is_inside(id) { far } else { 0.0 };
+            let near = if placement.kind == NodeKind::Client { 9.0 } else { near };
             let clear = |half: f64| half + near + (out - half - near).max(0.0) * partition_progress;
             let clearance = point(clear(placement.half_size.x), clear(placement.half_size.y));
             // The width is rounded up, so that a label does not move when it grows slightly.
-            let size = label.as_ref().map(|label| point((label.size.x / 16.0).ceil() * 16.0, label.size.y));
-            size.map(|size| LabelRequest { at: placement.at, clearance, outward: placement.outward, size })
+            let size = point((label.size.x / 16.0).ceil() * 16.0, label.size.y);
+            Some(LabelRequest {
+                at: placement.at,
+                clearance,
+                outward: placement.outward,
+                size,
+                is_optional: label.is_optional,
+            })
         };
-        labels.iter().zip(&layout.placements).zip((0..).map(NodeId)).map(request).collect()
+        labels.iter().zip(layout.placed()).map(request).collect()
     }
 
     /// Returns everything that node labels must avoid.
@@ -472,7 +478,7 @@ impl Layers<'_> {
         let Layers { layout, frame, options, .. } = *self;
         let mut areas = Vec::new();
         let rim = 9.0 * layout.scale().max(0.7);
-        for (node, placement) in frame.nodes.iter().zip(&layout.placements) {
+        for (node, placement) in layout.nodes(frame) {
             areas.push(match placement.kind {
                 NodeKind::Client if frame.node_groups.len() > 1 && layout.pattern != LayoutPattern::Columns => {
                     layout.client_area(placement).union(&partition::tag_area(placement))
@@ -491,9 +497,9 @@ impl Layers<'_> {
             |id: NodeId| layout.placement(id).is_some_and(|placement| placement.kind == NodeKind::Instance);
         let drawn =
             frame.links.iter().filter(|link| is_drawn(frame, link) && !is_instance(link.a) && !is_instance(link.b));
-        let mut lines: Vec<Segment> = drawn.filter_map(|link| layout.lane(link.a, link.b)).collect();
+        let mut lines = layout.link_segments(drawn.map(|link| (link.a, link.b)));
         lines.extend(markers);
-        lines.extend(traffic::traffic_lines(layout, frame).into_iter().map(|traffic| traffic.line));
+        traffic::traffic_lines(layout, frame).iter().for_each(|traffic| lines.extend(traffic.line.segments()));
         for side in &frame.node_groups {
             lines.extend(partition::outline_segments(layout, side));
         }
@@ -572,7 +578,7 @@ impl Layers<'_> {
             frame.in_flight.iter().filter(|message| message.view.shape != Shape::Routine && !is_joined(message))
         {
             if let Some(path) = layout.lane(message.from, message.to) {
-                brush.line(path, &brush.palette.ink3, 1.2);
+                brush.polyline(&path, &brush.palette.ink3, 1.2);
             }
         }
         brush.solid();
@@ -581,7 +587,7 @@ impl Layers<'_> {
     /// Returns the areas that a side's label must avoid.
     fn side_label_obstacles(&self, label_boxes: &[(NodeId, Area)]) -> Vec<Area> {
         let nodes = self.layout.placements.iter().map(|placement| self.layout.padded_area(placement));
-        let pairs = self.frame.nodes.iter().zip(&self.layout.placements);
+        let pairs = self.layout.nodes(self.frame);
         let beside = pairs.flat_map(|(node, placement)| attachment_areas(self.layout, placement, node));
         nodes
             .chain(beside)

@@ -68,6 +68,7 @@ impl Transitions {
         let mut layout = target.clone();
         if let Some(mut nodes) = self.nodes.take().filter(|nodes| nodes.len() == target.placements.len()) {
             let mut there = true;
+            layout.routes = Default::default();
             for (at, placement) in nodes.iter_mut().zip(&mut layout.placements) {
                 *at = self.ease_point(*at, placement.at);
                 there &= *at == placement.at;
@@ -102,11 +103,9 @@ impl Transitions {
             let requests = if brevity == 0 { unabridged.clone() } else { requests(brevity) };
             self.brevity = brevity;
             self.label_targets = place_labels(&requests, &before, &obstacles);
-            if requests
-                .iter()
-                .zip(&self.label_targets)
-                .all(|(request, position)| request.is_none() || position.is_some())
-            {
+            if requests.iter().zip(&self.label_targets).all(|(request, position)| {
+                request.as_ref().is_none_or(|request| request.is_optional) || position.is_some()
+            }) {
                 break;
             }
         }

@@ -12,7 +12,7 @@ pub mod selection;
 use std::rc::Rc;
 
 use worker_api::history::HistoryView;
-use worker_api::why::WhatIf;
+use worker_api::outage::WhatIf;
 use worker_api::{BranchComparison, Diagnostic, ScenarioInfo, SeedOutcomes, SystemInfo};
 
 use crate::axis::TimeScale;

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use describe::Time;
 use worker_api::history::HistoryView;
-use worker_api::why::WhatIf;
+use worker_api::outage::WhatIf;
 use worker_api::{Diagnostic, SeedOutcomes, SystemInfo};
 use yew::Reducible;
 

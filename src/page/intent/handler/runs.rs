@@ -17,6 +17,7 @@ impl Handler<'_> {
         self.update(StateAction::SetPanel(None));
         self.update(StateAction::Select(None));
         self.driver.navigate_to(RunSource::Scenario { system, name });
+        self.driver.play_as_lesson();
         self.driver.set_playing(!self.is_stepping());
     }
 
@@ -51,7 +52,15 @@ impl Handler<'_> {
             Some(view) if !view.run.scenario.is_empty() => {
                 let source = RunSource::Scenario { system: view.run.system.clone(), name: view.run.scenario.clone() };
                 // Navigate if the run was edited, so that Back returns to the edits.
-                if view.undo.is_some() { driver.navigate_to(source) } else { driver.open(source) }
+                if view.undo.is_some() {
+                    driver.navigate_to(source)
+                } else {
+                    driver.open(source)
+                }
+                // A presentation has its own stops.
+                if self.state.presentation_step.is_none() {
+                    driver.play_as_lesson();
+                }
             }
             _ => driver.seek(Position::default()),
         }

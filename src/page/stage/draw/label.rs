@@ -40,6 +40,8 @@ pub struct Label<'a> {
     role: &'a str,
     rows: Vec<LabelRow<'a>>,
     pub size: Point,
+    /// Whether the label is dropped before any other is shortened.
+    pub is_optional: bool,
     /// A countdown below the label. It is not part of `size`, so that it can appear without moving anything.
     timer: Option<String>,
     down: bool,
@@ -77,17 +79,16 @@ pub fn build_label<'a>(
         && view.role_style == RoleStyle::Follower
         && node.health == Health::Up
         && view.threads.is_empty();
-    let unlabelled = match node.kind {
-        NodeKind::Client | NodeKind::Instance if layout.pattern == LayoutPattern::Service => {
-            !options.selected && !layout.has_labels(node.kind)
-        }
-        NodeKind::Client => layout.pattern != LayoutPattern::Columns || layout.is_compact,
-        _ => false,
-    };
+    let is_peripheral = matches!(node.kind, NodeKind::Client | NodeKind::Instance);
+    let is_service = layout.pattern == LayoutPattern::Service;
     let clock = clock_skew_text(node).filter(|_| !layout.is_compact);
-    if (unlabelled && clock.is_none()) || (layout.is_compact && is_plain_follower && !options.selected) {
+    if is_peripheral && is_service && !layout.has_labels(node.kind) && !options.selected && clock.is_none() {
         return None;
     }
+    // In these layouts a client's operations are next to it, so its label has only the role.
+    let is_role_only = node.kind == NodeKind::Client && !is_service && layout.pattern != LayoutPattern::Columns;
+    let is_optional = clock.is_none()
+        && (is_role_only || layout.is_compact && !options.selected && (is_peripheral || is_plain_follower));
     let projected = layout.screen == Screen::Projector;
     let crowded = layout.has_many_servers() && !options.selected;
     let role = view.badge.as_ref().map_or_else(|| role_text(node, options.strings), |badge| badge_text(badge, now));
@@ -102,10 +103,16 @@ pub fn build_label<'a>(
             }
             _ => rows.push(LabelRow::Role(role)),
         }
-    } else if !unlabelled {
-        // A caller's label shows its call rate instead of its role.
-        let is_caller = node.kind == NodeKind::Client && layout.pattern == LayoutPattern::Service && detail.is_some();
-        rows.extend((!is_caller).then_some(LabelRow::Role(role)));
+    } else if is_role_only {
+        rows.push(LabelRow::Role(role));
+    } else {
+        match &view.badge {
+            // A coordinator's badge does not say that it is the coordinator.
+            Some(_) if node.kind == NodeKind::Coordinator => {
+                rows.extend([role_text(node, options.strings), role].map(LabelRow::Role));
+            }
+            _ => rows.push(LabelRow::Role(role)),
+        }
         // With many voters, the vote markers and the timer arc replace the detail line.
         rows.extend(detail.filter(|_| !crowded || !view.is_voting()).map(LabelRow::Detail));
         match (&view.log, view.is_voting()) {
@@ -127,7 +134,7 @@ pub fn build_label<'a>(
     }
     rows.extend(clock.map(LabelRow::Timer));
     let mut timer = timer_text(node, now, options).filter(|_| !layout.is_compact && !down);
-    if options.selected || view.is_voting() {
+    if !is_role_only && (options.selected || view.is_voting()) {
         // Here the countdown stays for a while, so it gets a row of its own.
         rows.extend(timer.take().filter(|_| !crowded).map(LabelRow::Timer));
     }
@@ -135,7 +142,14 @@ pub fn build_label<'a>(
     let sizes: Vec<Point> = rows.iter().map(|row| row.size(brush, layout)).collect();
     let size =
         point(sizes.iter().map(|size| size.x).fold(0.0, f64::max).ceil(), sizes.iter().map(|size| size.y).sum::<f64>());
-    Some(Label { role: &view.role, rows, size, timer: timer.filter(|_| options.brevity < 2), down })
+    Some(Label {
+        role: &view.role,
+        rows,
+        size,
+        is_optional,
+        timer: timer.filter(|_| options.brevity < 2 && !is_optional),
+        down,
+    })
 }
 
 /// Whether to show a node's log positions. A voting node shows them only if its log, on which votes depend, is not empty.

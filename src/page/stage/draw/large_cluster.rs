@@ -1,11 +1,12 @@
 //! Large clusters: nodes are dots, and the messages from one node to another merge into one glyph with a count.
 
+use describe::board::Status;
 use describe::{NodeId, RoleStyle, Shape, Time};
 use litemap::LiteMap;
 use worker_api::frame::{InFlightMessage, NodeFrame};
 
 use super::message::{draw_glyph, glyph_size, message_position};
-use super::node::NodeStyle;
+use super::node::{NodeStyle, draw_status};
 use crate::stage::brush::{Align, Brush};
 use crate::stage::placement::geometry::point;
 use crate::stage::placement::layout::{Layout, NodePlacement};
@@ -59,6 +60,9 @@ pub fn draw_dot(brush: &Brush, placement: &NodePlacement, node: &NodeFrame, styl
         }
         brush.stroke(&tint.line, 1.4);
         brush.solid();
+    }
+    if let Some(status) = node.view.status.filter(|status| *status != Status::Ok) {
+        draw_status(brush, placement.at.plus(placement.outward, -radius), (radius * 0.7).max(2.5), status);
     }
     // Small dots are close together, so only every fifth or twenty-fifth is named.
     let label_stride = match radius {

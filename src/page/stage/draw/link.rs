@@ -1,12 +1,13 @@
 //! Links, drawn as two lanes with right-hand traffic. A cut lane is a stub that ends in a bar near its sender.
 
-use describe::{NodeKind, Span};
+use describe::{NodeId, NodeKind, Span};
 use worker_api::frame::{LinkDirection, LinkFrame, LinkState};
 
 use crate::stage::brush::{Align, Brush};
-use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::stage::placement::geometry::{Area, Segment, point};
 use crate::stage::placement::layout::{Layout, Screen};
 use crate::stage::placement::pattern::LayoutPattern;
+use crate::stage::placement::polyline::Polyline;
 use crate::strings::format::duration;
 
 pub struct LinkStyle {
@@ -16,6 +17,7 @@ pub struct LinkStyle {
     pub is_busy: bool,
     /// The client used this link for the selected operation.
     pub is_followed: bool,
+    pub is_endpoint_down: bool,
 }
 
 /// Returns the length of a cut lane's stub, in pixels.
@@ -52,7 +54,7 @@ pub fn draw_link(brush: &Brush, layout: &Layout, link: &LinkFrame, style: &LinkS
     }
     for (from, to, lane) in [(link.a, link.b, there), (link.b, link.a, back)] {
         if let Some(path) = layout.lane(from, to) {
-            draw_lane(brush, layout, path, lane, link.state, style);
+            draw_lane(brush, layout, &path, lane, link.state, style);
         }
     }
 }
@@ -69,9 +71,7 @@ fn draw_single_line(brush: &Brush, layout: &Layout, link: &LinkFrame, style: &Li
     if link.state == LinkState::Idle && !style.is_busy {
         return;
     }
-    let (Some(there), Some(back)) = (layout.lane(link.a, link.b), layout.lane(link.b, link.a)) else { return };
-    let middle = |p: Point, q: Point| point((p.x + q.x) / 2.0, (p.y + q.y) / 2.0);
-    let axis = Segment { a: middle(there.a, back.b), b: middle(there.b, back.a) };
+    let Some(axis) = layout.link_path(link.a, link.b) else { return };
     let open = matches!(link.state, LinkState::Open | LinkState::HalfOpen);
     let colour = match open || style.is_busy {
         true if layout.pattern == LayoutPattern::Service && !style.is_busy => &brush.palette.line2,
@@ -80,26 +80,32 @@ fn draw_single_line(brush: &Brush, layout: &Layout, link: &LinkFrame, style: &Li
     };
     let width = if layout.screen == Screen::Projector { 1.5 } else { 1.1 };
     if style.is_followed {
-        brush.line(axis, &brush.palette.ink, width + 1.0);
+        brush.polyline(&axis, &brush.palette.ink, width + 1.0);
     } else {
-        brush.line(axis, colour, width);
+        brush.polyline(&axis, colour, width);
     }
 }
 
-fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection, state: LinkState, style: &LinkStyle) {
+fn draw_lane(
+    brush: &Brush,
+    layout: &Layout,
+    path: &Polyline,
+    lane: &LinkDirection,
+    state: LinkState,
+    style: &LinkStyle,
+) {
     let palette = brush.palette;
     let scale = layout.stroke_scale();
     brush.canvas.set_line_cap("round");
     if lane.is_cut {
         let stub = stub_length(layout).min(path.length() * 0.4);
-        let end = path.a.plus(path.direction(), stub);
-        brush.line(
-            Segment { a: end.plus(path.direction(), 14.0 * scale), b: path.b.plus(path.direction(), -4.0) },
-            &palette.ghost,
-            1.0,
-        );
-        brush.line(Segment { a: path.a, b: end }, &palette.ink2, 1.5 * scale);
-        let right = path.direction().right();
+        let (end, direction) = path.locate(stub);
+        // In a large cluster, hundreds of these faint lines would hide everything else.
+        if !layout.is_large_cluster() || style.is_highlighted {
+            brush.polyline(&path.slice(stub + 14.0 * scale, path.length() - 4.0), &palette.ghost, 1.0);
+        }
+        brush.polyline(&path.slice(0.0, stub), &palette.ink2, 1.5 * scale);
+        let right = direction.right();
         brush.canvas.set_line_cap("butt");
         let bar = Segment { a: end.plus(right, -5.0 * scale), b: end.plus(right, 5.0 * scale) };
         brush.line(bar, &palette.ink, 2.4 * scale);
@@ -113,18 +119,44 @@ fn draw_lane(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection
     };
     let slow = lane.extra_delay > Span::ZERO || lane.bandwidth.is_some();
     let width = if slow { 3.0 } else { 1.3 } * scale;
-    match state {
-        LinkState::Lost => brush.dash(&[0.5, 4.5]),
-        _ if lane.loss_percent > 0 => brush.dash(&[9.0, 6.0]),
-        _ => {}
+    if state == LinkState::Lost && style.is_endpoint_down {
+        brush.dash(&[0.5, 4.5]);
+    } else if lane.loss_percent > 0 {
+        brush.dash(&[9.0, 6.0]);
     }
-    brush.line(path, colour, if style.is_highlighted { width + 0.5 } else { width });
+    brush.polyline(path, colour, if style.is_highlighted { width + 0.5 } else { width });
     brush.solid();
-    draw_impairments(brush, layout, path, lane);
 }
 
-/// Labels a lane with its loss, duplication, delay, bandwidth limit and hold.
-fn draw_impairments(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDirection) {
+/// Labels the impaired lanes. A link with the same impairments in both directions gets one label. A label moves along its
+/// lane to avoid nodes and other labels, and is omitted if it cannot.
+pub fn draw_impairments(brush: &Brush, layout: &Layout, links: &[LinkFrame]) {
+    let font = brush.palette.mono(500, if layout.is_compact { 10.0 } else { 11.5 });
+    let mut taken: Vec<Area> = Vec::new();
+    for link in links.iter().filter(|link| !is_unimpaired(&link.a_to_b) || !is_unimpaired(&link.b_to_a)) {
+        let (there, back) = (impairments(&link.a_to_b), impairments(&link.b_to_a));
+        let back = if back == there { String::new() } else { back };
+        for (from, to, text) in [(link.a, link.b, there), (link.b, link.a, back)] {
+            let Some(lane) = layout.lane(from, to).filter(|_| !text.is_empty()) else { continue };
+            let half_width = brush.measure(&text, font) / 2.0;
+            let area_at = |fraction: f64| {
+                let (at, direction) = lane.locate(fraction * lane.length());
+                Area::around(at.plus(direction.right(), 13.0), half_width, 7.0)
+            };
+            let is_free = |area: &Area| {
+                let nodes = layout.placements.iter().map(|placement| placement.glyph());
+                nodes.chain(taken.iter().copied()).all(|other| other.gap(area) > 2.0)
+            };
+            let Some(area) = [0.42, 0.6, 0.27, 0.75].into_iter().map(area_at).find(is_free) else { continue };
+            let at = area.centre();
+            brush.outlined_text(&text, point(at.x, at.y + 4.0), font, &brush.palette.ink2, Align::Centre);
+            taken.push(area);
+        }
+    }
+}
+
+/// Formats a lane's loss, duplication, delay, bandwidth limit and hold. Returns an empty string for a cut lane.
+fn impairments(lane: &LinkDirection) -> String {
     let mut notes = Vec::new();
     if lane.loss_percent > 0 {
         notes.push(format!("−{} %", lane.loss_percent));
@@ -141,10 +173,19 @@ fn draw_impairments(brush: &Brush, layout: &Layout, path: Segment, lane: &LinkDi
     if lane.is_held {
         notes.push("‖".into());
     }
-    if notes.is_empty() {
-        return;
+    if lane.is_cut { String::new() } else { notes.join(" ") }
+}
+
+/// Draws a faint line from each client to each broker. These links have no connection, so frames list them only if they have a fault.
+pub fn draw_broker_links(brush: &Brush, layout: &Layout, links: &[LinkFrame]) {
+    let of_kind =
+        |kind: NodeKind| layout.placed().filter(move |(_, placement)| placement.kind == kind).map(|(id, _)| id);
+    for broker in of_kind(NodeKind::Broker) {
+        let is_unlisted =
+            |client: &NodeId| links.iter().all(|link| (link.a, link.b) != (broker.min(*client), broker.max(*client)));
+        for path in of_kind(NodeKind::Client).filter(is_unlisted).filter_map(|client| layout.link_path(client, broker))
+        {
+            brush.polyline(&path, &brush.palette.line2, 1.0);
+        }
     }
-    let font = brush.palette.mono(500, if layout.is_compact { 10.0 } else { 11.5 });
-    let at = path.point_at(0.42).plus(path.direction().right(), 13.0);
-    brush.outlined_text(&notes.join(" "), point(at.x, at.y + 4.0), font, &brush.palette.ink2, Align::Centre);
 }

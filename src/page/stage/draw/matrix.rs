@@ -22,13 +22,18 @@ pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Opt
         canvas.rect(middle - across / 2.0, area.y + f64::from(row) * cell, across, length);
     };
     let font = palette.sans(500, 10.0);
+    // In the order of `MemberStatus`. The widths tell them apart without colour.
     let signs = [
         (&palette.line2, 1.0),
         (&palette.down_fill, 1.0),
-        (&palette.ink3, 0.5),
+        (&palette.warning, 0.5),
         (&palette.ink4, 0.25),
-        (&palette.ink, 0.8),
+        (&palette.critical, 0.8),
     ];
+    canvas.begin_path();
+    canvas.rect(area.x, area.y, area.w, area.h);
+    brush.fill(&palette.ok_fill);
+    brush.text(&membership.title, point(area.x, area.y - 18.0), palette.sans(600, 12.0), &palette.ink, Align::Left);
     let below = |sign: u16| {
         point(area.x + f64::from(sign % 3) * area.w / 3.0, area.y + area.h + 7.0 + f64::from(sign / 3) * 14.0)
     };
@@ -48,7 +53,7 @@ pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Opt
     for along in runs(MemberStatus::Refuting as u16).map(|run| f64::from(run.row) * cell) {
         ring(point(area.x + along, area.y + along), cell);
     }
-    for (sign, text) in (0..).zip(membership.legend.iter().chain([&membership.title])) {
+    for (sign, text) in (0..).zip(&membership.legend) {
         brush.text(text, point(below(sign).x + 14.0, below(sign).y + 9.0), font, &palette.ink2, Align::Left);
     }
     canvas.begin_path();

@@ -13,12 +13,11 @@ use crate::stage::placement::layout::Layout;
 /// Returns a message's position and direction, or `None` if an endpoint is not in the layout.
 pub fn message_position(layout: &Layout, message: &InFlightMessage, now: Time) -> Option<(Point, Point)> {
     let lane = layout.lane(message.from, message.to)?;
-    let direction = lane.direction();
     if let Some(queue_index) = message.stalled_index {
         let size = queued_size(layout);
         let bar = stub_length(layout).min(lane.length() * 0.4);
         let back = bar - size * 0.75 - f64::from(queue_index.min(2)) * (size + 1.0);
-        return Some((lane.a.plus(direction, back), direction));
+        return Some(lane.locate(back));
     }
     let fraction = match message.arrives_at {
         Some(arrives) => {
@@ -28,7 +27,7 @@ pub fn message_position(layout: &Layout, message: &InFlightMessage, now: Time) -
         // A held message waits halfway until the user delivers it.
         None => 0.5,
     };
-    Some((lane.point_at(fraction), direction))
+    Some(lane.locate(fraction * lane.length()))
 }
 
 fn queued_size(layout: &Layout) -> f64 {
@@ -172,7 +171,8 @@ pub fn draw_queue_counts(brush: &Brush, layout: &Layout, messages: &[InFlightMes
             .iter()
             .any(|other| other.from == last.from && other.to == last.to && other.stalled_index > last.stalled_index);
         let Some(lane) = layout.lane(last.from, last.to).filter(|_| !more) else { continue };
-        let at = lane.a.plus(lane.direction(), stub_length(layout) * 0.5).plus(lane.direction().right(), 15.0);
+        let (at, direction) = lane.locate(stub_length(layout) * 0.5);
+        let at = at.plus(direction.right(), 15.0);
         let text = format!("×{}", last.stalled_index.unwrap_or(0) + 1);
         brush.outlined_text(
             &text,

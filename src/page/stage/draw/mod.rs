@@ -7,7 +7,7 @@ pub mod message;
 pub mod stroke;
 pub mod lock;
 pub mod label;
-pub mod log;
+
 pub mod link;
 pub mod matrix;
 pub mod vote_arrow;
@@ -26,7 +26,7 @@ use worker_api::frame::NodeFrame;
 use super::placement::geometry::Area;
 use super::placement::layout::{Layout, NodePlacement};
 
-/// Returns the areas of a node's lock queues, log and resource writes.
+/// Returns the areas of a node's lock queues and resource writes.
 pub fn attachment_areas(layout: &Layout, placement: &NodePlacement, node: &NodeFrame) -> Vec<Area> {
     let log =
         node.view.resource_log.as_ref().and_then(|log| resource_writes::resource_writes_area(layout, placement, log));

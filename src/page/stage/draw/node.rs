@@ -1,5 +1,6 @@
 //! Node glyphs. The shape shows the kind, the outline the role and the hue the epoch. A node that is down is grey.
 
+use describe::board::Status;
 use describe::{Gauge, RoleStyle};
 use describe::{NodeKind, Time};
 use worker_api::frame::{Health, NodeFrame};
@@ -39,8 +40,41 @@ pub fn draw_node(
         Health::Up | Health::Paused => draw_running(brush, layout, placement, node, now),
         Health::Crashed | Health::PowerLost => draw_down(brush, layout, placement, node),
     }
+    if let Some(status) = node.view.status {
+        let inset = if placement.kind == NodeKind::Server { 0.74 } else { 0.95 };
+        let corner =
+            point(placement.at.x + placement.half_size.x * inset, placement.at.y - placement.half_size.y * inset);
+        draw_status(brush, corner, (placement.half_size.y * 0.36).clamp(4.5, 8.0), status);
+    }
     if let Some(epoch) = node.view.epoch {
         draw_epoch_chip(brush, layout, placement, &epoch_label(epoch), node);
+    }
+}
+
+/// Draws a node's health as its system sees it, which can differ from whether it is running.
+pub fn draw_status(brush: &Brush, at: Point, radius: f64, status: Status) {
+    let palette = brush.palette;
+    let colour = match status {
+        Status::Ok => &palette.ok,
+        Status::Warning => &palette.warning,
+        Status::Critical => &palette.critical,
+        _ => &palette.ink4,
+    };
+    brush.circle(at, radius);
+    brush.fill(colour);
+    brush.stroke(&palette.paper, (radius * 0.22).min(1.5));
+    let (arm, width) = (radius * 0.4, radius * 0.24);
+    match status {
+        Status::Ok => brush.check_mark(at, arm * 1.15, &palette.paper, width),
+        Status::Critical => brush.cross(at, arm, &palette.paper, width),
+        Status::Warning => brush.text(
+            "!",
+            point(at.x, at.y + radius * 0.55),
+            palette.sans(800, radius * 1.5),
+            &palette.paper,
+            Align::Centre,
+        ),
+        _ => brush.minus(at, arm, &palette.paper, width),
     }
 }
 

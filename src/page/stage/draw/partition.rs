@@ -97,12 +97,13 @@ fn draw_tags(brush: &Brush, layout: &Layout, tag: &str, side: &NodeGroup, client
     }
 }
 
+/// Adds the label's area to `avoid`, for the next side's label.
 pub fn draw_side_label(
     brush: &Brush,
     layout: &Layout,
     (side, strings): (&NodeGroup, &Strings),
     (clients, tag): (&[&NodePlacement], Option<&str>),
-    avoid: &[Area],
+    avoid: &mut Vec<Area>,
 ) {
     let side_size = size_text(side, strings);
     if let Some(tag) = tag {
@@ -124,6 +125,7 @@ pub fn draw_side_label(
     let (w, h) = (head_width + tail_width + 24.0, size + 11.0);
     let at = label_position(layout, &corners, avoid, w, h);
     let (x, y) = (at.x - w / 2.0, at.y - h / 2.0);
+    avoid.push(Area { x, y, w, h });
     brush.rounded_rect(x, y, w, h, h / 2.0);
     brush.fill(&palette.paper);
     brush.stroke(&palette.ink3, if side.can_progress { 1.6 } else { 1.2 });

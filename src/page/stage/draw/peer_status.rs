@@ -17,7 +17,7 @@ const LEAF_POINTS: u32 = 6;
 pub fn peer_status_axis(layout: &Layout, node: NodeId, peer: NodeId) -> Option<Segment> {
     let placement = layout.placement(node)?;
     let scale = layout.scale().max(0.62);
-    let direction = placement.at.to(layout.placement(peer)?.at).unit();
+    let direction = layout.departure(node, peer)?;
     let near = placement.half_size.x + RIM_GAP_PX * scale;
     Some(Segment { a: placement.at.plus(direction, near), b: placement.at.plus(direction, near + LENGTH_PX * scale) })
 }

@@ -1,11 +1,11 @@
-//! Places and draws the tables next to a node: its lock queues and its client-visible log.
+//! Places and draws a node's lock queues next to it.
 
-use describe::{LockQueueView, NodeKind, Time};
+use describe::{LockQueueView, NodeId, NodeKind, Time};
 use worker_api::frame::NodeFrame;
 
-use super::{log, queue};
+use super::queue;
 use crate::stage::brush::Brush;
-use crate::stage::placement::geometry::{Area, Point, Segment, point};
+use crate::stage::placement::geometry::{Area, Point, point};
 use crate::stage::placement::labels::{Obstacles, overlap_cost};
 use crate::stage::placement::layout::{Layout, NodePlacement};
 use crate::stage::placement::pattern::LayoutPattern;
@@ -16,8 +16,8 @@ const TABLE_WIDTH_PX: f64 = 216.0;
 const MAX_QUEUES: usize = 4;
 /// A later candidate position must reduce the overlap cost by this much to be chosen.
 const MOVE_COST: f64 = 400.0;
-/// A log with this overlap cost is omitted; the drawer shows it too.
-const MAX_LOG_COST: f64 = 1_500.0;
+/// A system with a board lists its locks there too, so its queues are omitted from this overlap cost on.
+const MAX_OVERLAP_COST: f64 = 1_500.0;
 
 pub fn draw_side_tables(
     brush: &Brush,
@@ -28,9 +28,6 @@ pub fn draw_side_tables(
     strings: &Strings,
 ) {
     let Some(tables) = SideTables::of(layout, placement, node) else { return };
-    if let Some(((title, shown), at)) = node.view.log_title.as_ref().zip(node.view.log.as_ref()).zip(tables.log) {
-        log::draw_log(brush, at, log::size(layout), title, shown);
-    }
     for (queue, at) in tables.queues() {
         queue::draw_queue(brush, layout, at, queue, now, strings, tables.has_one_queue());
     }
@@ -39,11 +36,10 @@ pub fn draw_side_tables(
 /// Returns the area that each table covers.
 pub fn side_table_areas(layout: &Layout, placement: &NodePlacement, node: &NodeFrame) -> Vec<Area> {
     let Some(tables) = SideTables::of(layout, placement, node) else { return Vec::new() };
-    let log = tables.log.map(|at| area(layout, at, log::size(layout)));
     let queue = |(queue, at)| {
         area(layout, at, point(TABLE_WIDTH_PX.max(queue::width(queue)), queue::height(tables.has_one_queue())))
     };
-    log.into_iter().chain(tables.queues().map(queue)).collect()
+    tables.queues().map(queue).collect()
 }
 
 /// Returns the area of a table whose title starts at `at`.
@@ -53,7 +49,6 @@ fn area(layout: &Layout, at: Point, size: Point) -> Area {
 
 /// The position of each table's title.
 struct SideTables<'a> {
-    log: Option<Point>,
     first_queue: Point,
     queues: &'a [LockQueueView],
 }
@@ -65,14 +60,13 @@ impl<'a> SideTables<'a> {
             return None;
         }
         // In a compact layout, clients show their own locks and queue positions.
-        let max_queues = if layout.is_compact { 0 } else { MAX_QUEUES };
-        let queues = &node.view.queues[..max_queues.min(node.view.queues.len())];
+        if layout.is_compact || node.view.queues.is_empty() {
+            return None;
+        }
+        let queues = &node.view.queues[..MAX_QUEUES.min(node.view.queues.len())];
         let size = point(TABLE_WIDTH_PX, queue::height(queues.len() == 1) * queues.len() as f64);
-        let first_queue = if queues.is_empty() { placement.at } else { best_position(layout, placement, size, &[]).1 };
-        let taken = if queues.is_empty() { Vec::new() } else { vec![area(layout, first_queue, size)] };
-        let log = node.view.log_title.as_ref().map(|_| best_position(layout, placement, log::size(layout), &taken));
-        let log = log.filter(|(cost, _)| *cost < MAX_LOG_COST).map(|(_, at)| at);
-        Some(SideTables { log, first_queue, queues })
+        let (cost, first_queue) = best_position(layout, placement, size);
+        (cost < MAX_OVERLAP_COST || !layout.has_board).then_some(SideTables { first_queue, queues })
     }
 
     fn has_one_queue(&self) -> bool {
@@ -89,17 +83,27 @@ impl<'a> SideTables<'a> {
     }
 }
 
-/// Returns the overlap cost and position of the candidate that covers the least of other nodes and of the lines between
-/// servers, linked or not. It prefers the right side, and in a ring the upper right, clear of the links.
-fn best_position(layout: &Layout, placement: &NodePlacement, size: Point, taken: &[Area]) -> (f64, Point) {
+/// Returns the overlap cost and position of the candidate that covers the least of other nodes and of the servers' links,
+/// connected or not. It prefers the right side, and in a ring the upper right, clear of the links.
+fn best_position(layout: &Layout, placement: &NodePlacement, size: Point) -> (f64, Point) {
     let Point { x: width, y: height } = size;
-    let servers: Vec<Point> =
-        layout.placements.iter().filter(|other| other.kind != NodeKind::Client).map(|other| other.at).collect();
-    let lines = servers.iter().zip(1..).flat_map(|(&a, next)| servers[next..].iter().map(move |&b| Segment { a, b }));
+    let pairs = layout.placed().flat_map(|(a, _)| layout.placed().map(move |(b, _)| (a, b)));
+    // Clients reach a server behind a broker through the broker, and servers do not use the resource.
+    let kind = |id: NodeId| layout.placement(id).map(|placement| placement.kind);
+    let has_broker = layout.placements.iter().any(|other| other.kind == NodeKind::Broker);
+    let is_link = |&(a, b): &(NodeId, NodeId)| {
+        a != b
+            && kind(a) == Some(NodeKind::Server)
+            && match kind(b) {
+                Some(NodeKind::Resource) => false,
+                Some(NodeKind::Client) => !has_broker,
+                _ => true,
+            }
+    };
     let scene = Obstacles {
         overlays: layout.overlays_and_banner().collect(),
         areas: layout.placements.iter().map(|other| layout.padded_area(other)).collect(),
-        lines: lines.collect(),
+        lines: layout.link_segments(pairs.filter(is_link)),
         width: layout.width,
         height: layout.height,
         ..Obstacles::default()
@@ -112,17 +116,15 @@ fn best_position(layout: &Layout, placement: &NodePlacement, size: Point, taken:
     let centred = placement.at.x - width / 2.0;
     let beside = if layout.pattern == LayoutPattern::Ring { [above, middle, below] } else { [middle, above, below] };
     let sides = [right, left].into_iter().flat_map(|x| beside.map(|y| (x, y)));
-    // There is usually space above or below a table that is already placed.
-    let stacked = taken.iter().flat_map(|area| [area.y - height, area.y + area.h].map(|y| (area.x + 4.0, y + 14.0)));
     // The last resort is to the right of all servers.
     let edge = layout
         .placements
         .iter()
         .filter(|other| other.kind == NodeKind::Server)
         .map(|other| other.at.x + other.half_size.x);
-    let outside = (edge.fold(0.0, f64::max) + 28.0, below);
-    let candidates = stacked.chain(sides).chain([(centred, over), (centred, under), outside]);
-    let cost = |(x, y): (f64, f64)| overlap_cost(&Area { x: x - 4.0, y: y - 14.0, w: width, h: height }, &scene, taken);
+    let outside = [below, middle, above].map(|y| (edge.clone().fold(0.0, f64::max) + 28.0, y));
+    let candidates = sides.chain([(centred, over), (centred, under)]).chain(outside);
+    let cost = |(x, y): (f64, f64)| overlap_cost(&Area { x: x - 4.0, y: y - 14.0, w: width, h: height }, &scene, &[]);
     // Earlier candidates win ties.
     let best = candidates
         .map(|(x, y)| (x, y.max(14.0)))

@@ -1,18 +1,17 @@
 //! Aggregate traffic. Calls are lines with moving dots, wider at higher rates. A node's load is a fill level, with its
 //! queued requests below it.
 
-use describe::{Load, NodeId, NodeKind, Shape};
+use describe::{Load, NodeId, Shape};
 use worker_api::frame::{Frame, InFlightMessage};
 
 use crate::stage::brush::{Align, Brush};
 use crate::stage::placement::geometry::{Point, Segment, point};
 use crate::stage::placement::layout::{Layout, NodePlacement};
+use crate::stage::placement::polyline::Polyline;
 
 /// A common multiple of the dash patterns' lengths, so that the offset wraps without a visible jump.
 const DASH_PERIOD_PX: f64 = 84.0;
 const DASH_PX_PER_MS: f64 = 0.035;
-/// The distance between the line of failing calls and the main line.
-const FAILURE_OFFSET_PX: f64 = 5.0;
 
 pub fn advance_dash_offset(dash_offset: f64, milliseconds: f64) -> f64 {
     (dash_offset + milliseconds.min(100.0) * DASH_PX_PER_MS) % DASH_PERIOD_PX
@@ -27,58 +26,37 @@ pub fn is_in_stream(frame: &Frame, message: &InFlightMessage) -> bool {
     message.view.shape == Shape::Routine && (calls(message.from, message.to) || calls(message.to, message.from))
 }
 
-/// A line segment with the calls per second that it carries.
+/// A path with the calls per second that it carries.
 pub struct TrafficLine {
-    from: NodeId,
-    pub line: Segment,
+    pub line: Polyline,
     rate: u32,
     failing: u32,
     is_accusation: bool,
 }
 
-/// Routes all traffic. Calls to a row of instances go to the row's first instance and continue behind the row.
+/// Returns a line for each stream of calls. A caller's streams to one row of instances share their first segment, which
+/// gets a line of its own with their total rate.
 pub fn traffic_lines(layout: &Layout, frame: &Frame) -> Vec<TrafficLine> {
-    let mut lines: Vec<TrafficLine> = Vec::new();
-    let mut accusations = Vec::new();
-    let mut add = |from: NodeId, line: Segment, rate: u32, failing: u32| match lines
-        .iter_mut()
-        .find(|traffic| traffic.from == from && traffic.line == line)
-    {
-        Some(traffic) => (traffic.rate, traffic.failing) = (traffic.rate + rate, traffic.failing + failing),
-        None => lines.push(TrafficLine { from, line, rate, failing, is_accusation: false }),
-    };
+    let mut lines = Vec::new();
     for node in &frame.nodes {
+        let mut trunks: Vec<TrafficLine> = Vec::new();
         for stream in &node.view.call_streams {
-            let Some(placement) = layout.placement(stream.to) else { continue };
-            let Some(start) = layout.placement(node.id) else { continue };
+            let Some(line) = layout.link_path(node.id, stream.to) else { continue };
             if stream.is_suspicion() {
-                let line = Segment { a: start.at, b: placement.at }
-                    .trimmed(start.half_size.x + 4.0, placement.half_size.x + 6.0);
-                accusations.push(TrafficLine { from: node.id, line, rate: 0, failing: 0, is_accusation: true });
+                lines.push(TrafficLine { line, rate: 0, failing: 0, is_accusation: true });
                 continue;
             }
-            let in_row =
-                |other: &&NodePlacement| other.kind == NodeKind::Instance && (other.at.y - placement.at.y).abs() < 0.5;
-            let row = layout.placements.iter().filter(in_row);
-            let first = row.min_by(|p, q| p.at.x.total_cmp(&q.at.x)).unwrap_or(placement);
-            let left = |placement: &NodePlacement| point(placement.at.x - placement.half_size.x - 4.0, placement.at.y);
-            let traffic = start.at.to(left(first)).unit();
-            let a = start.at.plus(traffic, start.half_size.x + 6.0);
-            let line = Segment { a, b: left(first) };
-            if first.at.x == placement.at.x {
-                add(node.id, line, stream.rate, stream.failing);
-                continue;
+            if let [start, corner, _, _] = *line.points() {
+                let line = Polyline::new(start, [], corner);
+                match trunks.iter_mut().find(|trunk| trunk.line.point_at(1.0).distance(corner) < 1.0) {
+                    Some(trunk) => trunk.rate += stream.rate,
+                    None => trunks.push(TrafficLine { line, rate: stream.rate, failing: 0, is_accusation: false }),
+                }
             }
-            add(node.id, line, stream.rate, 0);
-            add(stream.to, Segment { a: line.b, b: left(placement) }, stream.rate, 0);
-            // Failing calls are routed above the row, so that their target is visible.
-            let above = |x: f64| point(x, placement.at.y - placement.half_size.y - FAILURE_OFFSET_PX - 3.0);
-            let corner = above(line.b.x);
-            add(node.id, Segment { a, b: corner }, 0, stream.failing);
-            add(stream.to, Segment { a: corner, b: above(placement.at.x) }, 0, stream.failing);
+            lines.push(TrafficLine { line, rate: stream.rate, failing: stream.failing, is_accusation: false });
         }
+        lines.append(&mut trunks);
     }
-    lines.append(&mut accusations);
     lines
 }
 
@@ -88,20 +66,19 @@ pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, dash_offset: 
         return;
     }
     let palette = brush.palette;
-    let trace = |rates: std::ops::Range<u32>, part: fn(&TrafficLine) -> u32, aside: f64| {
+    let trace = |rates: std::ops::Range<u32>, part: fn(&TrafficLine) -> u32| {
         brush.canvas.begin_path();
-        for Segment { a, b } in
-            lines.iter().filter(|traffic| rates.contains(&part(traffic))).map(|traffic| traffic.line.shifted(aside))
-        {
-            brush.canvas.move_to(a.x, a.y);
-            brush.canvas.line_to(b.x, b.y);
+        for traffic in lines.iter().filter(|traffic| rates.contains(&part(traffic))) {
+            let start = traffic.line.points()[0];
+            brush.canvas.move_to(start.x, start.y);
+            traffic.line.segments().for_each(|Segment { b, .. }| brush.canvas.line_to(b.x, b.y));
         }
     };
     brush.canvas.set_line_cap("round");
     brush.canvas.set_line_dash_offset(-dash_offset);
     // One line width per order of magnitude.
     for (rates, width) in [(1..10, 1.5), (10..100, 3.5), (100..1_000, 6.0), (1_000..u32::MAX, 9.0)] {
-        trace(rates, |traffic| traffic.rate, 0.0);
+        trace(rates, |traffic| traffic.rate);
         let width = if layout.is_compact { width * 0.6 } else { width };
         brush.stroke(&palette.line2, width);
         brush.dash(&[0.1, 20.9]);
@@ -110,12 +87,14 @@ pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, dash_offset: 
     }
     brush.canvas.set_line_cap("butt");
     brush.dash(&[8.0, 6.0]);
-    trace(1..u32::MAX, |traffic| traffic.failing, FAILURE_OFFSET_PX);
-    brush.stroke(&palette.ink, 1.8);
+    trace(1..u32::MAX, |traffic| traffic.failing);
+    brush.stroke(&palette.critical, 2.0);
+    brush.dash(&[2.0, 4.0]);
     for TrafficLine { line, .. } in lines.iter().filter(|traffic| traffic.is_accusation) {
-        brush.line(*line, &palette.ink, 1.4);
-        brush.path(&line.arrowhead(10.0), true);
-        brush.fill(&palette.ink);
+        brush.polyline(line, &palette.warning, 1.6);
+        let tip = Segment { a: line.locate(line.length() - 4.0).0, b: line.point_at(1.0) };
+        brush.path(&tip.arrowhead(8.0), true);
+        brush.fill(&palette.warning);
     }
     brush.solid();
     brush.canvas.set_line_dash_offset(0.0);

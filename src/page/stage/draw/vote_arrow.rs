@@ -20,7 +20,7 @@ pub fn vote_arrow_axis(layout: &Layout, voter: NodeId, candidate: NodeId) -> Opt
         let direction = self_vote_direction(placement);
         return Some(Segment { a: placement.at.plus(direction, far), b: placement.at.plus(direction, near) });
     }
-    let direction = placement.at.to(layout.placement(candidate)?.at).unit();
+    let direction = layout.departure(voter, candidate)?;
     Some(Segment { a: placement.at.plus(direction, near), b: placement.at.plus(direction, far) })
 }
 

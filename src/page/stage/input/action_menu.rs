@@ -44,8 +44,10 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     let closed = more_at + usize::from(has_more);
     let pitch = if coarse { TOUCH_ROW_PITCH_PX } else { ROW_PITCH_PX };
     let Some(menu) = MenuLayout::of(layout, &view.frame, selection, closed, pitch) else { return Html::default() };
-    let rest = if *open { rest } else { Vec::new() };
-    let row_style = |row: usize, label: &str| position_style(&menu, row, button_width(label), layout.width);
+    let list = menu.list_area(layout, rest.len());
+    let list_style =
+        format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;max-height:{:.0}px", list.x, list.y, list.w, list.h);
+    let row_style = |row: usize, label: &str| position_style(&menu, layout, row, label);
     let more = {
         let open = open.clone();
         Callback::from(move |_| open.set(!*open))
@@ -65,21 +67,24 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
                         { icon("dots") }{ strings.more }
                     </button>
                 </div>
-                <>{ for (closed..).zip(&rest).map(button) }</>
+                if *open {
+                    <div class="halo-more" role="group" aria-label={strings.more} style={list_style}>
+                        { for (closed..).zip(&rest).map(|(i, action)| action_button(i, action, on_intent)) }
+                    </div>
+                }
             }
         </div>
     }
 }
 
 /// Returns the CSS that positions a row next to the menu's anchor, within the stage.
-fn position_style(menu: &MenuLayout, row: usize, button_width: f64, width: f64) -> String {
-    let (away, y) = menu.row(row);
-    let x = menu.anchor.centre.x;
+fn position_style(menu: &MenuLayout, layout: &Layout, row: usize, label: &str) -> String {
+    let area = menu.button_area(layout, row, button_width(label));
+    let y = area.centre().y;
+    // The width is an estimate, so the edge that faces the anchor is the one to fix.
     match menu.anchor.side {
-        Side::Left if x - away < button_width => format!("left:6px;top:{y:.1}px"),
-        Side::Left => format!("right:{:.1}px;top:{y:.1}px", width - x + away),
-        Side::Right if x + away + button_width > width => format!("right:6px;top:{y:.1}px"),
-        Side::Right => format!("left:{:.1}px;top:{y:.1}px", x + away),
+        Side::Left => format!("right:{:.1}px;top:{y:.1}px", layout.width - area.x - area.w),
+        Side::Right => format!("left:{:.1}px;top:{y:.1}px", area.x),
     }
 }
 

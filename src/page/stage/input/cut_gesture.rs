@@ -11,8 +11,7 @@ use crate::state::selection::node_name;
 
 /// Returns the nodes whose centres are inside a polygon.
 pub fn enclosed_nodes(layout: &Layout, polygon: &[Point]) -> NodeSet {
-    let inside = layout.placements.iter().enumerate().filter(|(_, placement)| is_inside(placement.at, polygon));
-    inside.map(|(i, _)| NodeId(i as u16)).collect()
+    layout.placed().filter(|(_, placement)| is_inside(placement.at, polygon)).map(|(id, _)| id).collect()
 }
 
 fn is_inside(at: Point, polygon: &[Point]) -> bool {
@@ -27,8 +26,9 @@ fn is_inside(at: Point, polygon: &[Point]) -> bool {
 /// Returns the endpoints of the links that a stroke crosses, ignoring hidden and fully cut ones.
 pub fn crossed_links(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Vec<(NodeId, NodeId)> {
     let crosses = |link: &&LinkFrame| {
-        let Some(axis) = layout.lane(link.a, link.b) else { return false };
-        stroke.windows(2).any(|piece| intersects(&Segment { a: piece[0], b: piece[1] }, &axis))
+        let Some(lane) = layout.lane(link.a, link.b) else { return false };
+        let pieces = || stroke.windows(2).map(|piece| Segment { a: piece[0], b: piece[1] });
+        lane.segments().any(|segment| pieces().any(|piece| intersects(&piece, &segment)))
     };
     let intact = frame.links.iter().filter(|link| !is_cut(link) && is_drawn(frame, link));
     intact.filter(crosses).map(|link| (link.a, link.b)).collect()

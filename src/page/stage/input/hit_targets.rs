@@ -49,7 +49,7 @@ impl HitTargets<'_> {
         let frame = &view.frame;
         let on_focus = |hit: Hit| on_hover.reform(move |_: FocusEvent| Some(hit));
         let on_blur = on_hover.reform(|_: FocusEvent| None);
-        let nodes = frame.nodes.iter().zip(&layout.placements).map(|(node, placement)| {
+        let nodes = layout.nodes(frame).map(|(node, placement)| {
             let id = node.id;
             let label = accessible_name(frame, node, strings);
             // Shift-click toggles the node in the selection.

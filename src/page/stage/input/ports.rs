@@ -44,12 +44,13 @@ fn direction_ports(
 ) -> Option<Html> {
     // A short lane has space only for the scissors. The action menu has the same commands.
     let lane = layout.lane(from, to).filter(|lane| lane.length() >= 2.0 * PORT_CLEARANCE_PX)?;
-    let direction = lane.direction();
-    let aside = |at: Point| at.plus(direction.right(), LANE_OFFSET_PX);
     let (sender, receiver) = (node_name(frame, from), node_name(frame, to));
     let NodeAction { label, command, .. } = actions::for_direction(sender, receiver, cut, strings);
-    let angle = direction.y.atan2(direction.x).to_degrees();
-    let port = |at: Point, end: &str, template: &str| {
+
+    let port = |distance: f64, end: &str, template: &str| {
+        let (at, direction) = lane.locate(distance);
+        let at = at.plus(direction.right(), LANE_OFFSET_PX);
+        let angle = direction.y.atan2(direction.x).to_degrees();
         if taken.iter().any(|other| other.distance(at) < MIN_MESSAGE_DISTANCE_PX) {
             return Html::default();
         }
@@ -64,8 +65,8 @@ fn direction_ports(
     };
     Some(html! {
         <>
-            { port(aside(lane.a.plus(direction, END_OFFSET_PX)), sender, strings.outbound) }
-            { port(aside(lane.b.plus(direction, -END_OFFSET_PX)), receiver, strings.inbound) }
+            { port(END_OFFSET_PX, sender, strings.outbound) }
+            { port(lane.length() - END_OFFSET_PX, receiver, strings.inbound) }
         </>
     })
 }

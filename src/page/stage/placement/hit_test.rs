@@ -1,9 +1,10 @@
-//! Link geometry and hit testing.
+//! Hit testing, and the positions of a link's buttons.
 
-use describe::{NodeId, NodeKind};
+use describe::NodeId;
 
-use super::geometry::{Point, Segment};
+use super::geometry::Point;
 use super::layout::{Layout, NodePlacement};
+use super::polyline::Polyline;
 
 /// The node or link under a pointer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -12,8 +13,6 @@ pub enum Hit {
     Link(NodeId, NodeId),
 }
 
-/// Half the distance between the two lanes of a link, at scale 1.
-const LANE_OFFSET_PX: f64 = 3.6;
 /// How close to a link a pointer must be to hit it.
 pub const MOUSE_TOLERANCE_PX: f64 = 9.0;
 pub const TOUCH_TOLERANCE_PX: f64 = 18.0;
@@ -27,33 +26,6 @@ pub const PORT_CLEARANCE_PX: f64 = 33.0;
 pub const HANDLE_RADIUS_PX: f64 = 13.0;
 
 impl Layout {
-    /// Returns the segment between two nodes' centres.
-    pub fn axis(&self, a: NodeId, b: NodeId) -> Option<Segment> {
-        Some(Segment { a: self.placement(a)?.at, b: self.placement(b)?.at })
-    }
-
-    /// Returns the lane for messages from `from` to `to`, between the nodes' edges.
-    pub fn lane(&self, from: NodeId, to: NodeId) -> Option<Segment> {
-        let (start, end) = (self.clearance(from, to)?, self.clearance(to, from)?);
-        let axis = self.axis(from, to)?;
-        let length = axis.length();
-        let shrink = (length * 0.9 / (start + end).max(1.0)).min(1.0);
-        Some(axis.trimmed(start * shrink, end * shrink).shifted(LANE_OFFSET_PX * self.scale().max(0.7)))
-    }
-
-    /// Returns the distance from a node's centre at which its lanes to `to` begin.
-    fn clearance(&self, from: NodeId, to: NodeId) -> Option<f64> {
-        let (placement, other) = (self.placement(from)?, self.placement(to)?);
-        let gap = 12.0 * self.scale().max(0.6);
-        if placement.kind == NodeKind::Server {
-            return Some(placement.half_size.x + gap);
-        }
-        let direction = placement.at.to(other.at).unit();
-        let across = placement.half_size.x / direction.x.abs().max(1e-6);
-        let down = placement.half_size.y / direction.y.abs().max(1e-6);
-        Some(across.min(down) + gap * 0.6)
-    }
-
     /// Returns the default position of a link's scissors button.
     pub fn scissors(&self, a: NodeId, b: NodeId) -> Option<Point> {
         let axis = self.axis(a, b)?;
@@ -72,7 +44,7 @@ impl Layout {
     /// Returns the point on a link that is furthest from other links and nodes, and so easiest to tap.
     pub fn clearest_point(&self, a: NodeId, b: NodeId, links: impl Iterator<Item = (NodeId, NodeId)>) -> Option<Point> {
         let axis = self.axis(a, b)?;
-        let others: Vec<Segment> = links.filter(|pair| *pair != (a, b)).filter_map(|(c, d)| self.axis(c, d)).collect();
+        let others: Vec<Polyline> = links.filter(|pair| *pair != (a, b)).filter_map(|(c, d)| self.axis(c, d)).collect();
         let clearance = |at: &Point| {
             let nodes = self.placements.iter().map(|placement| placement.at.distance(*at) - placement.half_size.x);
             others.iter().map(|other| other.distance(*at)).chain(nodes).fold(f64::MAX, f64::min)
@@ -140,7 +112,7 @@ impl Layout {
             (at.x - placement.at.x).abs() <= placement.half_size.x + reach
                 && (at.y - placement.at.y).abs() <= placement.half_size.y + reach
         };
-        self.placements.iter().position(near).map(|i| NodeId(i as u16))
+        self.placed().find(|(_, placement)| near(placement)).map(|(id, _)| id)
     }
 
     /// Returns the node at a point, or else the nearest link within `tolerance` pixels.
@@ -159,6 +131,8 @@ impl Layout {
 
 #[cfg(test)]
 mod tests {
+    use describe::NodeKind;
+
     use super::*;
     use crate::stage::placement::geometry::point;
     use crate::stage::placement::layout::Screen;
@@ -194,7 +168,7 @@ mod tests {
                     let (scissors, lane) = (layout.scissors(a, b).unwrap(), layout.lane(a, b).unwrap());
                     let ports = lane.length() >= 2.0 * PORT_CLEARANCE_PX;
                     assert!(
-                        !ports || scissors.distance(lane.a) > PORT_CLEARANCE_PX - 0.1,
+                        !ports || scissors.distance(lane.point_at(0.0)) > PORT_CLEARANCE_PX - 0.1,
                         "{servers} at {width}x{height}"
                     );
                 }
@@ -226,7 +200,7 @@ mod tests {
         let layout = Layout::new(Screen::Desktop, &roster(5, 1), 1040.0, 620.0);
         let there = layout.lane(NodeId(0), NodeId(1)).unwrap();
         let back = layout.lane(NodeId(1), NodeId(0)).unwrap();
-        assert!((there.a.distance(back.b) - 7.2).abs() < 1.5);
+        assert!((there.point_at(0.0).distance(back.point_at(1.0)) - 7.2).abs() < 1.5);
         assert!(layout.lane(NodeId(0), NodeId(9)).is_none());
     }
 }

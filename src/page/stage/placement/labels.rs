@@ -13,6 +13,8 @@ pub struct LabelRequest {
     pub clearance: Point,
     pub outward: Point,
     pub size: Point,
+    /// An optional label is shown only in space that the others leave free.
+    pub is_optional: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -45,6 +47,7 @@ const STAY_BONUS: f64 = 60.0;
 const AMBIGUITY_COST: f64 = 400.0;
 /// A label is omitted if its best position has this overlap cost.
 const MAX_OVERLAP_COST: f64 = 1_500.0;
+const MAX_OPTIONAL_OVERLAP_COST: f64 = 600.0;
 
 /// Returns a position for each request, or `None` if the label does not fit. `before` is the previous result.
 pub fn place_labels(
@@ -53,41 +56,34 @@ pub fn place_labels(
     obstacles: &Obstacles,
 ) -> Vec<Option<LabelPosition>> {
     let mut positions: Vec<Option<LabelPosition>> = vec![None; requests.len()];
-    // The second pass lets earlier labels make way for later ones.
-    for _ in 0..2 {
-        for (index, request) in requests.iter().enumerate() {
-            let Some(request) = request else { continue };
-            let others: Vec<Area> = positions
-                .iter()
-                .enumerate()
-                .filter(|(i, _)| *i != index)
-                .filter_map(|(_, position)| Some(position.as_ref()?.area))
-                .collect();
-            let neighbours = requests.iter().enumerate().filter(|(i, _)| *i != index);
-            let neighbours: Vec<Point> = neighbours.filter_map(|(_, request)| Some(request.as_ref()?.at)).collect();
+    let others = |positions: &[Option<LabelPosition>], index: usize| -> Vec<Area> {
+        let others = positions.iter().enumerate().filter(|(other, _)| *other != index);
+        others.filter_map(|(_, position)| Some(position.as_ref()?.area)).collect()
+    };
+    for (is_optional, max_cost) in [(false, MAX_OVERLAP_COST), (true, MAX_OPTIONAL_OVERLAP_COST)] {
+        let batch = requests.iter().enumerate().filter_map(|(index, request)| Some((index, request.as_ref()?)));
+        let batch: Vec<_> = batch.filter(|(_, request)| request.is_optional == is_optional).collect();
+        // The second pass lets earlier labels make way for later ones.
+        for &(index, request) in batch.iter().chain(&batch) {
+            let others = others(&positions, index);
             let former = before.get(index).copied().flatten().map(|position| position.angle);
             let rated = candidate_angles().map(|angle| {
                 let position = position_at(request, angle);
-                let stays = if former == Some(angle) { STAY_BONUS } else { 0.0 };
+                let bonus = if former == Some(angle) { STAY_BONUS } else { 0.0 };
                 let own = position.area.distance(request.at);
-                let is_ambiguous = neighbours.iter().any(|at| position.area.distance(*at) < own);
+                let is_ambiguous = requests.iter().flatten().any(|other| position.area.distance(other.at) < own);
                 let ambiguity = if is_ambiguous { AMBIGUITY_COST } else { 0.0 };
-                (overlap_cost(&position.area, obstacles, &others) + angle.abs() * 1.2 + ambiguity - stays, position)
+                (overlap_cost(&position.area, obstacles, &others) + angle.abs() * 1.2 + ambiguity - bonus, position)
             });
             positions[index] = rated.min_by(|p, q| p.0.total_cmp(&q.0)).map(|(_, position)| position);
         }
-    }
-    for index in 0..positions.len() {
-        let others: Vec<Area> = positions
-            .iter()
-            .enumerate()
-            .filter(|(i, _)| *i != index)
-            .filter_map(|(_, position)| Some(position.as_ref()?.area))
-            .collect();
-        let overlaps = |position: &LabelPosition| others.iter().any(|other| other.overlap(&position.area) > 0.0);
-        positions[index] = positions[index].filter(|position| {
-            !overlaps(position) && overlap_cost(&position.area, obstacles, &others) < MAX_OVERLAP_COST
-        });
+        for &(index, _) in &batch {
+            let others = others(&positions, index);
+            positions[index] = positions[index].filter(|LabelPosition { area, .. }| {
+                others.iter().all(|other| other.overlap(area) == 0.0)
+                    && overlap_cost(area, obstacles, &others) < max_cost
+            });
+        }
     }
     positions
 }
@@ -150,6 +146,7 @@ mod tests {
                 clearance: point(placement.half_size.x + 14.0, placement.half_size.y + 14.0),
                 outward: placement.outward,
                 size,
+                is_optional: false,
             })
         });
         servers.collect()
@@ -167,7 +164,7 @@ mod tests {
             .map(|placement| Area::around(placement.at, placement.half_size.x, placement.half_size.y))
             .collect();
         let pairs = (0..servers).flat_map(|a| (a + 1..servers).map(move |b| (NodeId(a as u16), NodeId(b as u16))));
-        let lines = pairs.filter_map(|(a, b)| layout.lane(a, b)).collect();
+        let lines = layout.link_segments(pairs);
         Obstacles {
             overlays: layout.overlays(),
             transient: layout.banner_area().into_iter().collect(),
@@ -231,6 +228,7 @@ mod tests {
             clearance: point(10.0, 10.0),
             outward: point(1.0, 0.0),
             size: point(400.0, 20.0),
+            is_optional: false,
         };
         let obstacles = Obstacles { width: 100.0, height: 100.0, ..Obstacles::default() };
         assert_eq!(place_labels(&[Some(request), None], &[], &obstacles), [None, None]);

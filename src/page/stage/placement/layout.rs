@@ -2,11 +2,13 @@
 //! over it and the tests all agree.
 
 use describe::{NodeId, NodeKind};
+use worker_api::frame::{Frame, Health, NodeFrame};
 
 use super::arrangement::Arrangement;
 use super::clients;
 use super::geometry::{Area, Point, point};
 use super::pattern::{BOTTOM_FRACTION, LayoutPattern, TOP_FRACTION};
+use super::routing::RouteCache;
 
 /// The kind of display.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -20,6 +22,32 @@ pub enum Screen {
     Projector,
 }
 
+/// The parts of a frame that determine its layout.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Roster {
+    /// The visible nodes, ascending.
+    ids: Vec<NodeId>,
+    kinds: Vec<NodeKind>,
+    /// The size of the membership matrix.
+    members: u16,
+    has_board: bool,
+}
+
+impl Roster {
+    /// Hides the nodes that take no part in the run, unless they are down or paused.
+    pub fn of(frame: &Frame) -> Roster {
+        let members = frame.membership.members;
+        let is_visible = |node: &&NodeFrame| !node.view.is_idle || node.health != Health::Up || node.id.0 < members;
+        let (ids, kinds) = frame.nodes.iter().filter(is_visible).map(|node| (node.id, node.kind)).unzip();
+        Roster { ids, kinds, members, has_board: !frame.board.is_empty() }
+    }
+
+    /// A roster in which all nodes are visible and the first `members` have a membership matrix.
+    pub fn of_kinds(kinds: &[NodeKind], members: u16) -> Roster {
+        Roster { ids: (0..).map(NodeId).take(kinds.len()).collect(), kinds: kinds.to_vec(), members, has_board: false }
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Layout {
     pub width: f64,
@@ -31,7 +59,12 @@ pub struct Layout {
     pub radius: f64,
     pub centre: Point,
     pub pattern: LayoutPattern,
+    /// The visible nodes, in the order of their ids.
     pub placements: Vec<NodePlacement>,
+    ids: Vec<NodeId>,
+    /// Whether the board's button can appear at the top right.
+    pub has_board: bool,
+    pub routes: RouteCache,
     /// The area of the membership matrix, if there is one.
     pub matrix: Option<Area>,
 }
@@ -84,12 +117,27 @@ const DENSE_RADIUS_PX: f64 = 24.0;
 const COMPACT_TOP_PX: f64 = 132.0;
 const COMPACT_BOTTOM_PX: f64 = 112.0;
 const COMPACT_LEFT_PX: f64 = 62.0;
-/// Compresses the column layout horizontally on a projector.
-const PROJECTOR_COLUMN_SCALE: f64 = 0.84;
+/// On a projector and below this width, the column layout is compressed to leave space for the lock queues.
+const TIGHT_COLUMNS_WIDTH_PX: f64 = 800.0;
+const TIGHT_COLUMNS_SCALE: f64 = 0.84;
 
 impl Layout {
-    /// `width` and `height` are the stage's size before [`magnification`].
+    /// Lays out nodes that are all visible.
     pub fn new(screen: Screen, kinds: &[NodeKind], width: f64, height: f64) -> Layout {
+        Layout::for_roster(screen, &Roster::of_kinds(kinds, 0), width, height)
+    }
+
+    /// `width` and `height` are the stage's size before [`magnification`].
+    pub fn for_roster(screen: Screen, roster: &Roster, width: f64, height: f64) -> Layout {
+        let mut layout = Layout::by_pattern(screen, roster, width, height);
+        if usize::from(roster.members) >= LARGE_CLUSTER_SERVERS && layout.pattern != LayoutPattern::Service {
+            layout.place_membership(roster.members.into());
+        }
+        layout
+    }
+
+    fn by_pattern(screen: Screen, roster: &Roster, width: f64, height: f64) -> Layout {
+        let Roster { ids, kinds, has_board, .. } = roster;
         let screen = if screen == Screen::LargeDesktop { Screen::Desktop } else { screen };
         let projected = screen == Screen::Projector;
         let is_compact = width < COMPACT_WIDTH_PX && !projected;
@@ -124,7 +172,7 @@ impl Layout {
         let sink = if ring.len() > 1 { ry * (1.0 - low) / 4.0 } else { 0.0 };
         let middle = height / 2.0
             + match screen {
-                Screen::Phone if is_compact => 12.0,
+                Screen::Phone if is_compact => 6.0,
                 // The legend and toolbar take more space than the clock.
                 Screen::Desktop if is_compact => -10.0,
                 // On a short stage, leave space for the banner.
@@ -133,8 +181,18 @@ impl Layout {
             };
         let centre = point(width / 2.0, middle + sink);
         let pattern = LayoutPattern::of(kinds);
-        let mut layout =
-            Layout { width, height, screen, is_compact, radius, centre, pattern, placements: Vec::new(), matrix: None };
+        let mut layout = Layout {
+            width,
+            height,
+            screen,
+            is_compact,
+            radius,
+            centre,
+            pattern,
+            ids: ids.clone(),
+            has_board: *has_board,
+            ..Layout::default()
+        };
         if pattern == LayoutPattern::Service {
             layout.place_service(kinds);
             return layout;
@@ -204,12 +262,12 @@ impl Layout {
         }
     }
 
-    /// Converts fractions of the stage to pixels. A compact desktop stage keeps nodes out of its corners, and a projector
-    /// leaves more space for the lock queues.
+    /// Converts fractions of the stage to pixels. A compact desktop stage keeps nodes out of its corners.
     fn fraction_to_point(&self, fraction: Point) -> Point {
         let at = point(fraction.x * self.width, fraction.y * self.height);
-        if self.screen == Screen::Projector && self.pattern == LayoutPattern::Columns {
-            return point(at.x * PROJECTOR_COLUMN_SCALE, at.y);
+        let is_tight = self.screen == Screen::Projector || !self.is_compact && self.width < TIGHT_COLUMNS_WIDTH_PX;
+        if is_tight && self.pattern == LayoutPattern::Columns {
+            return point(at.x * TIGHT_COLUMNS_SCALE, at.y);
         }
         if self.screen != Screen::Desktop || !self.is_compact {
             return at;
@@ -224,8 +282,9 @@ impl Layout {
         if arrangement.is_default() {
             return self;
         }
+        self.routes = RouteCache::default();
         for index in 0..self.placements.len() {
-            let Some(fraction) = arrangement.moved(NodeId(index as u16)) else { continue };
+            let Some(fraction) = arrangement.moved(self.ids[index]) else { continue };
             let to = point(fraction.x * self.width, fraction.y * self.height);
             let outward = self.centre.to(to).unit();
             let before = &self.placements[index];
@@ -268,8 +327,19 @@ impl Layout {
         self.scale().max(if self.screen == Screen::Projector { 1.15 } else { 0.75 })
     }
 
+    /// Returns `None` for a hidden node.
     pub fn placement(&self, id: NodeId) -> Option<&NodePlacement> {
-        self.placements.get(usize::from(id.0))
+        self.placements.get(self.ids.binary_search(&id).ok()?)
+    }
+
+    /// Iterates over the visible nodes.
+    pub fn placed(&self) -> impl Iterator<Item = (NodeId, &NodePlacement)> {
+        self.ids.iter().copied().zip(&self.placements)
+    }
+
+    /// Pairs each visible node of `frame` with its placement.
+    pub fn nodes<'a>(&'a self, frame: &'a Frame) -> impl Iterator<Item = (&'a NodeFrame, &'a NodePlacement)> {
+        self.placed().filter_map(|(id, placement)| Some((frame.nodes.get(usize::from(id.0))?, placement)))
     }
 
     pub(super) fn node_placement(&self, kind: NodeKind, at: Point, outward: Point) -> NodePlacement {

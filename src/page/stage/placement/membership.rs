@@ -3,30 +3,23 @@
 use describe::NodeKind;
 
 use super::geometry::{Area, point};
-use super::layout::{DOT_RADIUS_PX, LARGE_CLUSTER_SERVERS, Layout, Screen};
-use super::pattern::LayoutPattern;
+use super::layout::{DOT_RADIUS_PX, Layout};
+
 use super::service::{grid, ring};
 
 const RING_WIDTH_FRACTION: f64 = 0.43;
 const COMPACT_RING_WIDTH_FRACTION: f64 = 0.36;
 const ROW_HEADER_PX: f64 = 30.0;
-const COLUMN_HEADER_PX: f64 = 16.0;
-const MATRIX_LEGEND_PX: f64 = 50.0;
+/// Space for the title and the column names.
+const COLUMN_HEADER_PX: f64 = 30.0;
+const MATRIX_LEGEND_PX: f64 = 36.0;
 /// Space for node names on either side of the ring.
 const NAME_MARGIN_PX: f64 = 38.0;
 const COMPACT_MARGIN_PX: f64 = 22.0;
 
 impl Layout {
-    /// Like [`Layout::new`], with a membership matrix if `members` is large. The members must be the first nodes.
-    pub fn with_members(screen: Screen, kinds: &[NodeKind], members: u16, width: f64, height: f64) -> Layout {
-        let mut layout = Layout::new(screen, kinds, width, height);
-        if usize::from(members) >= LARGE_CLUSTER_SERVERS && layout.pattern != LayoutPattern::Service {
-            layout.place_membership(members.into());
-        }
-        layout
-    }
-
-    fn place_membership(&mut self, members: usize) {
+    /// The members must be the first nodes.
+    pub(super) fn place_membership(&mut self, members: usize) {
         let [top, banner, foot] = self.margins();
         let across = self.width * if self.is_compact { COMPACT_RING_WIDTH_FRACTION } else { RING_WIDTH_FRACTION };
         let beside = if self.is_compact { COMPACT_MARGIN_PX } else { NAME_MARGIN_PX };
@@ -58,7 +51,7 @@ impl Layout {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::stage::placement::layout::NodePlacement;
+    use crate::stage::placement::layout::{NodePlacement, Roster, Screen};
 
     #[test]
     fn nodes_matrix_and_overlays_do_not_overlap() {
@@ -73,7 +66,7 @@ mod tests {
                 // Three servers, their agents, and one node that is not a member.
                 let kinds =
                     [vec![NodeKind::Server; 3], vec![NodeKind::Client; members - 3], vec![NodeKind::Resource]].concat();
-                let layout = Layout::with_members(screen, &kinds, members as u16, width, height);
+                let layout = Layout::for_roster(screen, &Roster::of_kinds(&kinds, members as u16), width, height);
                 let matrix = layout.matrix.expect("the cluster is large");
                 let case = format!("{members} at {width}x{height}");
                 assert!(matrix.w >= 190.0, "{case}: {matrix:?}");
@@ -91,6 +84,10 @@ mod tests {
 
     #[test]
     fn a_small_cluster_has_no_matrix() {
-        assert!(Layout::with_members(Screen::Desktop, &[NodeKind::Server; 12], 12, 1040.0, 620.0).matrix.is_none());
+        assert!(
+            Layout::for_roster(Screen::Desktop, &Roster::of_kinds(&[NodeKind::Server; 12], 12), 1040.0, 620.0)
+                .matrix
+                .is_none()
+        );
     }
 }

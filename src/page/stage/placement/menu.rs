@@ -17,8 +17,6 @@ pub struct MenuLayout {
     pub anchor: MenuAnchor,
     top: f64,
     rows: usize,
-    /// The number of rows between the first row and the toolbar.
-    rows_that_fit: usize,
     pitch: f64,
 }
 
@@ -39,6 +37,11 @@ pub const TYPICAL_ROWS: usize = 4;
 const ARC_RADIUS_PX: f64 = 66.0;
 const ROW_WIDTH_PX: f64 = 130.0;
 const TOOLBAR_HEIGHT_PX: f64 = 60.0;
+/// The minimum distance from the edge of the stage.
+const EDGE_PX: f64 = 6.0;
+const LIST_WIDTH_PX: f64 = 248.0;
+/// The border and padding of the list, above and below together.
+const LIST_PADDING_PX: f64 = 10.0;
 /// The minimum horizontal distance of a row from the arc's centre, as a fraction of the radius.
 const MIN_RADIUS_FRACTION: f64 = 0.45;
 /// The cost per pixel of a selected link that the menu covers. A square pixel of a node costs 4.
@@ -59,11 +62,8 @@ impl MenuLayout {
             VERTICAL_SHIFTS.map(|shift| {
                 let height = rows as f64 * pitch;
                 let top = anchor.centre.y + (shift - 0.5) * height;
-                // Move the rows up if they would reach the toolbar.
-                let bottom = layout.height - TOOLBAR_HEIGHT_PX;
-                let top = top.clamp(6.0, (bottom - height).max(6.0));
-                let rows_that_fit = ((bottom - top) / pitch).max(rows as f64) as usize;
-                let menu = MenuLayout { anchor, top, rows, rows_that_fit, pitch };
+                let top = clamp_top(layout, top, height);
+                let menu = MenuLayout { anchor, top, rows, pitch };
                 let covers: f64 = menu.areas().map(|area| overlap_cost(&area, &avoid, &[])).sum();
                 (covers + crossing_cost(&menu, &own) + anchor.penalty + shift.abs() * VERTICAL_SHIFT_COST, menu)
             })
@@ -71,12 +71,30 @@ impl MenuLayout {
         menus.min_by(|p, q| p.0.total_cmp(&q.0)).map(|(_, menu)| menu)
     }
 
-    /// Returns a row's horizontal distance from the anchor and the y coordinate of its centre. Extra rows continue
-    /// downwards while they fit and then upwards from the first row, so expanding the menu moves no row.
-    pub fn row(&self, index: usize) -> (f64, f64) {
-        let slot =
-            if index < self.rows_that_fit { index as f64 } else { self.rows_that_fit as f64 - 1.0 - index as f64 };
-        let y = self.top + (slot + 0.5) * self.pitch;
+    /// Returns the area of a row's button, moved sideways if necessary to stay on the stage.
+    pub fn button_area(&self, layout: &Layout, index: usize, width: f64) -> Area {
+        let row = self.area(index);
+        let x = if self.anchor.side == Side::Left { row.x + row.w - width } else { row.x };
+        Area { x: clamp_left(layout, x, width), w: width, ..row }
+    }
+
+    /// Returns the area for the list of `count` further actions. It is next to the rows and always on the stage; if that
+    /// makes it too short, it scrolls.
+    pub fn list_area(&self, layout: &Layout, count: usize) -> Area {
+        let w = LIST_WIDTH_PX.min(layout.width - 2.0 * EDGE_PX);
+        let h = (count as f64 * (self.pitch - 4.0) + LIST_PADDING_PX).min(layout.height - 2.0 * EDGE_PX);
+        let last = self.button_area(layout, self.rows.saturating_sub(1), ROW_WIDTH_PX);
+        let rows = (0..self.rows).fold(last, |all, row| all.union(&self.button_area(layout, row, ROW_WIDTH_PX)));
+        let (left, right) = (rows.x - w - EDGE_PX, rows.x + rows.w + EDGE_PX);
+        let [outer, inner] = if self.anchor.side == Side::Left { [left, right] } else { [right, left] };
+        let overflow = |x: f64| (clamp_left(layout, x, w) - x).abs();
+        let x = if overflow(outer) <= overflow(inner) { outer } else { inner };
+        Area { x: clamp_left(layout, x, w), y: clamp_top(layout, last.centre().y - h / 2.0, h), w, h }
+    }
+
+    /// Returns a row's horizontal distance from the anchor and the y coordinate of its centre.
+    fn row(&self, index: usize) -> (f64, f64) {
+        let y = self.top + (index as f64 + 0.5) * self.pitch;
         let MenuAnchor { centre, radius, .. } = self.anchor;
         let off = (y - centre.y).abs().min(radius);
         ((radius * radius - off * off).sqrt().max(radius * MIN_RADIUS_FRACTION), y)
@@ -95,16 +113,25 @@ impl MenuLayout {
     }
 }
 
+fn clamp_left(layout: &Layout, x: f64, width: f64) -> f64 {
+    x.min(layout.width - EDGE_PX - width).max(EDGE_PX)
+}
+
+/// Keeps a box on the stage and, if it fits, below the banner (where notices appear) and above the toolbar.
+fn clamp_top(layout: &Layout, y: f64, height: f64) -> f64 {
+    let below_banner = layout.banner_area().map_or(EDGE_PX, |banner| banner.h);
+    y.min(layout.height - TOOLBAR_HEIGHT_PX - height)
+        .max(below_banner)
+        .min(layout.height - EDGE_PX - height)
+        .max(EDGE_PX)
+}
+
 /// Returns everything that the menu should avoid.
 fn obstacles(layout: &Layout, frame: &Frame, selection: Selection) -> Obstacles {
-    let placements = || layout.placements.iter().zip(0..).map(|(placement, index)| (placement, NodeId(index)));
+    let placements = || layout.placed().map(|(id, placement)| (placement, id));
     let others =
         placements().filter(|&(_, id)| !is_selected(selection, id)).map(|(placement, _)| placement.glyph().grown(8.0));
-    let attachments = frame
-        .nodes
-        .iter()
-        .zip(&layout.placements)
-        .flat_map(|(node, placement)| attachment_areas(layout, placement, node));
+    let attachments = layout.nodes(frame).flat_map(|(node, placement)| attachment_areas(layout, placement, node));
     // A client is usually selected for its operations, so they must stay visible.
     let (active, idle): (Vec<_>, Vec<_>) = placements()
         .filter(|(placement, _)| placement.kind == NodeKind::Client)
@@ -125,7 +152,7 @@ fn selected_links(layout: &Layout, frame: &Frame, selection: Selection) -> Vec<S
         Selection::Link(a, b) => (link.a, link.b) == (a, b),
         _ => is_drawn(frame, link) && is_selected(selection, link.a) != is_selected(selection, link.b),
     });
-    lines.filter_map(|link| layout.lane(link.a, link.b)).collect()
+    layout.link_segments(lines.map(|link| (link.a, link.b)))
 }
 
 fn is_selected(selection: Selection, id: NodeId) -> bool {
@@ -195,13 +222,15 @@ mod tests {
     }
 
     #[test]
-    fn expanded_rows_fit_without_overlapping() {
+    fn the_list_of_further_actions_fits_next_to_the_rows() {
         let frame = Frame::cluster(5, 1);
         let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
         let layout = Layout::new(Screen::Desktop, &kinds, 1040.0, 620.0);
         let menu = MenuLayout::of(&layout, &frame, Selection::Node(NodeId(2)), TYPICAL_ROWS, ROW_PITCH_PX).unwrap();
-        let rows: Vec<f64> = (0..TYPICAL_ROWS + 8).map(|row| menu.row(row).1).collect();
-        assert!(rows.iter().all(|y| (6.0..layout.height - TOOLBAR_HEIGHT_PX).contains(y)), "{rows:?}");
-        assert!(rows.windows(2).all(|pair| (pair[1] - pair[0]).abs() >= ROW_PITCH_PX - 0.1), "{rows:?}");
+        for count in [1, 12, 40] {
+            let list = menu.list_area(&layout, count);
+            assert!(list.y > 0.0 && list.y + list.h < layout.height, "{list:?}");
+            assert!(menu.areas().all(|row| row.gap(&list) > 0.0), "{list:?}");
+        }
     }
 }

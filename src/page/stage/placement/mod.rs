@@ -9,5 +9,7 @@ pub mod geometry;
 pub mod labels;
 pub mod layout;
 pub mod hit_test;
+pub mod polyline;
+mod routing;
 mod service;
 pub mod pattern;

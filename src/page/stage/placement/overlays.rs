@@ -37,6 +37,10 @@ impl Layout {
         let undo = |w: f64| Area { x: width - w, y: height - 104.0, w, h: 46.0 };
         match self.screen {
             Screen::Projector => vec![self.clock_area()],
+            // On wider screens the board's button is within the banner's area.
+            Screen::Phone if self.has_board => {
+                vec![self.clock_area(), tools(156.0), Area { x: width - 132.0, y: 0.0, w: 132.0, h: 48.0 }]
+            }
             Screen::Phone => vec![self.clock_area(), tools(156.0)],
             Screen::Desktop | Screen::LargeDesktop => {
                 let w = LEGEND_WIDTH_PX * self.legend_lines() as f64 / 6.0;

@@ -97,7 +97,7 @@ fn column_position(kind: NodeKind, index: usize, count: usize, compact: bool) ->
 
 /// Returns the centre and radii of the servers' ring in the column pattern, as fractions of the stage.
 fn server_ring(compact: bool) -> (Point, Point) {
-    if compact { (point(0.53, 0.4), point(0.22, 0.235)) } else { (point(0.45, 0.42), point(0.15, 0.27)) }
+    if compact { (point(0.53, 0.4), point(0.22, 0.235)) } else { (point(0.47, 0.455), point(0.15, 0.26)) }
 }
 
 fn fan_position(kind: NodeKind, index: usize, count: usize, compact: bool) -> Point {

@@ -94,13 +94,17 @@ impl Layout {
             Screen::Phone => 64.0,
             Screen::Desktop | Screen::LargeDesktop => 108.0,
         };
-        [self.overlays()[0].h + 4.0, self.banner_area().map_or(6.0, |banner| banner.h + 4.0), foot]
+        [
+            self.overlays()[0].h + 4.0,
+            self.banner_area().map_or(if self.has_board { 52.0 } else { 6.0 }, |banner| banner.h + 4.0),
+            foot,
+        ]
     }
 
     /// Whether there are few enough nodes of a kind to label each one.
     pub fn has_labels(&self, kind: NodeKind) -> bool {
         let max_count = if kind == NodeKind::Client { MAX_LABELLED_CALLERS } else { MAX_LABELLED_INSTANCES };
-        !self.is_compact && self.placements.iter().filter(|placement| placement.kind == kind).count() <= max_count
+        self.placements.iter().filter(|placement| placement.kind == kind).count() <= max_count
     }
 }
 

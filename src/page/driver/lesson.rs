@@ -1,0 +1,57 @@
+//! Plays a scenario as a lesson: it starts at its subject and pauses at its end.
+
+use std::cell::Cell;
+
+use worker_api::frame::Position;
+use worker_api::{Request, View};
+
+use super::Driver;
+
+#[derive(Default)]
+pub struct LessonPlayback {
+    /// Whether the run that is being opened is to be played as a lesson.
+    is_requested: Cell<bool>,
+    /// Whether the open run is played as a lesson.
+    is_active: Cell<bool>,
+    /// Set while seeking to the start. The view at time 0 is not shown meanwhile.
+    is_seeking: Cell<bool>,
+}
+
+impl Driver {
+    /// Makes the scenario that was just requested start at its subject and pause at its end.
+    pub fn play_as_lesson(&self) {
+        self.lesson.is_requested.set(true);
+    }
+
+    pub(super) fn cancel_lesson_request(&self) {
+        self.lesson.is_requested.set(false);
+        self.lesson.is_seeking.set(false);
+    }
+
+    /// Call it with every view or rejection; `view` is `None` if the request was rejected.
+    pub(super) fn update_lesson(&self, request: &Request, view: Option<&View>) {
+        let lesson = &self.lesson;
+        lesson.is_seeking.set(false);
+        if !matches!(request, Request::Open { .. }) {
+            return;
+        }
+        let is_requested = lesson.is_requested.take();
+        let Some(view) = view else { return };
+        lesson.is_active.set(is_requested);
+        let start = view.run.lesson.as_ref().map(|lesson| lesson.start);
+        if let Some(start) = start.filter(|start| is_requested && *start > view.frame.at) {
+            lesson.is_seeking.set(true);
+            self.seek(start);
+        }
+    }
+
+    pub(super) fn is_seeking_lesson_start(&self) -> bool {
+        self.lesson.is_seeking.get()
+    }
+
+    /// Returns the end of the lesson if playback from `view` is to pause there. Playing again continues past it.
+    pub(super) fn lesson_end(&self, view: &View) -> Option<Position> {
+        let lesson = view.run.lesson.as_ref().filter(|lesson| lesson.is_unchanged && self.lesson.is_active.get())?;
+        (view.frame.at.time < lesson.end.time).then_some(lesson.end)
+    }
+}

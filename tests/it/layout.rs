@@ -1,0 +1,104 @@
+//! Geometric rules of the stage, checked for the nodes of every scenario on all common screens.
+
+use catalogue::SYSTEMS;
+use engine::script::Script;
+use engine::system::RecordOptions;
+use page::stage::Selection;
+use page::stage::placement::geometry::Area;
+use page::stage::placement::layout::{Layout, Roster, Screen};
+use page::stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TOUCH_ROW_PITCH_PX};
+use worker_api::frame::Frame;
+
+/// Stage sizes before magnification: with and without the board, next to the drawer, on a projector and on a phone.
+const STAGES: [(Screen, f64, f64); 7] = [
+    (Screen::Desktop, 1_040.0, 600.0),
+    (Screen::Desktop, 650.0, 600.0),
+    (Screen::Desktop, 580.0, 500.0),
+    (Screen::LargeDesktop, 740.0, 590.0),
+    (Screen::Desktop, 494.0, 600.0),
+    (Screen::Projector, 660.0, 383.0),
+    (Screen::Phone, 390.0, 400.0),
+];
+
+/// In larger layouts only a sample of the nodes is checked, against all others.
+const MAX_SAMPLED_NODES: usize = 12;
+
+/// Calls `check` for each distinct layout, with idle nodes hidden and shown. It returns a description of a violation.
+fn check_layouts(check: impl Fn(&Layout, &Frame) -> Option<String>) {
+    let (mut rosters, mut failures) = (Vec::new(), Vec::new());
+    for (system, (name, text)) in
+        SYSTEMS.iter().flat_map(|system| system.scenarios().iter().map(move |one| (system, one)))
+    {
+        let (_, settings) = catalogue::settings(&Script::parse(text).expect("parses")).expect("valid settings");
+        let first = system.start(&settings, RecordOptions::default()).frame();
+        let mut all_shown = first.clone();
+        all_shown.nodes.iter_mut().for_each(|node| node.view.is_idle = false);
+        for frame in [first, all_shown] {
+            let roster = Roster::of(&frame);
+            if rosters.contains(&roster) {
+                continue;
+            }
+            for (screen, width, height) in STAGES {
+                let failure = check(&Layout::for_roster(screen, &roster, width, height), &frame);
+                failures
+                    .extend(failure.map(|failure| format!("{}/{name} at {width}x{height}: {failure}", system.name())));
+            }
+            rosters.push(roster);
+        }
+    }
+    assert!(failures.is_empty(), "{} layouts:\n{}", failures.len(), failures.join("\n"));
+}
+
+fn sample_stride(layout: &Layout) -> usize {
+    layout.placements.len().div_ceil(MAX_SAMPLED_NODES)
+}
+
+#[test]
+fn no_line_passes_behind_a_node_that_it_does_not_end_at() {
+    check_layouts(|layout, frame| {
+        for (a, _) in layout.nodes(frame).step_by(sample_stride(layout)) {
+            for (b, _) in layout.nodes(frame).filter(|(b, _)| b.id != a.id) {
+                let paths = [layout.lane(a.id, b.id), layout.lane(b.id, a.id), layout.link_path(a.id, b.id)];
+                let paths = paths.map(|path| path.expect("both nodes are visible"));
+                for (other, placement) in layout.nodes(frame).filter(|(other, _)| ![a.id, b.id].contains(&other.id)) {
+                    if paths.iter().any(|path| path.segments().any(|segment| placement.blocks(&segment, 0.0))) {
+                        return Some(format!("{} - {} passes behind {}", a.name, b.name, other.name));
+                    }
+                }
+            }
+        }
+        None
+    });
+}
+
+#[test]
+fn no_menu_leaves_the_stage() {
+    const ROWS: usize = 5;
+    const WIDEST_BUTTON_PX: f64 = 260.0;
+    check_layouts(|layout, frame| {
+        let is_inside = |area: Area| {
+            area.x.min(area.y) >= 0.0 && area.x + area.w <= layout.width && area.y + area.h <= layout.height
+        };
+        let nodes = layout.placed().step_by(sample_stride(layout)).map(|(id, _)| Selection::Node(id));
+        let links = frame.links.iter().take(3).map(|link| Selection::Link(link.a, link.b));
+        nodes.chain(links).zip([ROW_PITCH_PX, TOUCH_ROW_PITCH_PX].into_iter().cycle()).find_map(|(selection, pitch)| {
+            let menu = MenuLayout::of(layout, frame, selection, ROWS, pitch)?;
+            let buttons = (0..ROWS).map(|row| menu.button_area(layout, row, WIDEST_BUTTON_PX));
+            let mut areas = buttons.chain([1, 12, 40].map(|count| menu.list_area(layout, count)));
+            Some(format!("{selection:?} has {:?}", areas.find(|area| !is_inside(*area))?))
+        })
+    });
+}
+
+#[test]
+fn no_node_lies_under_the_clock_the_toolbar_or_a_notice() {
+    check_layouts(|layout, frame| {
+        // On a projector, notices are rare and may cover the top node.
+        let banner = layout.banner_area().filter(|_| layout.screen != Screen::Projector);
+        let overlays: Vec<Area> = layout.overlays().into_iter().chain(banner).collect();
+        layout.nodes(frame).find_map(|(node, placement)| {
+            let overlay = overlays.iter().find(|overlay| overlay.overlap(&placement.glyph()) > 0.0)?;
+            Some(format!("{} at {:?} is under {overlay:?}", node.name, placement.glyph()))
+        })
+    });
+}
