@@ -1,42 +1,11 @@
-//! Outages, the effect of healing each fault, and the queries and explanations of "Why?".
+//! The queries and explanations of "Why?".
 
 use serde::{Deserialize, Serialize};
-use sim::{NodeId, OperationId, Span, Time};
+use sim::{NodeId, OperationId, Time};
 use text::Text;
 
 use crate::Sentence;
 use crate::frame::Position;
-
-/// Something that stays unavailable until a fault is healed, however much time passes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Outage {
-    /// The unavailable thing, such as `leader`.
-    pub missing: Text,
-    /// The node that waits for it; `None` if the whole cluster is affected.
-    pub waiter: Option<NodeId>,
-    /// For example `n1 and n2 would be a quorum but cannot reach each other; n3 is down`.
-    pub reason: Text,
-    /// `missing` and `reason` as one sentence.
-    pub description: Text,
-}
-
-/// An active fault, and the simulated effect of healing it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WhatIf {
-    /// For example `The link between n1 and n2 is cut`.
-    pub fault: Text,
-    /// The script line that heals it: `heal n1 n2`.
-    pub heal_command: String,
-    pub outcome: HealOutcome,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum HealOutcome {
-    /// The outage ends after this time.
-    Recovers { restored: Text, after: Span },
-    /// The outage continues, for this reason.
-    StillUnavailable { reason: Text },
-}
 
 /// A request to explain a fact about a script's run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,7 +18,7 @@ pub struct WhyRequest {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Question {
-    /// The most notable fact: a violation, else a lost write, an outage or an unsuccessful operation.
+    /// The question that the run raises: a failed `expect`, else its most serious failure, else what its faults led to.
     MostNotable,
     /// Why this node is the leader, or why there is none.
     Service,
@@ -72,7 +41,11 @@ pub struct Explanation {
     pub subject: String,
     /// For example `n4 is the leader`.
     pub fact: Text,
-    /// The main causes: the decisive ones of the highest-ranked [`CauseKind`], and of those the latest.
+    /// How a failure ends if the run continues, provided that it ends soon.
+    pub outlook: Option<Text>,
+    /// Whether `fact` is a failed check that would pass a little later.
+    pub is_temporary: bool,
+    /// The main causes among the decisive ones: a seeded bug, or else the latest faults and the options.
     pub causes: Vec<Cause>,
     /// The events that led from the causes to the fact, in at most five sentences.
     pub narrative: Vec<Sentence>,
@@ -92,6 +65,10 @@ impl Explanation {
         if self.subject.is_empty() { capitalize(&self.fact) } else { format!("{}{colon}{}", self.subject, self.fact) }
     }
 
+    pub fn counterfactuals_with(&self, influence: Influence) -> impl Iterator<Item = &Counterfactual> {
+        self.counterfactuals.iter().filter(move |counterfactual| counterfactual.influence == influence)
+    }
+
     /// The fact and its main causes in one English sentence.
     pub fn summary(&self) -> String {
         let fact = self.headline(": ");
@@ -99,6 +76,9 @@ impl Explanation {
         match self.causes.first() {
             Some(first) if first.kind == CauseKind::SeededBug => {
                 format!("{fact}, because of a seeded bug: {}.", first.description)
+            }
+            Some(_) if self.is_temporary => {
+                format!("{fact}. This is temporary, and happens because {}.", causes.join(", and "))
             }
             Some(_) => format!("{fact}, because {}.", causes.join(", and ")),
             None => format!("{}.", fact.trim_end_matches('.')),
@@ -145,11 +125,20 @@ pub struct Counterfactual {
     pub description: Text,
     /// The main clause alone: `n1 would still be the leader`.
     pub outcome: Text,
-    /// Whether the fact is different in the re-run.
-    pub is_decisive: bool,
+    pub influence: Influence,
 }
 
-/// A candidate cause: a command, a non-default option or a seeded bug.
+/// How some causes bear on a fact. Ordered from the strongest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Influence {
+    /// Without them, the fact is different.
+    Decisive,
+    /// Without them, the same happens later.
+    Timing,
+    None,
+}
+
+/// A candidate cause: a command, an option or a seeded bug.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
     /// For example `The link between n1 and n2 is cut`.
@@ -170,6 +159,8 @@ pub enum CauseKind {
     /// An option with a non-default value.
     Setting,
     Request,
+    /// A switch that is at its default. Removing this cause flips it.
+    Default,
     /// A command that healed a fault.
     Recovery,
     /// A command that triggered an event that would have happened anyway, such as `fire`.

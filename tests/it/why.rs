@@ -4,8 +4,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use catalogue::SYSTEMS;
+use serde_json::Value;
 
-use crate::command_line::{json, netsplit};
+use crate::command_line::{json, netsplit, write_script};
 
 const PROMPT: &str = "$ netsplit why ";
 const MIN_QUESTIONS: usize = 8;
@@ -46,20 +47,77 @@ fn answers_match_the_golden_files() {
     assert!(failures.is_empty(), "{}", failures.join("\n\n"));
 }
 
-/// One of three servers is down and the other two cannot reach each other. The explanation comes from the quorum
-/// requirement, so it does not wait for a timeout.
+/// The JSON report on a script.
+fn report(name: &str, script: &str, flags: &[&str]) -> Value {
+    let path = write_script(&format!("why-{name}"), script);
+    let (report, code) = json(&[&["why", &path, "--json"], flags].concat());
+    assert_eq!(code, Some(0));
+    report
+}
+
+/// The script lines of each re-run whose `flag` is set, joined with " + ".
+fn reruns_where(report: &Value, flag: &str) -> Vec<String> {
+    let list = |value: &Value| value.as_array().expect("a list").clone();
+    let lines = |rerun: &Value| {
+        let line = |cause: &Value| cause["line"].as_str().expect("a line").to_owned();
+        list(&rerun["without"]).iter().map(line).collect::<Vec<_>>().join(" + ")
+    };
+    list(&report["proofs"]).iter().filter(|rerun| rerun[flag] == true).map(lines).collect()
+}
+
+#[track_caller]
+fn assert_starts_with(text: &Value, start: &str) {
+    assert!(text.as_str().is_some_and(|text| text.starts_with(start)), "{text} does not start with {start}");
+}
+
 #[test]
 fn an_outage_is_explained_with_each_decisive_fault() {
-    let text = "system zab\noption voters 3\nat 5s\ncrash n3\nat 6s\ncut n1 n2\nat 90s\n";
-    let path = std::env::temp_dir().join(format!("netsplit-{}-outage.txt", std::process::id()));
-    fs::write(&path, text).expect("a temporary file can be written");
-    let (report, code) = json(&["why", &path.to_string_lossy(), "--json"]);
-    assert_eq!(code, Some(0));
+    let report = report("outage", "system zab\noption voters 3\nat 5s\ncrash n3\nat 6s\ncut n1 n2\nat 20s\n", &[]);
     assert_eq!(report["cause"], "No leader: n1 and n2 would be a quorum but cannot reach each other; n3 is down.");
-    let proofs = report["proofs"].as_array().expect("a list");
-    let decides = |line: &str| {
-        let is_for_line = |proof: &&serde_json::Value| proof["without"][0]["line"] == line;
-        proofs.iter().find(is_for_line).map(|proof| proof["decides"] == true)
-    };
-    assert_eq!((decides("crash n3"), decides("cut n1 n2")), (Some(true), Some(true)));
+    assert_eq!(reruns_where(&report, "decides"), ["cut n1 n2", "crash n3"]);
+}
+
+#[test]
+fn a_failed_expectation_is_explained_at_the_time_it_failed() {
+    let script = "system raft\nfire n1 election\nrun 1s\ncrash n1\nrun 10ms\nexpect leader\nrun 5s\ncrash n2\n";
+    let report = report("expectation", script, &[]);
+    assert_eq!(
+        report["cause"],
+        "`expect leader` fails (there is no leader). This is temporary, and happens because n1 crashes."
+    );
+    assert_starts_with(&report["outlook"], "With no further commands, `expect leader` would pass within ");
+}
+
+#[test]
+fn options_that_decide_only_together_are_reported_together() {
+    let script = "system zookeeper\noption tick_time 500ms\noption sync_limit 2\nuntil established\nrun 2s\n\
+                  slow-disk n1 4s\nslow-disk n2 4s\nc1 create /x 1\nrun 30s\n";
+    let decisive = reruns_where(&report("joint", script, &[]), "decides");
+    assert!(decisive.iter().any(|lines| lines == "option tick_time 500ms + option sync_limit 2"), "{decisive:?}");
+}
+
+#[test]
+fn a_dead_instance_that_is_still_listed_is_explained() {
+    let script = "system nacos\noption clients 0\noption instances 3\noption callers 1\nrun 10s\n\
+                  partition n1 i1 | n2 n3 i2 i3 c1\nrun 20s\n";
+    let report = report("listing", script, &["--node", "c1"]);
+    assert_starts_with(&report["cause"], "c1 still lists i1 although it is unreachable, because the network is");
+}
+
+#[test]
+fn lost_calls_are_explained() {
+    let script = "system nacos\noption servers 1\noption clients 0\noption instances 3\noption callers 1\n\
+                  option sdk 1.x\nrun 22s\ncrash n1\nrun 40s\nrestart n1\nrun 10s\n";
+    let report = report("calls", script, &[]);
+    assert_starts_with(&report["cause"], "Callers lost ");
+    assert!(reruns_where(&report, "decides").iter().any(|lines| lines == "crash n1"), "{report}");
+}
+
+#[test]
+fn a_flapping_leader_is_explained() {
+    let script =
+        "system etcd\noption pre_vote off\nfire n3 election\nuntil elected\nrun 1s\nlose n1 n3 90%\nrun 120s\n";
+    let report = report("flapping", script, &[]);
+    assert_starts_with(&report["cause"], "The cluster lost its leader ");
+    assert_eq!(reruns_where(&report, "decides"), ["lose n1 n3 90%", "option pre_vote off"]);
 }

@@ -9,7 +9,7 @@ use serde_json::json;
 use sim::{OperationId, Span, Time};
 use worker_api::did_you_mean;
 use worker_api::frame::{Frame, Position};
-use worker_api::why::{Cause, Explanation, Question};
+use worker_api::why::{Cause, Explanation, Influence, Question};
 
 use crate::error::BadInput;
 use crate::millis;
@@ -92,8 +92,9 @@ fn cause_label(cause: &Cause) -> String {
 }
 
 fn as_text(explanation: &Explanation) -> String {
-    let Explanation { narrative, blockers, counterfactuals, related_scenario, .. } = explanation;
+    let Explanation { narrative, blockers, outlook, related_scenario, .. } = explanation;
     let mut text = format!("{}\n", explanation.summary());
+    text.extend(outlook.iter().map(|outlook| format!("{outlook}.\n")));
     let mut section = |title: &str, lines: Vec<String>| {
         if !lines.is_empty() {
             text.push_str(&format!("\n{}\n", styled(HEADING, title)));
@@ -109,12 +110,11 @@ fn as_text(explanation: &Explanation) -> String {
     );
     section("Timeline", narrative.iter().map(|event| format!("{:<10} {}", event.at.to_string(), event.text)).collect());
     let names = |causes: &[Cause]| causes.iter().map(cause_label).collect::<Vec<_>>().join(" and ");
-    let decisive = counterfactuals.iter().filter(|rerun| rerun.is_decisive);
-    section(
-        "Changed the outcome when removed (same seed)",
-        decisive.map(|rerun| rerun.description.to_string()).collect(),
-    );
-    let others = counterfactuals.iter().filter(|rerun| !rerun.is_decisive);
+    let sentences =
+        |influence| explanation.counterfactuals_with(influence).map(|rerun| rerun.description.to_string()).collect();
+    section("Changed the outcome when removed (same seed)", sentences(Influence::Decisive));
+    section("Only changed the timing", sentences(Influence::Timing));
+    let others = explanation.counterfactuals_with(Influence::None);
     section("Did not change the outcome when removed", others.map(|rerun| names(&rerun.without)).collect());
     section("Related scenario", related_scenario.iter().map(|(name, title)| format!("{name}: {title}")).collect());
     text
@@ -124,10 +124,12 @@ fn as_json(explanation: &Explanation) -> String {
     let cause = |cause: &Cause| json!({"says": cause.description, "line": cause.line, "at_ms": cause.at.map(|at| millis(at.0))});
     let report = json!({
         "cause": explanation.summary(),
+        "outlook": explanation.outlook,
         "missing": explanation.blockers.iter().map(|requirement| json!({"says": requirement.description, "since_ms": millis(requirement.since.0)})).collect::<Vec<_>>(),
         "story": explanation.narrative.iter().map(|event| json!({"at_ms": millis(event.at.0), "says": event.text})).collect::<Vec<_>>(),
         "proofs": explanation.counterfactuals.iter().map(|rerun| json!({
-            "without": rerun.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": rerun.outcome, "says": rerun.description, "decides": rerun.is_decisive,
+            "without": rerun.without.iter().map(cause).collect::<Vec<_>>(), "comes_to": rerun.outcome, "says": rerun.description,
+            "decides": rerun.influence == Influence::Decisive, "timing_only": rerun.influence == Influence::Timing,
         })).collect::<Vec<_>>(),
         "scenario": explanation.related_scenario.as_ref().map(|(name, _)| name),
     });

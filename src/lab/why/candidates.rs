@@ -3,24 +3,30 @@
 use engine::action_text::describe_line;
 use engine::command::Command;
 use engine::system::{self, RecordOptions};
-use sim::{NETWORK_OPTIONS, Span};
+use sim::{NETWORK_OPTIONS, NodeKind, OptionRange, OptionSpec, Span};
 use text::{Text, text};
-use worker_api::frame::Position;
+use worker_api::frame::{NodeFrame, Position};
 use worker_api::why::{Cause, CauseKind, Removal};
 
 use crate::inputs::RunInputs;
-use crate::timeline::Replay;
+use crate::timeline::{Replay, Timeline};
 
 impl RunInputs {
+    pub(super) fn timeline(&self, headless: bool) -> Timeline {
+        let start = self.system.start(&self.settings, RecordOptions { headless, ..RecordOptions::default() });
+        Timeline::new(start, self.schedule.clone())
+    }
+
     /// Replays to `at`, with the formatted trace.
     pub fn replay_with_trace(&self, at: Position) -> Replay {
-        let mut run = self.replay_with(RecordOptions { trace: true, ..RecordOptions::default() });
+        let mut run = self.replay_with(RecordOptions { trace: true, headless: true, ..RecordOptions::default() });
         while run.step(at.time).is_some() {}
         run
     }
 
-    /// The candidates by rank, and within a kind newest first. `is_client` tells requests from operator commands.
-    pub fn candidates(&self, is_client: &dyn Fn(&str) -> bool) -> Vec<Cause> {
+    /// The candidates by rank, and within a kind newest first.
+    pub(super) fn candidates(&self, nodes: &[NodeFrame]) -> Vec<Cause> {
+        let is_client = |name: &str| nodes.iter().any(|node| node.name == name && node.kind == NodeKind::Client);
         let bugs = self.system.seeded_bugs().iter().filter(|bug| self.settings.has_bug(bug.name)).map(|bug| Cause {
             description: bug.title.into(),
             line: format!("flaw {}", bug.name),
@@ -45,13 +51,37 @@ impl RunInputs {
         let commands = self.schedule.entries().iter().enumerate().rev();
         let commands = commands.filter_map(|(index, entry)| {
             let line = entry.command.to_string();
-            let (kind, description) = classify(&entry.command, &line, is_client)?;
+            let (kind, description) = classify(&entry.command, &line, &is_client)?;
             Some(Cause { description, line, kind, at: Some(entry.at.time), undo: Removal::Entry(index as u32) })
         });
         let mut candidates: Vec<Cause> = bugs.chain(options).chain(commands).collect();
-        candidates.retain(|cause| cause.kind != CauseKind::Setting || self.is_valid_without(&[cause]));
+        candidates.retain(|cause| cause.kind != CauseKind::Setting || self.is_comparable_without(cause, nodes));
         candidates.sort_by_key(|cause| cause.kind);
         candidates
+    }
+
+    /// The switches that are at their defaults, as causes whose removal flips them.
+    pub(super) fn default_switches(&self, nodes: &[NodeFrame]) -> Vec<Cause> {
+        let as_cause = |spec: &OptionSpec| {
+            let OptionRange::Choice(["on", "off"] | ["off", "on"]) = spec.range else { return None };
+            let (name, value) = (Text::verbatim(spec.name), Text::verbatim(spec.default));
+            let flipped = if spec.default == "on" { "off" } else { "on" };
+            Some(Cause {
+                description: text!("`{name}` is {value} (the default)"),
+                line: format!("option {} {}", spec.name, spec.default),
+                kind: CauseKind::Default,
+                at: None,
+                undo: Removal::Setting(format!("option {} {flipped}", spec.name)),
+            })
+        };
+        let unchanged = self.system.options().iter().filter(|spec| self.settings.text(spec.name) == spec.default);
+        unchanged.filter_map(as_cause).filter(|cause| self.is_comparable_without(cause, nodes)).collect()
+    }
+
+    /// Whether removing a setting leaves a valid configuration with the same nodes.
+    fn is_comparable_without(&self, setting: &Cause, nodes: &[NodeFrame]) -> bool {
+        self.is_valid_without(&[setting])
+            && self.without(&[setting]).timeline(true).engine().frame().nodes.len() == nodes.len()
     }
 
     /// Whether the product accepts the configuration that is left without these causes.

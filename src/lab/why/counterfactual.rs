@@ -4,7 +4,7 @@ use engine::command::{Command, LinkSelector, NodeSelector};
 use engine::lexer::Lexer;
 use sim::{CrashKind, Span};
 use text::{Text, text};
-use worker_api::why::{Cause, Removal};
+use worker_api::why::{Cause, CauseKind, Removal};
 
 /// Combines the causes that a re-run left out with its outcome, a clause in the conditional.
 pub fn describe_counterfactual(causes: &[&Cause], outcome: &Text) -> Text {
@@ -14,7 +14,7 @@ pub fn describe_counterfactual(causes: &[&Cause], outcome: &Text) -> Text {
 
 fn condition(cause: &Cause) -> Text {
     if let Removal::Setting(line) = &cause.undo {
-        return setting(line);
+        return setting(cause.kind, line);
     }
     let command = Command::parse(&mut Lexer::new(&cause.line)).ok();
     let line = Text::verbatim(&cause.line);
@@ -25,15 +25,14 @@ fn condition(cause: &Cause) -> Text {
     }
 }
 
-/// `line` restores the default: `flaw NAME off` or `option NAME VALUE`.
-fn setting(line: &str) -> Text {
-    let mut words = line.splitn(3, ' ');
-    let is_bug = words.next() == Some("flaw");
+/// `line` undoes the setting: `flaw NAME off` or `option NAME VALUE`.
+fn setting(kind: CauseKind, line: &str) -> Text {
+    let mut words = line.splitn(3, ' ').skip(1);
     let [name, value] = [words.next(), words.next()].map(|word| Text::verbatim(word.unwrap_or_default()));
-    if is_bug {
-        text!("the seeded bug `{name}` had been off")
-    } else {
-        text!("`{name}` had been left at its default ({value})")
+    match kind {
+        CauseKind::SeededBug => text!("the seeded bug `{name}` had been off"),
+        CauseKind::Default => text!("`{name}` had been set to {value}"),
+        _ => text!("`{name}` had been left at its default ({value})"),
     }
 }
 
@@ -66,6 +65,23 @@ fn negated(command: &Command) -> Option<Text> {
         }
         Command::SlowDisk { node, by } if *by > Span::ZERO => {
             text!("the disk of {node} had not slowed down", node = name(node)?)
+        }
+        Command::Slow { link, by } if *by > Span::ZERO => {
+            text!("the link between {a} and {b} had not slowed down", a = name(&link.a)?, b = name(&link.b)?)
+        }
+        Command::Lose { link, percent: 1.. } => {
+            text!("the link between {a} and {b} had not become lossy", a = name(&link.a)?, b = name(&link.b)?)
+        }
+        Command::FailDisk { node, fails: true } => text!("the disk of {node} had not failed", node = name(node)?),
+        Command::Wipe { node, file: None } => text!("the disk of {node} had not been wiped", node = name(node)?),
+        Command::StepClock { node, .. } => text!("the clock of {node} had not jumped", node = name(node)?),
+        Command::SetFailpoint { node, pause, before, .. } => {
+            let (node, step) = (name(node)?, Text::verbatim(format!("`{before}`")));
+            if *pause {
+                text!("{node} had not been set to pause before {step}")
+            } else {
+                text!("{node} had not been set to crash before {step}")
+            }
         }
         Command::Partition(_) => text!("the network had not been partitioned"),
         Command::HealAll => text!("the faults had not been healed"),

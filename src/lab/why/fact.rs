@@ -1,10 +1,13 @@
 //! The facts that "Why?" explains. A fact can be observed again in another run, and the observations compared.
 
-use engine::{Engine, PropertyReport, PropertyStatus};
+use engine::play::UnmetCondition;
+use engine::{Engine, MilestoneCounts, PropertyReport, PropertyStatus};
 use sim::{Expectation, NodeId, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::history::OperationView;
-use worker_api::{TraceKind, TraceLine};
+use worker_api::{LeaderBar, TraceKind, TraceLine};
+
+use super::services;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Fact {
@@ -24,6 +27,25 @@ pub enum Fact {
     Event {
         event: Event,
         nth: usize,
+    },
+    /// Whether the condition of a failed `expect` or `until` holds.
+    Unmet(UnmetCondition),
+    /// How many calls between services failed after all retries, or else how many attempts did.
+    FailedCalls {
+        after_retries: bool,
+    },
+    /// Whether a caller lists an instance that cannot answer it.
+    StaleListing {
+        caller: NodeId,
+        instance: NodeId,
+    },
+    /// How often the cluster lost its leader.
+    LeaderLosses,
+    /// Whether a milestone is reached. The original run first reaches it at `at`.
+    Milestone {
+        name: &'static str,
+        title: Text,
+        at: Time,
     },
 }
 
@@ -56,6 +78,10 @@ pub struct Observation {
     pub key: String,
     /// The latency, if the fact is an operation.
     pub duration: Option<Span>,
+    /// The number of failures, if the fact counts them.
+    pub count: Option<u64>,
+    /// Whether this is a violation of a liveness property, which may still end.
+    pub is_reversible: bool,
     /// Whether the operation has not completed yet.
     pub is_pending: bool,
     /// The node that `description` is about, if it does not name it.
@@ -67,13 +93,19 @@ pub struct Observation {
 
 /// The key of an observation that the service is unavailable.
 pub const UNAVAILABLE_KEY: &str = "missing";
+/// The key of an observation that an operation was not invoked.
+pub const NOT_INVOKED_KEY: &str = "not invoked";
 
 /// Smaller differences in latency are ignored.
 const MIN_LATENCY_DIFFERENCE: Span = Span::millis(100);
 
 impl Observation {
-    fn new(key: impl Into<String>, description: Text, conditional: Text) -> Observation {
+    pub fn new(key: impl Into<String>, description: Text, conditional: Text) -> Observation {
         Observation { key: key.into(), description, conditional, ..Observation::default() }
+    }
+
+    pub fn counting(count: u64, description: Text, conditional: Text) -> Observation {
+        Observation { count: Some(count), ..Observation::new("", description, conditional) }
     }
 
     /// For a sentence from the engine, which has no conditional form.
@@ -82,21 +114,35 @@ impl Observation {
         Observation::new(key, description, conditional)
     }
 
-    pub fn is_equivalent(&self, other: &Observation) -> bool {
+    /// Whether this is a different outcome than `original`. Failures count as different if they are at least halved.
+    pub fn differs_from(&self, original: &Observation) -> bool {
+        if let (Some(count), Some(original)) = (self.count, original.count) {
+            return 2 * count <= original;
+        }
         let differ_noticeably = |one: Span, other: Span| {
             let (short, long) = (one.min(other), one.max(other));
             long.0 > 2 * short.0 && long.0 - short.0 > MIN_LATENCY_DIFFERENCE.0
         };
-        self.key == other.key
-            && !self.duration.zip(other.duration).is_some_and(|(one, other)| differ_noticeably(one, other))
+        self.key != original.key
+            || self.duration.zip(original.duration).is_some_and(|(one, other)| differ_noticeably(one, other))
     }
 }
 
 impl Fact {
-    /// Observes the fact in a run. A leader that has led since `since` is described as "still" the leader.
-    pub fn observe(&self, engine: &dyn Engine, since: Option<Time>) -> Observation {
+    /// Whether a re-run with this different observation may still arrive at the original one.
+    pub fn can_be_postponed(&self, observation: &Observation) -> bool {
         match self {
-            Fact::Service => observe_service(engine, since),
+            // These are tied to one instant.
+            Fact::Operation { .. } | Fact::Event { .. } | Fact::Unmet(_) => false,
+            // Failures that occur at a lower rate also add up to the original number.
+            _ => observation.count.is_none_or(|count| count == 0),
+        }
+    }
+
+    /// Observes the fact in a run. If the term of `earlier_leader` continues, it is described as "still" the leader.
+    pub fn observe(&self, engine: &dyn Engine, earlier_leader: Option<&LeaderBar>) -> Observation {
+        match self {
+            Fact::Service => observe_service(engine, earlier_leader),
             Fact::Node(id) => observe_node(engine, *id),
             Fact::Operation { client, request, nth } => find_operation(engine, *client, request, *nth)
                 .as_ref()
@@ -116,8 +162,46 @@ impl Fact {
                 }
                 None => Observation::new("", text!("the event does not occur"), text!("the event would not occur")),
             },
+            Fact::Unmet(unmet) => {
+                observe_condition(engine, unmet, engine.satisfies(&unmet.condition, &MilestoneCounts::default()))
+            }
+            Fact::FailedCalls { after_retries } => services::observe_calls(&engine.frame(), *after_retries),
+            Fact::StaleListing { caller, instance } => services::observe_listing(&engine.frame(), *caller, *instance),
+            Fact::LeaderLosses => observe_leader_losses(engine),
+            Fact::Milestone { name, title, .. } if engine.milestone_counts().count(name) > 0 => {
+                Observation::new("reached", title.clone(), text!("this would still happen"))
+            }
+            Fact::Milestone { .. } => Observation::new("", Text::default(), text!("this would not have happened")),
         }
     }
+}
+
+pub fn observe_condition(engine: &dyn Engine, unmet: &UnmetCondition, is_met: bool) -> Observation {
+    let statement = Text::verbatim(&unmet.statement);
+    if is_met {
+        return Observation::new("met", Text::default(), text!("`{statement}` would pass"));
+    }
+    let state = engine.explain(&unmet.condition);
+    let description = match unmet.waiting_from {
+        Some(_) => text!("`{statement}` times out ({state})"),
+        None => text!("`{statement}` fails ({state})"),
+    };
+    Observation::new("unmet", description, text!("`{statement}` would still fail"))
+}
+
+/// How often a leader with a quorum has ceased to be one. A headless run does not record this.
+pub fn leader_losses(engine: &dyn Engine) -> u64 {
+    engine.timeline_data().leaders.iter().filter(|bar| !bar.is_unconfirmed && bar.to.is_some()).count() as u64
+}
+
+fn observe_leader_losses(engine: &dyn Engine) -> Observation {
+    let losses = leader_losses(engine);
+    let conditional = match losses {
+        0 => text!("the cluster would keep its leader"),
+        1 => text!("the cluster would lose its leader once"),
+        _ => text!("the cluster would lose its leader {losses} times"),
+    };
+    Observation::counting(losses, text!("the cluster lost its leader {losses} times"), conditional)
 }
 
 /// Removes the `#N` words, which count across the whole run.
@@ -165,14 +249,13 @@ pub fn waiting_for(waiter: &str, missing: &Text) -> Text {
     text!("{waiter} is waiting for {missing}")
 }
 
-fn observe_service(engine: &dyn Engine, since: Option<Time>) -> Observation {
+fn observe_service(engine: &dyn Engine, earlier_leader: Option<&LeaderBar>) -> Observation {
     let frame = engine.frame();
     match (frame.stats.leader, frame.outages.first(), frame.stats.leaderless) {
         (Some(id), ..) => {
             let name = engine.node_name(id);
-            let bars = engine.timeline_data().leaders;
-            let bar = bars.iter().rfind(|bar| bar.node == id && bar.to.is_none() && !bar.is_unconfirmed);
-            let is_unchanged = since.is_some_and(|since| bar.is_some_and(|bar| bar.from <= since));
+            let epoch = frame.nodes.get(usize::from(id.0)).and_then(|node| node.view.epoch);
+            let is_unchanged = earlier_leader.is_some_and(|bar| bar.node == id && bar.epoch == epoch);
             let conditional = if is_unchanged {
                 text!("{name} would still be the leader")
             } else {
@@ -190,7 +273,11 @@ fn observe_service(engine: &dyn Engine, since: Option<Time>) -> Observation {
 
 fn not_invoked(request: &str) -> Observation {
     let request = Text::verbatim(request);
-    Observation::new("", text!("`{request}` was not invoked"), text!("`{request}` would not have been invoked"))
+    Observation::new(
+        NOT_INVOKED_KEY,
+        text!("`{request}` was not invoked"),
+        text!("`{request}` would not have been invoked"),
+    )
 }
 
 fn observe_operation(view: &OperationView) -> Observation {
@@ -219,16 +306,17 @@ fn observe_operation(view: &OperationView) -> Observation {
         key: format!("{outcome:?} {}", without_numbers(response)),
         duration,
         is_pending: *outcome == Outcome::Pending,
-        subject: String::new(),
         description,
         conditional,
+        ..Observation::default()
     }
 }
 
 fn observe_property(engine: &dyn Engine, name: &str) -> Observation {
     let properties = engine.properties();
     if let Some(description) = violation_message(engine, &properties, name) {
-        return Observation::quoting("broken", description);
+        let is_reversible = !properties.iter().any(|property| property.name == name && property.violation.is_some());
+        return Observation { is_reversible, ..Observation::quoting("broken", description) };
     }
     match properties.iter().find(|property| property.violation.is_some()) {
         Some(PropertyReport { description, .. }) => {

@@ -1,44 +1,42 @@
 //! "Why?": explains a fact by re-running without each candidate cause. A cause is decisive if its removal changes the
-//! fact.
+//! fact, and does not merely postpone it.
 //!
 //! All re-runs use the same seed, so they differ only in the removed causes. The result is a test on that seed, not a
 //! proof.
 
+mod blockers;
+mod candidates;
 mod counterfactual;
+mod experiment;
 mod fact;
 mod narrative;
-mod candidates;
+mod question;
+mod related;
+mod services;
 
 use engine::Engine;
 use engine::play::Playback;
 use engine::schedule::Schedule;
-use sim::{NodeId, NodeKind, Span, Time};
-use text::{Text, text};
-use worker_api::frame::{OperationFrame, Outcome, Position};
-use worker_api::why::{Blocker, Cause, Counterfactual, Explanation, Outage, Question, Removal};
-use worker_api::{Diagnostic, TraceKind, TraceLine};
+use sim::Time;
+use text::{Diagnostic, text};
+use worker_api::frame::{Frame, Position};
+use worker_api::why::{Cause, CauseKind, Counterfactual, Explanation, Influence, Question};
 
 use crate::inputs::RunInputs;
 use crate::timeline::Timeline;
 
 use counterfactual::describe_counterfactual;
-use fact::{
-    Event, Fact, Observation, UNAVAILABLE_KEY, client_operations, find_operation, violation_message, waiting_for,
-};
+use experiment::{Effect, Experiment, MAX_STEPS};
+use fact::{Fact, find_operation};
 
-/// The work limit of one re-run.
-const MAX_STEPS: u64 = 2_000_000;
 /// Further candidates are not tried individually.
 const MAX_CANDIDATES: usize = 48;
-/// Up to this many candidates, all pairs are tried when no single one is decisive.
-const MAX_PAIRWISE_CANDIDATES: usize = 10;
-/// How long to simulate past the queried position for a pending operation's result, and the steps between checks.
-const RESPONSE_TIMEOUT: Span = Span::seconds(30);
-const STEPS_PER_POLL: u32 = 64;
-/// A shorter wait is normal.
-const MIN_NOTABLE_WAIT: Span = Span::seconds(1);
-/// The limit on the causes named in the summary.
-const MAX_NAMED_CAUSES: usize = 2;
+/// Switches that are at their defaults are flipped only in runs of at most this many steps, and only this many.
+const MAX_STEPS_FOR_SWITCHES: u64 = 30_000;
+const MAX_SWITCHES: usize = 10;
+/// The limits on the single causes of one kind that the summary names, and on all causes before a joint one is left out.
+const MAX_NAMED_PER_KIND: usize = 2;
+const MAX_NAMED: usize = 4;
 
 /// Explains a fact about a run at `at`, or at its end. `on_progress` receives each partial result, and returns false to
 /// stop.
@@ -46,62 +44,122 @@ const MAX_NAMED_CAUSES: usize = 2;
 /// # Errors
 /// The operation, property or event in the question does not exist.
 pub fn explain(
-    playback: Playback,
+    mut playback: Playback,
     at: Option<Position>,
     question: &Question,
     on_progress: &mut dyn FnMut(&Explanation) -> bool,
 ) -> Result<Explanation, Diagnostic> {
     let at = at.unwrap_or(playback.end);
-    let expected: Vec<String> = playback.liveness_violations.into_iter().map(|(name, _)| name).collect();
-    let mut schedule = Schedule::default();
-    // Later commands cannot be causes, and would affect the results of pending operations.
-    for entry in playback.schedule.iter().filter(|entry| entry.at <= at) {
-        schedule.insert(entry.clone());
-    }
-    let inputs = RunInputs { system: playback.system, settings: playback.settings, schedule };
-    let mut analysis = Analysis::new(inputs, at, question, &expected)?;
-    analysis.explanation.blockers = analysis.blockers();
-    let candidates = analysis.candidates();
-    analysis.explanation.total_runs = candidates.len().min(MAX_CANDIDATES) as u32;
-    if on_progress(&analysis.explanation) && analysis.try_each(&candidates, on_progress) {
-        analysis.try_combinations(&candidates, on_progress);
-    }
-    analysis.conclude();
-    Ok(analysis.explanation)
+    let unmet = playback.first_unmet.take();
+    let unmet = unmet.filter(|unmet| *question == Question::MostNotable && unmet.at.min(playback.end) <= at);
+    let liveness: Vec<String> = playback.liveness_violations.drain(..).map(|(name, _)| name).collect();
+    let (run, fact) = match unmet {
+        Some(unmet) => {
+            let run = OriginalRun::new(playback, unmet.at, unmet.command_count);
+            let fact = question::unmet_fact(&run, unmet);
+            (run, fact)
+        }
+        None => {
+            let run = OriginalRun::new(playback, at, usize::MAX);
+            let fact = question::fact_of(&run, question, &liveness)?;
+            (run, fact)
+        }
+    };
+    let mut analysis = Analysis::new(run, fact, on_progress);
+    // A cancelled analysis still concludes from the re-runs so far.
+    let _cancelled = analysis.find_causes();
+    Ok(analysis.conclude())
 }
 
-struct Analysis {
+/// The run in question, up to the position in question.
+struct OriginalRun {
     inputs: RunInputs,
     at: Position,
-    timeline: Timeline,
-    fact: Fact,
-    observation: Observation,
-    explanation: Explanation,
+    /// The run at `at`, with the data that a headless run lacks.
+    engine: Box<dyn Engine>,
+    /// Its frame, with only the outages that a look-ahead confirms.
+    frame: Frame,
+    candidates: Vec<Cause>,
 }
 
-impl Analysis {
-    fn new(inputs: RunInputs, at: Position, question: &Question, expected: &[String]) -> Result<Analysis, Diagnostic> {
-        let mut timeline = Timeline::new(inputs.start(), inputs.schedule.clone());
-        timeline.seek(at, MAX_STEPS);
-        let fact = fact_of(&inputs, timeline.engine(), at, question, expected)?;
-        let now = observe(&inputs, &timeline, &fact, at, None);
-        let observation = observe_final(&timeline, &fact, now.clone(), at, None);
-        let explanation = Explanation { subject: now.subject, fact: now.description, ..Explanation::default() };
-        Ok(Analysis { inputs, at, timeline, fact, observation, explanation })
+impl OriginalRun {
+    /// Keeps at most `command_count` commands, and none after `at`: later ones cannot be causes, and would affect the
+    /// results of pending operations.
+    fn new(playback: Playback, at: Position, command_count: usize) -> OriginalRun {
+        let mut schedule = Schedule::default();
+        for entry in playback.schedule.iter().take(command_count).filter(|entry| entry.at <= at) {
+            schedule.insert(entry.clone());
+        }
+        let is_whole_run = at == playback.end && schedule.len() == playback.schedule.len();
+        let inputs = RunInputs { system: playback.system, settings: playback.settings, schedule };
+        let engine = if is_whole_run {
+            playback.engine
+        } else {
+            let mut timeline = Timeline::new(inputs.start(), inputs.schedule.clone());
+            timeline.seek(at, MAX_STEPS);
+            timeline.engine().fork()
+        };
+        let mut frame = engine.frame();
+        crate::outage::confirm(engine.as_ref(), &mut frame);
+        let candidates = inputs.candidates(&frame.nodes);
+        OriginalRun { inputs, at, engine, frame, candidates }
+    }
+}
+
+/// The caller asked to stop.
+struct Cancelled;
+
+struct Analysis<'a> {
+    run: OriginalRun,
+    experiment: Experiment,
+    explanation: Explanation,
+    on_progress: &'a mut dyn FnMut(&Explanation) -> bool,
+}
+
+impl<'a> Analysis<'a> {
+    fn new(run: OriginalRun, fact: Fact, on_progress: &'a mut dyn FnMut(&Explanation) -> bool) -> Analysis<'a> {
+        let experiment = Experiment::new(&run, fact);
+        let outlook = experiment.outlook();
+        let explanation = Explanation {
+            subject: experiment.now.subject.clone(),
+            fact: experiment.now.description.clone(),
+            is_temporary: outlook.is_some() && matches!(experiment.fact, Fact::Unmet(_) | Fact::Property(_)),
+            outlook,
+            blockers: blockers::blockers(&run, &experiment),
+            ..Explanation::default()
+        };
+        Analysis { run, experiment, explanation, on_progress }
     }
 
-    /// The candidate causes, except the request of the operation in question.
-    fn candidates(&self) -> Vec<Cause> {
-        let engine = self.timeline.engine();
-        let clients: Vec<String> = engine
-            .frame()
-            .nodes
-            .into_iter()
-            .filter(|node| node.kind == NodeKind::Client)
-            .map(|node| node.name)
-            .collect();
-        let mut candidates = self.inputs.candidates(&|name| clients.iter().any(|client| client == name));
-        if let Fact::Operation { client, request, nth } = &self.fact {
+    fn find_causes(&mut self) -> Result<(), Cancelled> {
+        let candidates = self.relevant_candidates();
+        self.explanation.total_runs = candidates.len().min(MAX_CANDIDATES) as u32;
+        self.report_progress()?;
+        // Requests are left out of joint causes because nothing happens without them, and recoveries because they
+        // depend on their faults.
+        let mut undecided: Vec<&Cause> = Vec::new();
+        for (index, candidate) in candidates.iter().enumerate() {
+            let has_no_effect = index >= MAX_CANDIDATES || self.test(&[candidate])? == Effect::None;
+            if has_no_effect && candidate.kind < CauseKind::Request {
+                undecided.push(candidate);
+            }
+        }
+        // Almost any large change can make another server win an election.
+        let is_found = self.decisive().flatten().any(|cause| cause.kind < CauseKind::Request);
+        if !(is_found && self.experiment.depends_on_chance()) {
+            self.find_joint_causes(undecided)?;
+        }
+        self.flip_switches()
+    }
+
+    /// The candidates, except for set-up and for the request of the operation in question.
+    fn relevant_candidates(&self) -> Vec<Cause> {
+        let mut candidates = self.run.candidates.clone();
+        if !self.experiment.depends_on_chance() {
+            candidates.retain(|cause| cause.kind != CauseKind::Scheduling || cause.at != Some(Time::ZERO));
+        }
+        if let Fact::Operation { client, request, nth } = &self.experiment.fact {
+            let engine = self.run.engine.as_ref();
             let called = find_operation(engine, *client, request, *nth).map(|view| view.invoked_at.time);
             let own = format!("{} ", engine.node_name(*client));
             candidates.retain(|cause| cause.at != called || !cause.line.starts_with(&own));
@@ -109,362 +167,128 @@ impl Analysis {
         candidates
     }
 
-    /// Re-runs without `causes`, and observes the fact.
-    fn observe_without(&self, causes: &[&Cause]) -> Observation {
-        let inputs = self.inputs.without(causes);
-        let first = causes.iter().filter_map(|cause| cause.at).min();
-        let has_same_settings = causes.iter().all(|cause| matches!(cause.undo, Removal::Entry(_)));
-        let mut timeline = match first.filter(|_| has_same_settings) {
-            Some(first) => self.timeline.branch(inputs.schedule.clone(), Position::at(first)),
-            None => Timeline::new(inputs.start(), inputs.schedule.clone()),
-        };
-        timeline.seek(self.at, MAX_STEPS);
-        let found = observe(&inputs, &timeline, &self.fact, self.at, first);
-        observe_final(&timeline, &self.fact, found, self.at, first)
+    fn report_progress(&mut self) -> Result<(), Cancelled> {
+        if (self.on_progress)(&self.explanation) { Ok(()) } else { Err(Cancelled) }
     }
 
-    fn test_causes(&mut self, causes: &[&Cause]) -> bool {
-        let found = self.observe_without(causes);
-        let is_decisive = !found.is_equivalent(&self.observation);
-        let without = causes.iter().copied().cloned().collect();
-        self.explanation.counterfactuals.push(Counterfactual {
-            without,
-            description: describe_counterfactual(causes, &found.conditional),
-            outcome: found.conditional,
-            is_decisive,
-        });
+    fn count_run(&mut self) -> Result<(), Cancelled> {
         self.explanation.runs += 1;
-        is_decisive
+        self.explanation.total_runs = self.explanation.total_runs.max(self.explanation.runs);
+        self.report_progress()
     }
 
-    /// Removes one candidate at a time. Returns false if the caller cancelled.
-    fn try_each(&mut self, candidates: &[Cause], on_progress: &mut dyn FnMut(&Explanation) -> bool) -> bool {
-        for candidate in candidates.iter().take(MAX_CANDIDATES) {
-            self.test_causes(&[candidate]);
-            if !on_progress(&self.explanation) {
-                return false;
-            }
+    /// Re-runs without `causes`, and records the result if it is informative.
+    fn test(&mut self, causes: &[&Cause]) -> Result<Effect, Cancelled> {
+        let (effect, observation) = self.experiment.run_without(causes);
+        let is_informative = match causes[0].kind {
+            // Of course an operation is not invoked without the workload that invokes it.
+            CauseKind::Request => observation.key != fact::NOT_INVOKED_KEY,
+            CauseKind::Default => effect == Effect::Decides,
+            _ => true,
+        };
+        if is_informative {
+            let (influence, outcome) = match effect {
+                Effect::Decides => (Influence::Decisive, observation.conditional),
+                Effect::Delays(span) => (Influence::Timing, text!("the same would happen up to {span} later")),
+                Effect::None => (Influence::None, observation.conditional),
+            };
+            self.explanation.counterfactuals.push(Counterfactual {
+                without: causes.iter().copied().cloned().collect(),
+                description: describe_counterfactual(causes, &outcome),
+                outcome,
+                influence,
+            });
         }
-        true
+        self.count_run().map(|()| effect)
     }
 
-    /// If no single fault, option or bug is decisive, searches for a minimal set that is.
-    fn try_combinations(&mut self, candidates: &[Cause], on_progress: &mut dyn FnMut(&Explanation) -> bool) {
-        let differs = |analysis: &Analysis, set: &[&Cause]| {
-            analysis.inputs.is_valid_without(set) && !analysis.observe_without(set).is_equivalent(&analysis.observation)
-        };
-        // Leave out requests, without which nothing happens, and recoveries, which depend on their faults.
-        let all: Vec<&Cause> =
-            candidates.iter().filter(|cause| cause.kind < worker_api::why::CauseKind::Request).collect();
-        let is_known = |counterfactual: &Counterfactual| {
-            counterfactual.is_decisive && counterfactual.without.iter().any(|cause| all.contains(&cause))
-        };
-        if self.explanation.counterfactuals.iter().any(is_known) || all.len() < 2 || !differs(self, &all) {
-            return;
-        }
-        if all.len() <= MAX_PAIRWISE_CANDIDATES {
-            for (index, one) in all.iter().enumerate() {
-                for other in &all[index + 1..] {
-                    if differs(self, &[one, other]) {
-                        self.test_causes(&[one, other]);
-                        return;
-                    }
-                }
-                if !on_progress(&self.explanation) {
-                    return;
+    /// Finds minimal sets of `undecided` that change the fact although none of their members does alone.
+    fn find_joint_causes(&mut self, mut undecided: Vec<&Cause>) -> Result<(), Cancelled> {
+        while undecided.len() > 1 && self.changes_without(&undecided)? {
+            let mut set = undecided.clone();
+            // Drop the lowest-ranked and oldest candidates first.
+            for index in (0..set.len()).rev() {
+                let member = set.remove(index);
+                if set.is_empty() || !self.changes_without(&set)? {
+                    set.insert(index, member);
                 }
             }
+            // The members are not "without effect" after all.
+            let is_member = |without: &[Cause]| matches!(without, [cause] if set.contains(&cause));
+            self.explanation.counterfactuals.retain(|counterfactual| !is_member(&counterfactual.without));
+            self.test(&set)?;
+            undecided.retain(|cause| !set.contains(cause));
         }
-        let mut set = all;
-        let mut index = 0;
-        while index < set.len() && on_progress(&self.explanation) {
-            let kept = set.remove(index);
-            if !differs(self, &set) {
-                set.insert(index, kept);
-                index += 1;
+        Ok(())
+    }
+
+    fn changes_without(&mut self, causes: &[&Cause]) -> Result<bool, Cancelled> {
+        let changes = self.run.inputs.is_valid_without(causes) && self.experiment.changes_without(causes);
+        self.count_run().map(|()| changes)
+    }
+
+    /// For a lasting failure that no seeded bug explains, tries the other value of each switch that is at its default.
+    fn flip_switches(&mut self) -> Result<(), Cancelled> {
+        let is_failure = match self.experiment.fact {
+            Fact::Service => self.run.frame.cluster_outage().is_some(),
+            Fact::Unmet(_) | Fact::FailedCalls { .. } | Fact::LeaderLosses => !self.explanation.is_temporary,
+            _ => false,
+        };
+        let has_bug = self.decisive().flatten().any(|cause| cause.kind == CauseKind::SeededBug);
+        if is_failure && !has_bug && self.experiment.timeline.steps() <= MAX_STEPS_FOR_SWITCHES {
+            for switch in self.run.inputs.default_switches(&self.run.frame.nodes).iter().take(MAX_SWITCHES) {
+                self.test(&[switch])?;
             }
         }
-        self.test_causes(&set);
+        Ok(())
+    }
+
+    /// The decisive causes. Those in one slice decide only together.
+    fn decisive(&self) -> impl Iterator<Item = &[Cause]> {
+        self.explanation.counterfactuals_with(Influence::Decisive).map(|counterfactual| &counterfactual.without[..])
     }
 
     /// Sorts the decisive results first, and fills in the main causes and the narrative.
-    fn conclude(&mut self) {
-        let counterfactuals = &mut self.explanation.counterfactuals;
-        counterfactuals.sort_by_key(|counterfactual| {
-            (!counterfactual.is_decisive, counterfactual.without.first().map(|cause| cause.kind))
+    fn conclude(mut self) -> Explanation {
+        self.explanation.counterfactuals.sort_by_key(|counterfactual| {
+            let kind = counterfactual.without.first().map(|cause| cause.kind);
+            (counterfactual.influence, kind)
         });
+        let decisive: Vec<&[Cause]> = self.decisive().collect();
         // The description of a cluster-wide outage already includes its reason.
-        let is_self_explanatory =
-            self.fact == Fact::Service && self.timeline.engine().frame().cluster_outage().is_some();
-        let decisive: Vec<&Cause> = counterfactuals
-            .iter()
-            .filter(|counterfactual| counterfactual.is_decisive)
-            .flat_map(|counterfactual| &counterfactual.without)
-            .collect();
-        self.explanation.causes = if is_self_explanatory { Vec::new() } else { main_causes(&decisive) };
-        self.explanation.related_scenario = self.related_scenario();
-        let trace = self.inputs.replay_with_trace(self.at).engine_mut().take_trace();
-        let anchor = self.anchor(&trace);
-        self.explanation.narrative = narrative::narrative(&trace, anchor, &self.explanation.counterfactuals);
-    }
-
-    /// The trace entry at which the narrative ends.
-    fn anchor(&self, trace: &[TraceLine]) -> u32 {
-        let engine = self.timeline.engine();
-        let last = |matches: &dyn Fn(&TraceLine) -> bool| {
-            trace.iter().rfind(|line| matches(line)).map_or(0, |line| line.number)
-        };
-        match &self.fact {
-            Fact::Operation { client, request, nth } => {
-                find_operation(engine, *client, request, *nth).map_or(0, |view| view.entry)
-            }
-            Fact::Property(name) => {
-                let properties = engine.properties();
-                let violation = properties
-                    .iter()
-                    .find(|property| property.name == *name)
-                    .and_then(|property| property.violation.as_ref());
-                let at = violation.map_or(self.at, |violation| violation.at);
-                last(&|line| line.at <= at)
-            }
-            Fact::Event { event, nth } => event.find(trace, *nth).map_or(0, |line| line.number),
-            Fact::LostWrite => last(&|line| line.kind == TraceKind::Note),
-            Fact::Node(id) => last(&|line| {
-                line.node == *id && matches!(line.kind, TraceKind::Note | TraceKind::Mark | TraceKind::Crash)
-            }),
-            Fact::Service => {
-                let leader = engine
-                    .timeline_data()
-                    .leaders
-                    .iter()
-                    .rfind(|bar| !bar.is_unconfirmed)
-                    .map(|bar| bar.to.unwrap_or(bar.from));
-                last(&|line| {
-                    matches!(line.kind, TraceKind::Note | TraceKind::Mark) && leader.is_none_or(|at| line.at.time <= at)
-                })
-            }
-        }
-    }
-
-    /// The outages and waits that are relevant to the fact.
-    fn blockers(&self) -> Vec<Blocker> {
-        let engine = self.timeline.engine();
-        let frame = engine.frame();
-        let node = match &self.fact {
-            Fact::Node(id) | Fact::Operation { client: id, .. } => Some(*id),
-            _ => None,
-        };
-        let mut missing = frame.outages;
-        missing.retain(|outage| outage.waiter.is_none() || outage.waiter == node);
-        let waits = frame.waits.iter().filter(|wait| node.is_some() && wait.waiter.node == node);
-        for wait in waits {
-            let from: Vec<String> =
-                wait.from.iter().filter_map(|party| party.node).map(|id| engine.node_name(id)).collect();
-            let description = match (node, from.as_slice()) {
-                (Some(node), []) => waiting_for(&engine.node_name(node), &wait.description),
-                (Some(node), from) => {
-                    text!(
-                        "{waiter} is waiting for {missing} from {from}",
-                        waiter = engine.node_name(node),
-                        missing = wait.description,
-                        from = Text::list(from.iter().cloned())
-                    )
-                }
-                _ => continue,
-            };
-            if !missing.iter().any(|outage| outage.missing == wait.description && outage.waiter == node) {
-                missing.push(Outage {
-                    missing: wait.description.clone(),
-                    waiter: node,
-                    reason: Text::default(),
-                    description,
-                });
-            }
-        }
-        let mut blockers = self.with_start_times(missing);
-        if let (Fact::Node(id), Some(leader)) = (&self.fact, frame.stats.leader)
-            && leader != *id
-            && frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == NodeKind::Server)
-        {
-            let bars = engine.timeline_data().leaders;
-            let since =
-                bars.iter().rfind(|bar| bar.node == leader && !bar.is_unconfirmed).map_or(Time::ZERO, |bar| bar.from);
-            let (name, rule) = (engine.node_name(leader), Text::from(self.inputs.system.election_rule()));
-            let description =
-                if rule.is_empty() { text!("{name} is the leader") } else { text!("{name} is the leader: {rule}") };
-            blockers.push(Blocker { description, since });
-        }
-        blockers
-    }
-
-    fn with_start_times(&self, missing: Vec<Outage>) -> Vec<Blocker> {
-        let mut since: Vec<Option<Time>> = vec![None; missing.len()];
-        if missing.is_empty() {
-            return Vec::new();
-        }
-        let mut replay = self.timeline.replay_from_start(self.inputs.start());
-        while let Some(now) = replay.step(self.at.time) {
-            for (since, outage) in since.iter_mut().zip(&missing) {
-                *since = if replay.engine().is_outage_active(outage) { since.or(Some(now)) } else { None };
-            }
-        }
-        let blocker = |(since, outage): (Option<Time>, Outage)| Blocker {
-            description: outage.description,
-            since: since.unwrap_or(self.at.time),
-        };
-        since.into_iter().zip(missing).map(blocker).collect()
-    }
-
-    /// How many of the decisive causes' verbs occur in a scenario.
-    fn similarity(&self, text: &str) -> usize {
-        let decisive = self
-            .explanation
-            .counterfactuals
-            .iter()
-            .filter(|counterfactual| counterfactual.is_decisive)
-            .flat_map(|counterfactual| &counterfactual.without);
-        let verbs = decisive.filter_map(|cause| cause.line.split(' ').next());
-        verbs.filter(|verb| text.lines().any(|line| line.split(' ').next() == Some(verb))).count()
-    }
-
-    /// A scenario with the same seeded bug, the same violation, or likewise no leader.
-    fn related_scenario(&self) -> Option<(String, Text)> {
-        let system = self.inputs.system;
-        let scenarios = system.scenarios();
-        let decisive_bug = system.seeded_bugs().iter().find(|bug| {
-            let line = format!("flaw {}", bug.name);
-            let is_decisive = |counterfactual: &Counterfactual| {
-                counterfactual.is_decisive && counterfactual.without.iter().any(|cause| cause.line == line)
-            };
-            self.explanation.counterfactuals.iter().any(is_decisive)
-        });
-        let line = match &self.fact {
-            Fact::Property(name) => format!("\nexpect {name} violated"),
-            Fact::Service if self.observation.key == UNAVAILABLE_KEY => "\nexpect no leader".to_owned(),
-            _ => return None,
-        };
-        let found = match decisive_bug {
-            Some(bug) => scenarios.iter().find(|(name, _)| *name == bug.scenario),
-            None => scenarios
-                .iter()
-                .rev()
-                .filter(|(_, text)| text.contains(&line))
-                .max_by_key(|(_, text)| self.similarity(text)),
-        };
-        found.map(|(name, text)| ((*name).to_owned(), engine::system::title(text, name)))
+        let is_self_explanatory = self.experiment.fact == Fact::Service && self.run.frame.cluster_outage().is_some();
+        let causes = if is_self_explanatory { Vec::new() } else { main_causes(&decisive) };
+        let decisive: Vec<&Cause> = decisive.into_iter().flatten().collect();
+        let related_scenario = related::related_scenario(self.run.inputs.system, &self.experiment, &decisive);
+        let narrative = narrative::narrative(&self.run, &self.experiment, &decisive);
+        Explanation { causes, related_scenario, narrative, ..self.explanation }
     }
 }
 
-/// If the observed operation is pending, continues the run and observes its eventual result.
-fn observe_final(
-    timeline: &Timeline,
-    fact: &Fact,
-    mut observation: Observation,
-    at: Position,
-    since: Option<Time>,
-) -> Observation {
-    let (mut run, mut has_more) = (timeline.replay_from_cursor(), true);
-    while observation.is_pending && has_more {
-        has_more = (0..STEPS_PER_POLL).all(|_| run.step(at.time + RESPONSE_TIMEOUT).is_some());
-        observation = fact.observe(run.engine(), since);
-    }
-    observation
-}
-
-/// Observes the fact. For an event, this needs a replay with the formatted trace.
-fn observe(inputs: &RunInputs, timeline: &Timeline, fact: &Fact, at: Position, since: Option<Time>) -> Observation {
-    match fact {
-        Fact::Event { .. } => fact.observe(inputs.replay_with_trace(at).engine(), since),
-        _ => fact.observe(timeline.engine(), since),
-    }
-}
-
-fn fact_of(
-    inputs: &RunInputs,
-    engine: &dyn Engine,
-    at: Position,
-    question: &Question,
-    expected: &[String],
-) -> Result<Fact, Diagnostic> {
-    Ok(match question {
-        Question::MostNotable => most_notable_fact(engine, expected),
-        Question::Service => Fact::Service,
-        Question::Node(id) => Fact::Node(*id),
-        Question::Operation(id) => operation_fact(engine, id.client, Some(id.number)).ok_or_else(no_such_operation)?,
-        Question::LastOperation(client) => operation_fact(engine, *client, None).ok_or_else(no_such_operation)?,
-        Question::Property(name) => {
-            if !engine.properties().iter().any(|property| property.name == name) {
-                let hint = worker_api::did_you_mean(name, inputs.system.property_names().into_iter());
-                return Err(Diagnostic::new(
-                    text!("{system} has no property `{name}`", system = Text::verbatim(inputs.system.name())),
-                    hint,
-                ));
-            }
-            Fact::Property(name.clone())
-        }
-        Question::Event(number) => {
-            let trace = inputs.replay_with_trace(at).engine_mut().take_trace();
-            let Some(line) = (*number as usize).checked_sub(1).and_then(|index| trace.get(index)) else {
-                return Err(Diagnostic::new(
-                    "no such event up to this time",
-                    "choose an event number from `netsplit trace`",
-                ));
-            };
-            let event = Event::of(line);
-            let nth = trace[..line.number as usize - 1].iter().filter(|other| event.matches(other)).count();
-            Fact::Event { event, nth }
-        }
-    })
-}
-
-fn no_such_operation() -> Diagnostic {
-    Diagnostic::new("no such operation up to this time", "choose an operation that has already been invoked")
-}
-
-/// The client's operation with this number, or its latest.
-fn operation_fact(engine: &dyn Engine, client: NodeId, number: Option<u64>) -> Option<Fact> {
-    let operations = client_operations(engine, client);
-    let index = number.map_or(operations.len(), |number| number as usize).checked_sub(1)?;
-    let request = operations.get(index)?.request.clone();
-    let nth = operations[..index].iter().filter(|operations| operations.request == request).count();
-    Some(Fact::Operation { client, request, nth })
-}
-
-/// In order of preference: a violation, a lost write, an outage, and an unsuccessful or long-pending operation.
-fn most_notable_fact(engine: &dyn Engine, expected: &[String]) -> Fact {
-    let properties = engine.properties();
-    let violated = properties.iter().filter_map(|property| Some((property.violation.as_ref()?.at, property)));
-    if let Some((_, property)) = violated.min_by_key(|(at, _)| *at) {
-        return Fact::Property(property.name.to_owned());
-    }
-    // A liveness property counts only if the script expects its violation, since it need not hold before the end.
-    if let Some(name) = expected.iter().find(|name| violation_message(engine, &properties, name).is_some()) {
-        return Fact::Property(name.clone());
-    }
-    let frame = engine.frame();
-    if frame.stats.lost_writes > 0 {
-        return Fact::LostWrite;
-    }
-    let is_missing = frame.stats.leaderless.is_some() && frame.stats.leader.is_none();
-    if is_missing || frame.cluster_outage().is_some() {
-        return Fact::Service;
-    }
-    // An operation that was invoked just now is expected to be pending.
-    let fails = |operation: &&OperationFrame| match operation.outcome {
-        Outcome::Ok => false,
-        Outcome::Pending => frame.at.time.since(operation.invoked_at) > MIN_NOTABLE_WAIT,
-        Outcome::Failed | Outcome::Indeterminate => true,
+/// The causes that the summary names: a seeded bug; or else the latest faults, the options and the joint causes; or else
+/// the latest cause of the highest-ranked kind.
+fn main_causes(decisive: &[&[Cause]]) -> Vec<Cause> {
+    let latest = |kind: CauseKind, count: usize| {
+        let singles = decisive.iter().filter(|set| set.len() == 1).map(|set| &set[0]);
+        let mut causes: Vec<Cause> = singles.filter(|cause| cause.kind == kind).cloned().collect();
+        causes.sort_by_key(|cause| cause.at);
+        causes.dedup_by(|next, last| next.description == last.description);
+        causes.split_off(causes.len().saturating_sub(count))
     };
-    let last = frame.operations.iter().filter(fails).max_by_key(|operation| operation.invoked_at);
-    last.and_then(|last| operation_fact(engine, last.id.client, Some(last.id.number))).unwrap_or(Fact::Service)
-}
-
-/// The latest decisive causes of the highest-ranked kind.
-fn main_causes(decisive: &[&Cause]) -> Vec<Cause> {
-    let Some(kind) = decisive.iter().map(|cause| cause.kind).min() else { return Vec::new() };
-    let mut causes: Vec<Cause> = decisive.iter().filter(|cause| cause.kind == kind).copied().cloned().collect();
-    causes.sort_by_key(|cause| cause.at);
+    let bug = latest(CauseKind::SeededBug, 1);
+    if !bug.is_empty() {
+        return bug;
+    }
+    let mut causes = latest(CauseKind::Action, MAX_NAMED_PER_KIND);
+    causes.extend(latest(CauseKind::Setting, MAX_NAMED_PER_KIND));
+    for joint in decisive.iter().filter(|set| set.len() > 1) {
+        if causes.is_empty() || causes.len() + joint.len() <= MAX_NAMED {
+            causes.extend_from_slice(joint);
+        }
+    }
+    causes.sort_by_key(|cause| (cause.kind, cause.at));
     causes.dedup_by(|next, last| next.description == last.description);
-    let named = if kind == worker_api::why::CauseKind::Action { MAX_NAMED_CAUSES } else { 1 };
-    causes.split_off(causes.len().saturating_sub(named))
+    let others = [CauseKind::Request, CauseKind::Default, CauseKind::Recovery, CauseKind::Scheduling];
+    let first_found = [causes].into_iter().chain(others.map(|kind| latest(kind, 1))).find(|causes| !causes.is_empty());
+    first_found.unwrap_or_default()
 }

@@ -4,43 +4,28 @@
 use std::collections::BTreeSet;
 
 use sim::Time;
-use worker_api::why::{Cause, Counterfactual};
-use worker_api::{Sentence, SentenceKind, TraceKind, TraceLine};
+use worker_api::frame::Position;
+use worker_api::why::Cause;
+use worker_api::{MarkKind, Sentence, SentenceKind, TraceKind, TraceLine};
+
+use super::OriginalRun;
+use super::experiment::{Experiment, MAX_STEPS};
+use super::fact::{Fact, find_operation};
 
 /// Limits on all sentences, and on those about commands.
 const MAX_SENTENCES: usize = 5;
 const MAX_ACTIONS: usize = 3;
 
-/// Narrates the path to the trace entry `anchor`.
-pub fn narrative(trace: &[TraceLine], anchor: u32, counterfactuals: &[Counterfactual]) -> Vec<Sentence> {
-    let decisive: Vec<&Cause> = counterfactuals
-        .iter()
-        .filter(|counterfactual| counterfactual.is_decisive)
-        .flat_map(|counterfactual| &counterfactual.without)
-        .collect();
-    let mut actions: Vec<Sentence> = decisive
-        .iter()
-        .filter_map(|cause| {
-            Some(Sentence { at: cause.at?, text: cause.description.clone(), kind: SentenceKind::Command })
-        })
-        .collect();
+pub fn narrative(run: &OriginalRun, experiment: &Experiment, decisive: &[&Cause]) -> Vec<Sentence> {
+    let action =
+        |cause: &&Cause| Some(Sentence { at: cause.at?, text: cause.description.clone(), kind: SentenceKind::Command });
+    let mut actions: Vec<Sentence> = decisive.iter().filter_map(action).collect();
     actions.sort_by_key(|action| action.at);
     actions.dedup();
     let actions = actions.split_off(actions.len().saturating_sub(MAX_ACTIONS));
     let start = actions.first().map_or(Time::ZERO, |action| action.at);
-    let ancestors = causal_ancestors(trace, anchor);
-    let is_part = |line: &&TraceLine| {
-        line.kind == TraceKind::Note
-            && line.number <= anchor.max(line.cause)
-            && ancestors.contains(&line.cause)
-            && line.at.time >= start
-    };
-    let mut notes: Vec<Sentence> = Vec::new();
-    for line in trace.iter().filter(is_part) {
-        if notes.last().is_none_or(|last| last.text != line.text) {
-            notes.push(Sentence { at: line.at.time, text: line.text.clone(), kind: SentenceKind::Note });
-        }
-    }
+    let mut notes = causal_notes(run, experiment, start).unwrap_or_else(|| milestones(run, start));
+    notes.dedup_by(|next, last| next.text == last.text);
     let capacity = MAX_SENTENCES - actions.len();
     // Keep the first and the last notes, which say the most.
     if notes.len() > capacity {
@@ -52,12 +37,80 @@ pub fn narrative(trace: &[TraceLine], anchor: u32, counterfactuals: &[Counterfac
     sentences
 }
 
-/// An entry and its chain of causes.
+/// The milestones from `start` on.
+fn milestones(run: &OriginalRun, start: Time) -> Vec<Sentence> {
+    let marks = run.engine.timeline_data().marks.into_iter();
+    let marks = marks.filter(|mark| mark.kind == MarkKind::Milestone && mark.at.time >= start);
+    marks.map(|mark| Sentence { at: mark.at.time, text: mark.text, kind: SentenceKind::Note }).collect()
+}
+
+/// The notes from `start` on along the chain of causes of the fact, or `None` if the fact is not a single event.
+fn causal_notes(run: &OriginalRun, experiment: &Experiment, start: Time) -> Option<Vec<Sentence>> {
+    let engine = run.engine.as_ref();
+    let trace_until = |end: Time| trace_between(run, experiment, start, end);
+    let last_until = |end: Time, matches: &dyn Fn(&TraceLine) -> bool| {
+        let trace = trace_until(end);
+        let anchor = trace.iter().rfind(|line| matches(line)).map_or(0, |line| line.number);
+        (trace, anchor)
+    };
+    let now = run.at.time;
+    let (trace, anchor) = match &experiment.fact {
+        Fact::Operation { client, request, nth } => {
+            let view = find_operation(engine, *client, request, *nth)?;
+            (trace_until(view.completed_at.unwrap_or(view.invoked_at).time), view.entry)
+        }
+        Fact::Property(name) => {
+            let property = run.frame.properties.iter().find(|property| property.name == *name);
+            let at = property.and_then(|property| property.violation.as_ref()).map_or(run.at, |violation| violation.at);
+            last_until(at.time, &|line| line.at <= at)
+        }
+        Fact::Event { event, nth } => {
+            let trace = trace_between(run, experiment, Time::ZERO, now);
+            let anchor = event.find(&trace, *nth)?.number;
+            (trace, anchor)
+        }
+        Fact::LostWrite => last_until(now, &|line| line.kind == TraceKind::Note),
+        Fact::Node(id) => last_until(now, &|line| {
+            line.node == *id && matches!(line.kind, TraceKind::Note | TraceKind::Mark | TraceKind::Crash)
+        }),
+        Fact::Milestone { at, .. } => last_until(*at, &|line| line.kind == TraceKind::Mark),
+        Fact::Service => {
+            let bars = engine.timeline_data().leaders;
+            let change = bars.iter().rfind(|bar| !bar.is_unconfirmed).map(|bar| bar.to.unwrap_or(bar.from));
+            last_until(change.unwrap_or(now), &|line| matches!(line.kind, TraceKind::Note | TraceKind::Mark))
+        }
+        Fact::Unmet(_) | Fact::FailedCalls { .. } | Fact::StaleListing { .. } | Fact::LeaderLosses => return None,
+    };
+    let ancestors = causal_ancestors(&trace, anchor);
+    let notes = trace.into_iter().filter(|line| {
+        line.kind == TraceKind::Note
+            && line.number <= anchor.max(line.cause)
+            && ancestors.contains(&line.cause)
+            && line.at.time >= start
+    });
+    Some(notes.map(|line| Sentence { at: line.at.time, text: line.text, kind: SentenceKind::Note }).collect())
+}
+
+/// Formats only this part of the trace, because formatting is slow.
+fn trace_between(run: &OriginalRun, experiment: &Experiment, start: Time, end: Time) -> Vec<TraceLine> {
+    let Some(before) = start.0.checked_sub(1) else {
+        return run.inputs.replay_with_trace(Position::at(end)).engine_mut().take_trace();
+    };
+    let mut timeline = experiment.timeline.branch(run.inputs.schedule.clone(), Position::at(start));
+    timeline.seek(Position { time: Time(before), seq: u32::MAX }, MAX_STEPS);
+    let mut replay = timeline.replay_from_cursor();
+    replay.engine_mut().enable_trace();
+    while replay.step(end).is_some() {}
+    replay.engine_mut().take_trace()
+}
+
+/// An entry and its chain of causes, as far as `trace` has them.
 fn causal_ancestors(trace: &[TraceLine], anchor: u32) -> BTreeSet<u32> {
+    let first = trace.first().map_or(1, |line| line.number);
     let mut ancestors = BTreeSet::new();
     let mut next = anchor;
     while next > 0 && ancestors.insert(next) {
-        next = trace.get(next as usize - 1).map_or(0, |line| line.cause);
+        next = next.checked_sub(first).and_then(|index| trace.get(index as usize)).map_or(0, |line| line.cause);
     }
     ancestors
 }

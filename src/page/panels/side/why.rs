@@ -2,7 +2,7 @@
 
 use worker_api::RunInfo;
 use worker_api::frame::Position;
-use worker_api::why::{Cause, CauseKind, Counterfactual, Explanation, to_clause};
+use worker_api::why::{Cause, CauseKind, Counterfactual, Explanation, Influence, to_clause};
 use yew::{Callback, Html, html};
 
 use crate::intent::Intent;
@@ -11,6 +11,25 @@ use crate::state::why::WhyState;
 use crate::strings::format::timestamp;
 use crate::strings::glossary::{GlossaryText, with_code};
 use crate::strings::{Strings, fill};
+
+/// The strings that only this panel uses.
+struct WhyStrings {
+    temporary_because: &'static str,
+    only_timing: &'static str,
+}
+
+const ENGLISH: WhyStrings = WhyStrings {
+    temporary_because: "{}. This is temporary, and happens because {}.",
+    only_timing: "Only changed the timing",
+};
+const CHINESE: WhyStrings = WhyStrings {
+    temporary_because: "{}。这只是暂时的，原因是 {}。",
+    only_timing: "只影响发生的时间",
+};
+
+fn why_strings(strings: &Strings) -> &'static WhyStrings {
+    if strings.language_tag == "en" { &ENGLISH } else { &CHINESE }
+}
 
 pub fn why_panel(strings: &'static Strings, query: &WhyState, run: &RunInfo, on_intent: &Callback<Intent>) -> Html {
     let head = match (&query.answer, query.is_finished) {
@@ -44,8 +63,8 @@ fn answer_view(
     run: &RunInfo,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let (decisive, others): (Vec<&Counterfactual>, Vec<&Counterfactual>) =
-        answer.counterfactuals.iter().partition(|experiment| experiment.is_decisive);
+    let [decisive, timing, others] = [Influence::Decisive, Influence::Timing, Influence::None]
+        .map(|influence| answer.counterfactuals_with(influence).collect::<Vec<_>>());
     let names = |experiment: &Counterfactual| {
         experiment.without.iter().map(|cause| quoted_cause(cause, strings)).collect::<Vec<_>>().join(strings.and)
     };
@@ -59,16 +78,21 @@ fn answer_view(
     html! {
         <>
             <p class="cause"><GlossaryText text={cause_sentence(strings, answer)} /></p>
+            if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
             if !answer.blockers.is_empty() {
                 <ul class="lacks">{ for answer.blockers.iter().map(|missing| html! {
-                    <li>if missing.description != answer.fact { { &missing.description } }<span class="when">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
+                    <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="when">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
                 }) }</ul>
             }
             if !decisive.is_empty() { <h3 class="caption">{ strings.causes }</h3><ul class="proofs">{ for decisive.iter().map(experiment) }</ul> }
             if is_over && decisive.is_empty() { <p class="dim">{ strings.no_cause_found }</p> }
+            if !timing.is_empty() {
+                <h3 class="caption">{ why_strings(strings).only_timing }</h3>
+                <ul class="proofs">{ for timing.iter().map(experiment) }</ul>
+            }
             if !others.is_empty() {
                 <details><summary>{ fill(strings.no_effect, &[&others.len()]) }</summary>
-                    <ul class="proofs">{ for others.iter().map(|experiment| html! { <li>{ names(experiment) }</li> }) }</ul>
+                    <ul class="proofs">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
                 </details>
             }
             if !answer.narrative.is_empty() {
@@ -96,6 +120,9 @@ fn cause_sentence(strings: &Strings, answer: &Explanation) -> String {
     match causes.as_slice() {
         [] => format!("{fact}{}", strings.full_stop.trim_end()),
         [bug] if is_seeded_bug => fill(strings.because_of_bug, &[&fact, bug]),
+        causes if answer.is_temporary => {
+            fill(why_strings(strings).temporary_because, &[&fact, &causes.join(strings.and)])
+        }
         causes => fill(strings.because, &[&fact, &causes.join(strings.and)]),
     }
 }

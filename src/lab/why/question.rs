@@ -1,0 +1,159 @@
+//! Turns a question into the fact to explain, and finds the question that a run raises.
+
+use engine::Engine;
+use engine::play::UnmetCondition;
+use engine::script::Condition;
+use sim::{NodeId, Span, Time};
+use text::{Diagnostic, Text, text};
+use worker_api::frame::{OperationFrame, Outcome};
+use worker_api::why::{Cause, CauseKind, Question};
+
+use super::fact::{Event, Fact, client_operations, leader_losses, violation_message};
+use super::{OriginalRun, services};
+
+/// A shorter wait is normal.
+const MIN_NOTABLE_WAIT: Span = Span::seconds(1);
+/// The leader flaps if it is lost at least this often, and more often than the script injects faults.
+const MIN_FLAPS: u64 = 3;
+/// A milestone this soon after a change of leader is a part of that change.
+const ELECTION_AFTERMATH: Span = Span::seconds(1);
+
+/// `liveness` names the liveness properties that the script expects to be violated at its end.
+pub fn fact_of(run: &OriginalRun, question: &Question, liveness: &[String]) -> Result<Fact, Diagnostic> {
+    let (engine, system) = (run.engine.as_ref(), run.inputs.system);
+    Ok(match question {
+        Question::MostNotable => failure(run, liveness).or_else(|| consequence(run)).unwrap_or(Fact::Service),
+        Question::Service => Fact::Service,
+        Question::Node(id) => services::notable_fact(&run.frame, Some(*id)).unwrap_or(Fact::Node(*id)),
+        Question::Operation(id) => operation_fact(engine, id.client, Some(id.number)).ok_or_else(no_such_operation)?,
+        Question::LastOperation(client) => operation_fact(engine, *client, None).ok_or_else(no_such_operation)?,
+        Question::Property(name) => {
+            if !run.frame.properties.iter().any(|property| property.name == *name) {
+                let hint = worker_api::did_you_mean(name, system.property_names().into_iter());
+                let message = text!("{system} has no property `{name}`", system = Text::verbatim(system.name()));
+                return Err(Diagnostic::new(message, hint));
+            }
+            Fact::Property(name.clone())
+        }
+        Question::Event(number) => {
+            let trace = run.inputs.replay_with_trace(run.at).engine_mut().take_trace();
+            let Some(line) = (*number as usize).checked_sub(1).and_then(|index| trace.get(index)) else {
+                return Err(Diagnostic::new(
+                    "no such event up to this time",
+                    "choose an event number from `netsplit trace`",
+                ));
+            };
+            let event = Event::of(line);
+            let nth = trace[..line.number as usize - 1].iter().filter(|other| event.matches(other)).count();
+            Fact::Event { event, nth }
+        }
+    })
+}
+
+/// The fact behind a failed `expect` or `until`: a violation if it expected the property to hold, or else the condition.
+pub fn unmet_fact(run: &OriginalRun, unmet: UnmetCondition) -> Fact {
+    let engine = run.engine.as_ref();
+    match &unmet.condition {
+        Condition::Property { name, holds: true }
+            if violation_message(engine, &engine.properties(), name).is_some() =>
+        {
+            Fact::Property(name.clone())
+        }
+        _ => Fact::Unmet(unmet),
+    }
+}
+
+fn no_such_operation() -> Diagnostic {
+    Diagnostic::new("no such operation up to this time", "choose an operation that has already been invoked")
+}
+
+/// The client's operation with this number, or its latest.
+fn operation_fact(engine: &dyn Engine, client: NodeId, number: Option<u64>) -> Option<Fact> {
+    let operations = client_operations(engine, client);
+    let index = number.map_or(operations.len(), |number| number as usize).checked_sub(1)?;
+    let request = operations.get(index)?.request.clone();
+    let nth = operations[..index].iter().filter(|operation| operation.request == request).count();
+    Some(Fact::Operation { client, request, nth })
+}
+
+fn latest_operation(run: &OriginalRun, matches: impl Fn(&OperationFrame) -> bool) -> Option<Fact> {
+    let operations = run.frame.operations.iter().filter(|operation| matches(operation));
+    let last = operations.max_by_key(|operation| operation.invoked_at)?;
+    operation_fact(run.engine.as_ref(), last.id.client, Some(last.id.number))
+}
+
+/// The most serious failure of the run, if it has one.
+fn failure(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
+    let (engine, frame) = (run.engine.as_ref(), &run.frame);
+    let violated = frame.properties.iter().filter_map(|property| Some((property.violation.as_ref()?.at, property)));
+    if let Some((_, property)) = violated.min_by_key(|(at, _)| *at) {
+        return Some(Fact::Property(property.name.clone()));
+    }
+    // A liveness property counts only if the script expects its violation, since it need not hold before the end.
+    if let Some(name) = liveness.iter().find(|name| violation_message(engine, &engine.properties(), name).is_some()) {
+        return Some(Fact::Property(name.clone()));
+    }
+    if frame.stats.lost_writes > 0 {
+        return Some(Fact::LostWrite);
+    }
+    if let Some(fact) = services::notable_fact(frame, None) {
+        return Some(fact);
+    }
+    if frame.cluster_outage().is_some() {
+        return Some(Fact::Service);
+    }
+    let losses = leader_losses(engine);
+    if losses >= MIN_FLAPS
+        && losses > run.candidates.iter().filter(|cause| cause.kind == CauseKind::Action).count() as u64
+    {
+        return Some(Fact::LeaderLosses);
+    }
+    if losses > 0 && frame.stats.leader.is_none() {
+        return Some(Fact::Service);
+    }
+    latest_operation(run, |operation| match operation.outcome {
+        Outcome::Ok => false,
+        // An operation that was invoked just now is expected to be pending.
+        Outcome::Pending => frame.at.time.since(operation.invoked_at) > MIN_NOTABLE_WAIT,
+        Outcome::Failed | Outcome::Indeterminate => true,
+    })
+}
+
+/// In a run without a failure: the latest consequence of its faults, or else its latest result.
+fn consequence(run: &OriginalRun) -> Option<Fact> {
+    let leaders = run.engine.timeline_data().leaders;
+    let leader_since = leaders.iter().rfind(|bar| !bar.is_unconfirmed).map(|bar| bar.from);
+    let leader_change = leader_since.filter(|_| leader_losses(run.engine.as_ref()) > 0);
+    let is_after_election = |at: Time| leader_change.is_none_or(|change| at > change + ELECTION_AFTERMATH);
+    match last_milestone_due_to_faults(run) {
+        Some((name, at)) if is_after_election(at) => {
+            let (_, title) = run.inputs.system.vocabulary().milestones.into_iter().find(|(other, _)| other == name)?;
+            Some(Fact::Milestone { name, title, at })
+        }
+        _ if leader_change.is_some() => Some(Fact::Service),
+        _ => latest_operation(run, |operation| operation.outcome == Outcome::Ok),
+    }
+}
+
+/// Among the milestones that the run reaches only with its faults and seeded bugs, the one that it reaches last.
+fn last_milestone_due_to_faults(run: &OriginalRun) -> Option<(&'static str, Time)> {
+    let faults: Vec<&Cause> = run.candidates.iter().filter(|cause| cause.kind <= CauseKind::Action).collect();
+    if faults.is_empty() {
+        return None;
+    }
+    let healthy =
+        run.inputs.without(&faults).timeline(true).replay_from_cursor().run_to(run.at.time).milestone_counts();
+    let reached = run.engine.milestone_counts().0.into_iter();
+    let mut remaining: Vec<&str> = reached.map(|(name, _)| name).filter(|name| healthy.count(name) == 0).collect();
+    let mut replay = run.inputs.timeline(true).replay_from_cursor();
+    let (mut last, mut mark_count) = (None, 0);
+    while !remaining.is_empty()
+        && let Some(now) = replay.step(run.at.time)
+    {
+        if std::mem::replace(&mut mark_count, replay.engine().mark_count()) != mark_count {
+            let counts = replay.engine().milestone_counts();
+            last = remaining.extract_if(.., |name| counts.count(name) > 0).last().map(|name| (name, now)).or(last);
+        }
+    }
+    last
+}
