@@ -18,6 +18,8 @@ pub fn lock_section(queues: &[LockQueueView], beliefs: &[(NodeId, BelievedLock)]
             let is_held = holder.certainty == Certainty::Settled;
             let state = if is_held {
                 Cell::status(Status::Ok, text!("holder"))
+            } else if holder.node.is_some() {
+                Cell::status(Status::Pending, text!("offered"))
             } else {
                 Cell::status(Status::Absent, text!("blocked"))
             };

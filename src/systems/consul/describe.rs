@@ -1,23 +1,26 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
-mod catalog;
+mod board;
+mod health;
 mod history;
 mod locks;
 mod messages;
 mod nodes;
 
+use describe::board::Section;
 use describe::{
     AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
     HistoryChecking, LegendLine, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
-    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, Translation, WaitsFor, deadlines,
-    scenarios,
+    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor,
+    deadlines, lock_tracks, scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
-use raft::embedding::replica_digests;
+use raft::embedding::{leader, replica_digests, servers};
 use sim::{NodeId, Settings, World, concat_slices};
 use text::{Text, text};
 
 use super::client::Client;
+use super::server::Server;
 use super::{Consul, Message, Node, Operation, Outcome, Timer};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
@@ -99,6 +102,16 @@ impl ClusterView for Consul {
 }
 
 impl Panels for Consul {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::board(world)
+    }
+
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        let mut tracks = lock_tracks(&locks::queues(world));
+        tracks.extend(health::tracks(world));
+        tracks
+    }
+
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         cluster::acked_writes(world)
     }
@@ -108,9 +121,7 @@ impl Panels for Consul {
     }
 
     fn tables(world: &World<Self>) -> Vec<Table> {
-        let mut tables = catalog::tables(world);
-        tables.extend(services::describe::tables(world));
-        tables
+        services::describe::tables(world)
     }
 
     fn response_text(response: &Outcome) -> Text {
@@ -130,13 +141,8 @@ impl Availability for Consul {
         let mut waits: Vec<WaitsFor> = clients(world).filter_map(request).collect();
         for (id, client) in clients(world) {
             for lock in client.locks.iter().filter(|lock| !lock.is_held()) {
-                let holder = clients(world)
-                    .find(|(_, other)| other.locks.iter().any(|held| held.key == lock.key && held.is_held()));
-                waits.push(WaitsFor::new(
-                    id,
-                    text!("lock \"{name}\"", name = Text::verbatim(&lock.key)),
-                    holder.map(|(id, _)| id),
-                ));
+                let holder = locks::blocker(world, &lock.key, id);
+                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = Text::verbatim(&lock.key)), holder));
             }
         }
         waits.extend(cluster::server_waits(world));
@@ -172,38 +178,39 @@ impl Availability for Consul {
 impl Controls for Consul {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
-        "flapping",
-        "flapping_with_lifeguard",
-        "comes_back",
         "dead_and_listed",
         "failed_or_left",
-        "three_reads",
+        "comes_back",
         "woken_for_nothing",
+        "three_reads",
+        "released_late",
+        "two_datacenters",
+        "flapping",
+        "flapping_with_lifeguard",
+        "instance_dies",
         "paused_holder",
-        "restored_services",
-        "restored_behind",
+        "accused_holder",
+        "two_holders",
+        "lock_watchdog",
+        "process_dies",
+        "process_is_checked",
+        "lock_lost_in_failover",
+        "monitor_retries",
         "server_crashes",
         "no_cluster_leader",
-        "leader_leaves",
         "no_pre_vote",
-        "all_left",
+        "remote_server_fails",
         "all_crashed",
+        "leader_leaves",
+        "all_left",
         "rolling_reboot",
         "rolling_reboot_patient",
         "replaced_servers",
         "remove_peer",
         "min_quorum",
         "peers_json",
-        "two_datacenters",
-        "remote_server_fails",
-        "released_late",
-        "accused_holder",
-        "process_dies",
-        "process_is_checked",
-        "two_holders",
-        "lock_watchdog",
-        "lock_lost_in_failover",
-        "monitor_retries",
+        "restored_services",
+        "restored_behind",
         "no_lock_delay",
         "session_without_checks",
         "lock_index_anew",
@@ -212,12 +219,11 @@ impl Controls for Consul {
         "renewal_not_forwarded",
         "watch_skips_changes",
         "stale_read_after_restart",
-        "instance_dies",
-        "known_for_ever",
-        "two_lists",
         "retry_storm",
         "cold_instance",
-        "rolling_restart_loses"
+        "rolling_restart_loses",
+        "two_lists",
+        "known_for_ever"
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
@@ -290,4 +296,13 @@ fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
         Some(Node::Client(client)) => Some((id, &**client)),
         _ => None,
     })
+}
+
+/// The server whose store is shown: the leader, or else the one that has applied the most.
+fn newest_server(world: &World<Consul>) -> Option<&Server> {
+    let raft = leader(world).or_else(|| servers(world).min_by_key(|raft| std::cmp::Reverse(raft.applied)))?;
+    match world.node(raft.me) {
+        Some(Node::Server(server)) => Some(server),
+        _ => None,
+    }
 }

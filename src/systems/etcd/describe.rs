@@ -1,22 +1,26 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
+mod board;
 mod history;
+mod locks;
 mod messages;
 mod nodes;
-mod store;
 
+use describe::board::Section;
 use describe::{
     AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
     HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Requirement,
-    Shape, StoreMode, Table, TimeSeries, TimerPurpose, Translation, WaitsFor, deadlines, scenarios,
+    Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, lock_tracks,
+    scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
-use raft::embedding::replica_digests;
+use raft::embedding::{leader, replica_digests, servers};
 use sim::{NodeId, Settings, World, concat_slices};
 use text::{Text, text};
 
 use super::client::Client;
 use super::client::lock::Phase;
+use super::server::Server;
 use super::{Etcd, Message, Node, Operation, Outcome, Timer, input};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
@@ -90,6 +94,14 @@ impl ClusterView for Etcd {
 }
 
 impl Panels for Etcd {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::board(world)
+    }
+
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        lock_tracks(&locks::queues(world))
+    }
+
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         cluster::acked_writes(world)
     }
@@ -121,10 +133,8 @@ impl Availability for Etcd {
                 });
             }
             for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
-                let holder = clients(world).find(|(_, other)| {
-                    other.locks.iter().any(|held| held.name == lock.name && held.phase == Phase::Held)
-                });
-                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder.map(|(id, _)| id)));
+                let holder = locks::blocker(world, &lock.name, id);
+                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
             }
         }
         waits.extend(cluster::server_waits(world));
@@ -150,57 +160,57 @@ impl Controls for Etcd {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
         "lock_in_line",
+        "leader_crash",
         "registry",
+        "old_read",
+        "watch_compacted",
+        "two_bosses",
+        "two_members",
+        "paused_holder",
+        "long_pause",
+        "lease_lives_on",
         "client_hangs",
         "client_turns",
-        "leader_crash",
-        "graceful_shutdown",
+        "one_link_cut",
+        "watch_in_silence",
+        "watch_requires_leader",
         "slow_disk",
         "slow_disk_patient",
         "deposed_by_a_guest",
         "guest_asks_first",
-        "one_link_cut",
-        "lease_lives_on",
-        "paused_holder",
-        "paused_holder_no_fencing",
-        "watch_compacted",
-        "watch_in_silence",
-        "watch_requires_leader",
-        "added_too_early",
-        "added_as_learner",
-        "unhealthy_cluster",
-        "force_new_cluster",
-        "two_members",
-        "old_read",
-        "wiped_member",
-        "two_clusters",
-        "no_space",
-        "restored_behind",
-        "restored_raised",
-        "two_bosses",
-        "members_differ",
-        "long_pause",
-        "lock_after_the_lease",
-        "tombstone_lost",
-        "keepalive_not_retried",
-        "stale_leader_expires",
-        "watch_resumes_from_now",
         "instance_dies",
         "one_instance",
-        "bottleneck_moves",
-        "retry_storm",
-        "retry_budget",
-        "cold_instance",
+        "hot_key",
+        "graceful_shutdown",
+        "added_as_learner",
+        "added_too_early",
+        "unhealthy_cluster",
+        "no_space",
+        "force_new_cluster",
+        "wiped_member",
+        "two_clusters",
+        "restored_behind",
+        "restored_raised",
+        "rolling_restart",
         "slow_start",
+        "retry_budget",
         "modulo",
         "consistent",
-        "hot_key",
-        "rolling_restart",
-        "rolling_restart_loses",
+        "bottleneck_moves",
         "scaled_by_load",
         "scaled_in_haste",
-        "known_for_ever",
-        "two_lists"
+        "paused_holder_no_fencing",
+        "lock_after_the_lease",
+        "members_differ",
+        "tombstone_lost",
+        "watch_resumes_from_now",
+        "keepalive_not_retried",
+        "stale_leader_expires",
+        "retry_storm",
+        "cold_instance",
+        "rolling_restart_loses",
+        "two_lists",
+        "known_for_ever"
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, services::COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] =
@@ -269,4 +279,13 @@ fn clients(world: &World<Etcd>) -> impl Iterator<Item = (NodeId, &Client)> {
         Some(Node::Client(client)) => Some((id, &**client)),
         _ => None,
     })
+}
+
+/// The member whose store is shown: the leader, or else the one that has applied the most.
+fn newest_member(world: &World<Etcd>) -> Option<&Server> {
+    let raft = leader(world).or_else(|| servers(world).min_by_key(|raft| std::cmp::Reverse(raft.applied)))?;
+    match world.node(raft.me) {
+        Some(Node::Server(server)) => Some(server),
+        _ => None,
+    }
 }

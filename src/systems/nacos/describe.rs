@@ -1,26 +1,28 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
+mod board;
 mod locks;
 mod messages;
 mod nodes;
-mod registry;
 
 use checker_types::ModelKind;
+use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
     AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, Fill,
     FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
-    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, Translation, WaitsFor, deadlines,
-    scenarios,
+    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor,
+    deadlines, lock_tracks, scenarios,
 };
 use machines::key_value;
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
 use sim::{NodeId, Settings, Span, World, concat_slices};
 use text::{Text, text};
 
+use super::client::Client;
 use super::client::calls::ApiRequest;
 use super::client::rpc::Task;
-use super::node::servers;
+use super::node::{clients, servers};
 use super::{Message, Nacos, Node, Operation, Outcome, Timer};
 
 const fn store_profile(data_kind: &'static str, write: &'static str, read: &'static str) -> StoreMode {
@@ -56,6 +58,10 @@ impl ClusterView for Nacos {
     ];
     const ELECTION_RULE: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
 
+    fn uses_leader(world: &World<Self>) -> bool {
+        uses_raft(world)
+    }
+
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::node_view(world, id)
     }
@@ -77,11 +83,19 @@ impl ClusterView for Nacos {
     }
 
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
-        cluster::node_groups(world)
+        if uses_raft(world) { cluster::node_groups(world) } else { Vec::new() }
     }
 }
 
 impl Panels for Nacos {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::board(world)
+    }
+
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        lock_tracks(&locks::queues(world))
+    }
+
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         cluster::acked_writes(world)
     }
@@ -91,7 +105,7 @@ impl Panels for Nacos {
     }
 
     fn tables(world: &World<Self>) -> Vec<Table> {
-        registry::table(world).into_iter().chain(services::describe::tables(world)).collect()
+        services::describe::tables(world)
     }
 
     fn response_text(response: &Outcome) -> Text {
@@ -104,11 +118,12 @@ impl Availability for Nacos {
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let waits = world.roster().ids().filter_map(|id| node_wait(id, world.node(id)?));
-        waits.chain(locks::waits(world)).chain(cluster::server_waits(world)).collect()
+        let raft_waits = if uses_raft(world) { cluster::server_waits(world) } else { Vec::new() };
+        waits.chain(locks::waits(world)).chain(raft_waits).collect()
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world)
+        if uses_raft(world) { cluster::requirements(world) } else { Vec::new() }
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
@@ -126,48 +141,48 @@ impl Availability for Nacos {
 impl Controls for Nacos {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
-        "whole_cluster_restarts",
-        "own_clients_stay",
-        "loads_before_it_serves",
-        "counts_differ",
-        "compared",
-        "never_compared",
         "ap_and_cp",
-        "kind_of_service",
-        "served_for_fifteen",
-        "instance_dies",
-        "third_cut_off",
-        "dead_with_its_server",
-        "ghost_instance",
-        "crushed",
-        "protected",
-        "two_lists",
-        "heartbeats_to_the_dead",
-        "blinking",
-        "registered_elsewhere",
-        "own_registration",
-        "offline_and_back",
-        "gone_after_the_restart",
         "configuration",
         "long_polling",
-        "listener_late",
-        "configuration_missed",
+        "kind_of_service",
+        "registered_elsewhere",
+        "own_registration",
+        "compared",
+        "weights",
         "lock_in_line",
-        "anyone_unlocks",
-        "clock_in_the_lock",
+        "counts_differ",
+        "third_cut_off",
+        "instance_dies",
+        "served_for_fifteen",
+        "dead_with_its_server",
+        "crushed",
+        "protected",
+        "heartbeats_to_the_dead",
+        "blinking",
+        "listener_late",
         "local_cache",
         "redo",
+        "orderly_shutdown",
+        "empty_push_protection",
+        "own_clients_stay",
+        "offline_and_back",
+        "database_down",
+        "whole_cluster_restarts",
+        "loads_before_it_serves",
+        "never_compared",
+        "ghost_instance",
+        "gone_after_the_restart",
         "registration_forgotten",
         "subscription_forgotten",
         "needless_switch",
-        "weights",
-        "database_down",
-        "orderly_shutdown",
-        "empty_push_protection",
-        "known_for_ever",
+        "configuration_missed",
+        "anyone_unlocks",
+        "clock_in_the_lock",
         "retry_storm",
         "cold_instance",
-        "rolling_restart_loses"
+        "rolling_restart_loses",
+        "two_lists",
+        "known_for_ever"
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
@@ -275,6 +290,31 @@ const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("majority", "More than half of the servers"),
     ("term", "A numbered election period, such as t4, with at most one leader"),
 ];
+
+/// Whether anything in this run has needed Raft so far. Ephemeral instances and their subscribers do not.
+fn uses_raft(world: &World<Nacos>) -> bool {
+    let config = world.config();
+    let has_requests = |id: NodeId| {
+        let log = &world.host(id).disk.stable().raft.log;
+        log.base().index > 0 || log.iter_from(1).any(|(_, entry)| entry.request.is_some())
+    };
+    let needs_raft = |api: &ApiRequest| match api {
+        ApiRequest::Register { is_persistent, .. } | ApiRequest::Deregister { is_persistent, .. } => *is_persistent,
+        ApiRequest::UpdateInstance { .. } | ApiRequest::Lock { .. } | ApiRequest::Unlock { .. } => true,
+        ApiRequest::PublishConfig { .. } => config.mysql.is_none(),
+        ApiRequest::Beat { .. }
+        | ApiRequest::GetInstances { .. }
+        | ApiRequest::GetConfig(_)
+        | ApiRequest::BatchListen => false,
+    };
+    let waits_for_raft = |client: &Client| {
+        client.calls.iter().any(|call| needs_raft(&call.api))
+            || client.registrations.iter().any(|registration| registration.is_persistent)
+    };
+    config.is_persistent
+        || config.raft.server_ids().any(has_requests)
+        || clients(world).any(|(_, client)| waits_for_raft(client))
+}
 
 /// Returns the script command that corresponds to a request, or `None` for background traffic.
 fn command_text(api: &ApiRequest) -> Option<String> {

@@ -1,14 +1,17 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
+mod board;
 mod history;
+mod locks;
 mod messages;
 mod nodes;
-mod tree;
 
+use describe::board::Section;
 use describe::{
     AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
     HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Requirement,
-    Shape, StoreMode, Table, TimeSeries, TimerPurpose, Translation, WaitsFor, deadlines, scenarios,
+    Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, lock_tracks,
+    scenarios,
 };
 use machines::Machine;
 use sim::{NodeId, Settings, World, concat_slices};
@@ -17,6 +20,7 @@ use zab::describe::{acked_writes, cluster, epoch, requirements};
 
 use super::client::recipe::{Phase, RecipeKind};
 use super::properties::{clients, leader};
+use super::server::Server;
 use super::{Message, Node, Operation, Outcome, Timer, ZooKeeper, input};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
@@ -85,6 +89,14 @@ impl ClusterView for ZooKeeper {
 }
 
 impl Panels for ZooKeeper {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::board(world)
+    }
+
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        lock_tracks(&locks::queues(world))
+    }
+
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         acked_writes::acked_writes(world, &world.ghost().acknowledged)
     }
@@ -163,41 +175,44 @@ impl Availability for ZooKeeper {
 impl Controls for ZooKeeper {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
-        "leader_latch",
         "registry",
         "configuration",
+        "watch_fires_once",
+        "persistent_watch",
+        "ephemeral_stays",
+        "leader_latch",
+        "old_value",
         "lost_connection",
         "no_quorum",
-        "slow_disks",
         "expired_session",
-        "retries_exhausted",
-        "orderly_shutdown",
-        "ephemeral_stays",
-        "node_exists",
-        "node_replaced",
+        "paused_holder",
         "long_pause",
         "two_leaders",
         "two_leaders_stop",
         "orphan_lock",
-        "orphan_lock_no_id",
-        "watch_fires_once",
-        "persistent_watch",
-        "old_value",
+        "node_exists",
+        "node_replaced",
+        "late_server",
+        "slow_disks",
+        "retries_exhausted",
         "read_only",
-        "seen_too_much",
+        "instance_dies",
+        "third_cut_off",
+        "two_sites",
+        "orderly_shutdown",
+        "rolling_restart",
+        "scaled_out",
+        "moved_house",
+        "second_ensemble",
         "empty_member",
+        "seen_too_much",
         "init_limit",
         "init_limit_longer",
         "not_serving",
-        "late_server",
-        "moved_house",
-        "second_ensemble",
-        "scaled_out",
-        "two_sites",
         "idle_connection_dropped",
         "tcp_keep_alive",
-        "paused_holder",
         "paused_holder_no_fencing",
+        "orphan_lock_no_id",
         "ephemeral_for_ever",
         "sessions_forgotten",
         "number_given_twice",
@@ -208,14 +223,11 @@ impl Controls for ZooKeeper {
         "no_failover",
         "request_hangs",
         "pings_overtake",
-        "instance_dies",
-        "third_cut_off",
         "retry_storm",
         "cold_instance",
-        "rolling_restart",
         "rolling_restart_loses",
-        "known_for_ever",
-        "two_lists"
+        "two_lists",
+        "known_for_ever"
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
         &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
@@ -288,4 +300,13 @@ fn home_server(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
         Some(Node::Client(state)) => cluster::reachable_server(world, client, state.connection.server),
         _ => None,
     }
+}
+
+/// The server whose tree is shown: the leader, or else the one that has applied the most.
+fn newest_server(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
+    let servers = world.roster().ids().filter_map(|id| match world.node(id) {
+        Some(Node::Server(server)) => Some((id, &**server)),
+        _ => None,
+    });
+    leader(world).or_else(|| servers.min_by_key(|(_, server)| std::cmp::Reverse(server.zab.applied.zxid)))
 }

@@ -1,12 +1,12 @@
 //! Lock holders, according to the store and according to the clients.
 
-use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView, Waiter};
 use machines::key_value::Word;
 use raft::embedding::leader;
-use sim::{NodeId, Span, World};
+use sim::{NodeId, Span, Time, World};
 use text::text;
 
-use super::clients;
+use super::{clients, newest_server};
 use crate::client::Client;
 use crate::client::lock::Lock;
 use crate::server::Server;
@@ -16,7 +16,7 @@ use crate::{Consul, Node};
 pub fn beliefs(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<BelievedLock> {
     let clock = world.host(id).clock.monotonic(world.now());
     let span = Span::seconds(world.config().session_ttl);
-    let store = leader(world).map(|leader| &leader.machine);
+    let store = newest_server(world).map(|server| &server.raft.machine);
     let belief = |lock: &Lock| {
         let entry = store.and_then(|store| store.keys.get(&lock.key));
         let is_holder = entry.is_some_and(|entry| entry.session == lock.session_id());
@@ -42,28 +42,58 @@ pub fn is_delayed(world: &World<Consul>, key: &Word) -> bool {
     server.lock_delays.is_active(key, world.host(server.raft.me).clock.monotonic(world.now()))
 }
 
-/// The locked keys, each with the time that its session has left on the leader's clock.
-pub fn lock_queues(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
+/// The time that a session with a TTL has left. Only the leader knows it.
+pub fn session_gauge(world: &World<Consul>, server: &Server, id: u64) -> Option<Gauge> {
+    let end = server.leader.as_ref()?.session_expiries.get(&id)?;
+    let span = Span::seconds(2 * server.raft.machine.sessions.get(&id)?.ttl);
+    let now = world.host(server.raft.me).clock.monotonic(world.now());
+    Some(Gauge { label: text!("session {session}", session = id), ends_at: world.now() + end.since(now), span })
+}
+
+/// The keys that are locked or in a lock-delay, according to one server.
+pub fn queues_at(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
     let store = &server.raft.machine;
     let now = world.host(server.raft.me).clock.monotonic(world.now());
-    let held = store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?)));
-    LockQueueView::from_fifo(held.map(|(key, id)| {
-        let node = clients(world)
-            .find(|(_, client)| client.locks.iter().any(|lock| lock.session_id() == Some(id)))
-            .map(|(node, _)| node);
-        let expiry = server.leader.as_ref().and_then(|leader| leader.session_expiries.get(&id));
-        let gauge = expiry.zip(store.sessions.get(&id)).map(|(end, session)| Gauge {
-            label: text!("session {session}", session = id),
-            ends_at: world.now() + end.since(now),
-            span: Span::seconds(2 * session.ttl),
-        });
-        let holder = Holder {
-            name: node.map_or("?", |id| world.roster().name(id)).to_owned(),
-            node,
-            token: None,
-            certainty: Certainty::Settled,
-            gauge,
-        };
-        (key.to_string(), holder)
-    }))
+    let held = store.keys.iter().filter_map(|(key, entry)| {
+        let id = entry.session?;
+        let name = store.sessions.get(&id)?.node.to_string();
+        let (node, token) = (world.roster().find(&name), Some(format!("#{}", entry.modify_index)));
+        let holder =
+            Holder { name, node, token, certainty: Certainty::Settled, gauge: session_gauge(world, server, id) };
+        Some((key.to_string(), holder))
+    });
+    let delay = |(key, end): (&Word, Time)| {
+        let span = Span::seconds(world.config().lock_delay);
+        let gauge = Some(Gauge { label: text!("lock-delay"), ends_at: world.now() + end.since(now), span });
+        (
+            key.to_string(),
+            Holder { name: "lock-delay".to_owned(), node: None, token: None, certainty: Certainty::Waiting, gauge },
+        )
+    };
+    LockQueueView::from_fifo(held.chain(server.lock_delays.active(now).map(delay)))
+}
+
+/// The locks in the newest store.
+pub fn queues(world: &World<Consul>) -> Vec<LockQueueView> {
+    newest_server(world).map_or_else(Vec::new, |server| queues_at(world, server))
+}
+
+/// Like [`queues`], with the clients that wait for each lock. Consul has no queue: they race once the lock is free.
+pub fn queues_with_waiters(world: &World<Consul>) -> Vec<LockQueueView> {
+    let mut queues = queues(world);
+    for (id, client) in clients(world) {
+        for queue in &mut queues {
+            let is_waiting = client.locks.iter().any(|lock| *lock.key == *queue.resource && !lock.is_held());
+            if is_waiting && queue.holders.iter().all(|holder| holder.node != Some(id)) {
+                queue.waiters.push(Waiter { name: world.roster().name(id).to_owned(), node: Some(id), gauge: None });
+            }
+        }
+    }
+    queues
+}
+
+/// The holder of a lock according to the servers, unless it is `waiter` itself.
+pub fn blocker(world: &World<Consul>, lock: &str, waiter: NodeId) -> Option<NodeId> {
+    let queue = queues(world).into_iter().find(|queue| queue.resource == lock)?;
+    queue.holders.first()?.node.filter(|holder| *holder != waiter)
 }

@@ -8,18 +8,15 @@ use swim::Status;
 use swim::describe::nodes::{detail, suspicion_streams};
 use text::{Text, text};
 
-use super::locks;
+use super::{health, locks};
 use crate::client::Client;
 use crate::client::lock::Lock;
 use crate::resource::Resource;
 use crate::server::Server;
 use crate::{Consul, Node, Role};
 
-/// The number of keys that the inspector lists.
-const MAX_KEYS: usize = 8;
-
 pub fn node_view(world: &World<Consul>, id: NodeId) -> NodeView {
-    let mut view = base_view(world, id);
+    let mut view = NodeView { status: health::node_status(world, id), ..base_view(world, id) };
     let member = |id| world.node(id).and_then(Node::lan);
     if let Some(agent) = member(id) {
         view.call_streams.extend(suspicion_streams(agent, world.roster().ids().filter_map(member)));
@@ -34,7 +31,7 @@ fn base_view(world: &World<Consul>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => consul_server_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
-        Some(Node::Resource(resource)) => resource_view(world, resource),
+        Some(Node::Resource(resource)) => resource_view(world, id, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
             Role::Client => NodeView::of_role("client"),
@@ -54,8 +51,7 @@ fn failed_members(world: &World<Consul>, member: &swim::Agent) -> String {
 fn consul_server_view(world: &World<Consul>, server: &Server) -> NodeView {
     let store = &server.raft.machine;
     let mut view = server_view(world, &server.raft);
-    let mut rows = vec![Row::new("index", store.index)];
-    rows.extend(store.keys.iter().take(MAX_KEYS).map(|(key, entry)| Row::new(format!("{key} ="), entry.value.clone())));
+    let mut rows = vec![Row::new("index", store.index), Row::new("keys", store.keys.len())];
     let failed = failed_members(world, &server.lan);
     if !failed.is_empty() {
         rows.push(Row::new("failed members", failed));
@@ -68,7 +64,7 @@ fn consul_server_view(world: &World<Consul>, server: &Server) -> NodeView {
     }
     rows.append(&mut view.rows);
     let is_leader = leader(world).is_some_and(|leader| leader.me == server.raft.me);
-    NodeView { rows, queues: if is_leader { locks::lock_queues(world, server) } else { Vec::new() }, ..view }
+    NodeView { rows, queues: if is_leader { locks::queues_at(world, server) } else { Vec::new() }, ..view }
 }
 
 fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
@@ -100,7 +96,7 @@ fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
     }
     let beliefs = locks::beliefs(world, id, client);
     let (label, role) = match (client.locks.first(), beliefs.first()) {
-        (None, _) => (text!("client"), "client"),
+        (None, _) => (text!("client agent"), "client"),
         (Some(lock), None) if locks::is_delayed(world, &lock.key) => (text!("waiting: lock-delay"), "waiter"),
         (_, None) => (text!("waiting"), "waiter"),
         (_, Some(belief)) => (text!("holds {token}", token = belief.token.as_deref().unwrap_or_default()), "holder"),
@@ -108,13 +104,15 @@ fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
     NodeView { rows, beliefs, label, role: role.to_owned(), ..NodeView::default() }
 }
 
-fn resource_view(world: &World<Consul>, resource: &Resource) -> NodeView {
+fn resource_view(world: &World<Consul>, id: NodeId, resource: &Resource) -> NodeView {
     let token = |token: u64| format!("#{token}");
     let highest = token(resource.fence.highest);
     let mut log = ResourceLog::from_fence(&resource.fence, token, |id| world.roster().name(id));
     log.note = text!("highest token seen: {highest}");
     NodeView {
-        label: text!("highest token {highest}"),
+        label: text!("resource"),
+        detail: text!("highest token {highest}"),
+        is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
         resource_log: Some(log),
         rows: vec![Row::new("highest token", highest)],
         ..NodeView::of_role("resource")

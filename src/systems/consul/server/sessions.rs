@@ -26,6 +26,11 @@ impl LockDelays {
         }
     }
 
+    /// The keys that are in a lock-delay, each with its end.
+    pub fn active(&self, now: Time) -> impl Iterator<Item = (&Word, Time)> {
+        self.0.iter().map(|(key, until)| (key, *until)).filter(move |(_, until)| *until > now)
+    }
+
     pub fn is_active(&self, key: &Word, now: Time) -> bool {
         self.0.get(key).is_some_and(|until| *until > now)
     }

@@ -10,6 +10,9 @@ use super::{Client, Purpose};
 use crate::store::{Compare, CompareTarget, KeyValue, Keys, Range, Request, Response, ResponseBody, Selection};
 use crate::{Ctx, Operation, Outcome, Output, config, errors};
 
+/// The value of every key in a lock's queue.
+pub const LOCK_VALUE: &str = "held";
+
 /// A lock or election that the client holds or waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Lock {
@@ -82,7 +85,7 @@ impl Client {
             let request = Request::Txn {
                 when: vec![Compare { target: CompareTarget::Create, key: key.clone(), number: 0 }],
                 then: vec![
-                    Request::Put { key, value: "held".into(), lease: Some(lease) },
+                    Request::Put { key, value: LOCK_VALUE.into(), lease: Some(lease) },
                     own_key.clone(),
                     owner.clone(),
                 ],

@@ -4,8 +4,8 @@ use describe::{Fill, MessageView, Row, Shape};
 use raft::describe::messages as raft_messages;
 use text::Text;
 
-use super::store;
 use crate::Message;
+use crate::store::Change;
 
 pub fn message_view(body: &Message) -> MessageView {
     let yes = Fill::Reply { positive: true };
@@ -44,7 +44,7 @@ pub fn message_view(body: &Message) -> MessageView {
     };
     let rows = match body {
         Message::Events { changes, .. } => {
-            changes.iter().take(4).map(|change| Row::new(change.revision, store::change_text(change))).collect()
+            changes.iter().take(4).map(|change| Row::new(change.revision, change_text(change))).collect()
         }
         Message::StreamError { error, .. } | Message::PeerResp { error: Some(error), .. } => {
             vec![Row::new("error", Text::verbatim(error))]
@@ -52,4 +52,12 @@ pub fn message_view(body: &Message) -> MessageView {
         _ => Vec::new(),
     };
     MessageView { label, shape, fill, epoch: None, rows }
+}
+
+/// Formats a change as the command that makes it, such as `put x 1`.
+fn change_text(change: &Change) -> Text {
+    Text::verbatim(match &change.value {
+        Some(value) => format!("put {} {value}", change.key),
+        None => format!("del {}", change.key),
+    })
 }

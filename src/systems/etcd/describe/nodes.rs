@@ -1,12 +1,12 @@
 //! The view of one node, on the stage and in the inspector.
 
-use describe::{BelievedLock, Certainty, Gauge, LogProgress, NodeView, ResourceLog, Row};
+use describe::{LogProgress, NodeView, ResourceLog, Row};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::embedding::leader;
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::store::{key_tree, lock_queues, revision_log};
+use super::locks;
 use crate::client::Client;
 use crate::client::balancer::State;
 use crate::client::lock::Phase;
@@ -15,14 +15,14 @@ use crate::resource::Resource;
 use crate::server::Server;
 use crate::{Etcd, Node, Role};
 
-/// The maximum number of keys that the inspector lists.
+/// The maximum number of cached keys that the inspector lists.
 const MAX_KEYS: usize = 8;
 
 pub fn node_view(world: &World<Etcd>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => member_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
-        Some(Node::Resource(resource)) => resource_view(world, resource),
+        Some(Node::Resource(resource)) => resource_view(world, id, resource),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
             Role::Client => NodeView::of_role("client"),
@@ -42,23 +42,17 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
     ));
     let alarm = |member: &NodeId| Text::verbatim(format!("NOSPACE {}", world.roster().name(*member)));
     rows.extend(store.alarms.iter().map(|member| Row::new("alarm", alarm(member))));
-    let pairs: Vec<_> = store.key_values().take(MAX_KEYS).collect();
-    rows.extend(pairs.into_iter().map(|pair| Row::new(format!("{} =", pair.key), Text::verbatim(pair.value))));
+    rows.push(Row::new("keys", store.key_values().count()));
     rows.append(&mut view.rows);
     let is_leader = leader(world).is_some_and(|leader| leader.me == server.raft.me);
     NodeView {
-        last: None,
-        committed: Some(store.revision.to_string()),
-        log: Some(revision_log(world, server, is_leader)),
-        log_title: is_leader.then(|| text!("revisions")),
         progress: vec![LogProgress { stage: "revision".to_owned(), upto: store.revision }],
         detail: match server.shutdown {
             Some(_) => text!("shutting down"),
             None if store.alarms.is_empty() => view.detail,
             None => text!("NOSPACE alarm"),
         },
-        queues: if is_leader { lock_queues(world, server) } else { Vec::new() },
-        tree: if is_leader { key_tree(world, server) } else { Vec::new() },
+        queues: if is_leader { locks::queues_at(world, server) } else { Vec::new() },
         rows,
         ..view
     }
@@ -73,29 +67,12 @@ fn byte_size(bytes: u64) -> Text {
 }
 
 fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
-    let clock = world.host(id).clock.monotonic(world.now());
-    let lease_gauge = |lease: u64| Gauge {
-        label: text!("lease {lease}"),
-        ends_at: world.now() + client.session.deadline.since(clock),
-        span: client.session.ttl,
+    let beliefs = locks::beliefs(world, id, client);
+    let role = match client.locks.last() {
+        Some(lock) if lock.phase == Phase::Held => "holder",
+        Some(_) => "waiter",
+        None => "client",
     };
-    let leader_store = leader(world).map(|leader| &leader.machine);
-    let mut beliefs = Vec::new();
-    let mut role = "client";
-    for lock in &client.locks {
-        if lock.phase != Phase::Held {
-            role = "waiter";
-            continue;
-        }
-        role = "holder";
-        let has_key = leader_store.is_none_or(|store| store.key_values().any(|pair| pair.key == lock.key));
-        beliefs.push(BelievedLock {
-            resource: lock.name.to_string(),
-            token: Some(format!("#{}", lock.create_revision)),
-            certainty: if has_key { Certainty::Settled } else { Certainty::Uncertain },
-            gauge: client.session.lease.map(lease_gauge),
-        });
-    }
     let name = |id: NodeId| Text::data(world.roster().name(id));
     let mut rows = Vec::new();
     for endpoint in &client.balancer.endpoints {
@@ -124,13 +101,15 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
     NodeView { label: text!("client"), role: role.to_owned(), beliefs, rows, ..NodeView::default() }
 }
 
-fn resource_view(world: &World<Etcd>, resource: &Resource) -> NodeView {
+fn resource_view(world: &World<Etcd>, id: NodeId, resource: &Resource) -> NodeView {
     let revision = |token: u64| format!("#{token}");
     let highest = revision(resource.fence.highest);
     let mut log = ResourceLog::from_fence(&resource.fence, revision, |id| world.roster().name(id));
     log.note = text!("highest fencing token: {highest}");
     NodeView {
-        label: text!("highest token {highest}"),
+        label: text!("resource"),
+        detail: text!("highest token {highest}"),
+        is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
         role: "resource".to_owned(),
         resource_log: Some(log),
         rows: vec![Row::new("highest fencing token", highest)],

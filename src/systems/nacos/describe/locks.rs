@@ -7,7 +7,7 @@ use text::text;
 
 use crate::Nacos;
 use crate::client::Client;
-use crate::node::clients;
+use crate::node::{clients, servers};
 use crate::server::Server;
 use crate::state_machine::locks::Lock;
 use raft::embedding::leader;
@@ -18,7 +18,7 @@ fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -
 }
 
 /// Returns the holder and the waiters of each lock in the server's state machine.
-pub fn lock_queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
+pub fn queues_at(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let queue = |(resource, lock): (&Word, &Lock)| {
         let client = lock.holder.client;
@@ -38,6 +38,13 @@ pub fn lock_queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> 
     server.raft.machine.locks.held.iter().map(queue).collect()
 }
 
+/// Returns the locks at the leader, or else at the server that has applied the most.
+pub fn queues(world: &World<Nacos>) -> Vec<LockQueueView> {
+    let leader = leader(world).map(|leader| leader.me);
+    let newest = servers(world).max_by_key(|(id, server)| (Some(*id) == leader, server.raft.applied));
+    newest.map_or_else(Vec::new, |(_, server)| queues_at(world, server))
+}
+
 pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<BelievedLock> {
     let leader_locks = leader(world).map(|leader| &leader.machine.locks);
     let mut beliefs = Vec::new();
@@ -55,14 +62,13 @@ pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<Believe
     beliefs
 }
 
-/// A waiter waits for the client that believes it holds the lock.
+/// A waiter waits for the holder according to the servers.
 pub fn waits(world: &World<Nacos>) -> Vec<WaitsFor> {
     let mut waits = Vec::new();
     for (id, client) in clients(world) {
         for lock in client.locks.iter().filter(|lock| lock.token.is_none()) {
-            let holds_lock =
-                |other: &Client| other.locks.iter().any(|held| held.name == lock.name && held.token.is_some());
-            let holder = clients(world).find(|(_, other)| holds_lock(other)).map(|(id, _)| id);
+            let queue = queues(world).into_iter().find(|queue| *queue.resource == *lock.name);
+            let holder = queue.and_then(|queue| queue.holders.first()?.node).filter(|holder| *holder != id);
             waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
         }
     }

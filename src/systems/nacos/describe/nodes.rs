@@ -5,14 +5,27 @@ use raft::describe::nodes::{disk_view, server_view};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::locks;
+use super::{locks, uses_raft};
 use crate::client::Client;
+use crate::client::registrations::Registration;
 use crate::disk::Configurations;
 use crate::naming::ServiceInfo;
 use crate::server::Server;
 use crate::{Nacos, Node, Role};
 
 pub fn node_view(world: &World<Nacos>, id: NodeId) -> NodeView {
+    let view = base_view(world, id);
+    if world.roster().get(id).role == Role::Server && !uses_raft(world) { without_raft(world, id, view) } else { view }
+}
+
+/// Hides a server's Raft state, which has no effect on ephemeral instances. Scripts can still refer to it.
+fn without_raft(world: &World<Nacos>, id: NodeId, view: NodeView) -> NodeView {
+    let NodeView { label, detail, role, rows, .. } = view;
+    let shown = if matches!(world.node(id), Some(Node::Server(_))) { text!("server") } else { label.clone() };
+    NodeView { label: shown, hidden_label: label, detail, role, rows, ..NodeView::default() }
+}
+
+fn base_view(world: &World<Nacos>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => nacos_server_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
@@ -43,13 +56,21 @@ fn nacos_server_view(world: &World<Nacos>, server: &Server) -> NodeView {
     rows.extend(distro::describe::rows(world, &server.distro));
     rows.append(&mut view.rows);
     let all: usize = server.registry.services.values().map(Vec::len).sum();
-    let queues = if server.raft.is_leader() { locks::lock_queues(world, server) } else { Vec::new() };
+    let queues = if server.raft.is_leader() { locks::queues_at(world, server) } else { Vec::new() };
     let detail = match all {
         _ if server.is_stopping => text!("shutting down"),
         1 => text!("1 instance"),
         _ => text!("{all} instances"),
     };
     NodeView { detail, queues, rows, ..view }
+}
+
+pub fn registration_state(registration: &Registration) -> Text {
+    match (registration.is_expected, registration.is_registered) {
+        (true, false) => text!("registering"),
+        (true, true) => text!("registered"),
+        (false, _) => text!("deregistering"),
+    }
 }
 
 fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
@@ -59,12 +80,7 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
         rows.push(Row::new("client status", Text::verbatim(client.rpc.status.name())));
     }
     for registration in &client.registrations {
-        let state = match (registration.is_expected, registration.is_registered) {
-            (true, false) => "registering",
-            (true, true) => "registered",
-            (false, _) => "deregistering",
-        };
-        rows.push(Row::new(Text::verbatim(&registration.service), state));
+        rows.push(Row::new(Text::verbatim(&registration.service), registration_state(registration)));
     }
     for subscription in &client.subscriptions {
         let cached = subscription.cached.as_ref().map_or_else(|| text!("not received yet"), ServiceInfo::text);
@@ -83,5 +99,10 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
     } else {
         "holder"
     };
-    NodeView { role: role.to_owned(), beliefs, rows, ..NodeView::of_role("client") }
+    let label = match (client.registrations.is_empty(), client.subscriptions.is_empty()) {
+        (false, _) => text!("provider"),
+        (true, false) => text!("consumer"),
+        (true, true) => text!("client"),
+    };
+    NodeView { label, role: role.to_owned(), beliefs, rows, ..NodeView::default() }
 }

@@ -1,6 +1,6 @@
 //! The label and the inspector rows of one node.
 
-use describe::{BelievedLock, Certainty, Gauge, LogProgress, NodeView, ResourceLog, RoleStyle, Row};
+use describe::{LogProgress, NodeView, ResourceLog, RoleStyle, Row};
 use sim::{NodeId, World};
 use text::{Text, text};
 use zab::Zxid;
@@ -8,10 +8,10 @@ use zab::describe::cluster::{role_summary, voter_rows};
 use zab::describe::log::log_view;
 use zab::describe::{committed_label, epoch};
 
-use super::tree::{lock_queues, znode_tree};
+use super::locks;
 use crate::client::Client;
 use crate::client::connection::State;
-use crate::client::recipe::{Phase, RecipeKind};
+use crate::client::recipe::Phase;
 use crate::properties::leader;
 use crate::resource::Resource;
 use crate::server::{ReadOnlyMode, Server};
@@ -21,7 +21,7 @@ pub fn node_view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
     match world.node(id) {
         Some(Node::Server(server)) => server_view(world, id, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
-        Some(Node::Resource(resource)) => resource_view(world, resource),
+        Some(Node::Resource(resource)) => resource_view(world, id, resource),
         None => {
             let role = match world.roster().get(id).role {
                 Role::Server => "server",
@@ -64,23 +64,14 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
         committed: committed_label(&server.zab),
         log: Some(log_view(&server.zab)),
         progress: vec![LogProgress { stage: "nodes".to_owned(), upto: tree.nodes.len() as u64 - 1 }],
-        queues: if is_leader { lock_queues(world) } else { Vec::new() },
-        tree: if is_leader { znode_tree(world) } else { Vec::new() },
+        queues: if is_leader { locks::queues(world) } else { Vec::new() },
         rows,
         ..NodeView::default()
     }
 }
 
 fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeView {
-    let host = world.host(id);
-    let now = host.clock.monotonic(world.now());
     let session = &client.session;
-    // The client can assume that its session lasts until then.
-    let session_gauge = session.id.map(|id| Gauge {
-        label: text!("session {id}"),
-        ends_at: world.now() + (client.connection.last_heard + session.timeout).since(now),
-        span: session.timeout,
-    });
     let is_connected = session.is_connected();
     let (label, role_style) = match (is_connected, session.id) {
         (true, _) if session.is_read_only => ("connected, read-only", RoleStyle::Observer),
@@ -90,23 +81,13 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
         _ if client.connection.state == State::Closed => ("client", RoleStyle::Follower),
         _ => ("connecting", RoleStyle::Looking),
     };
-    let mut role = "client";
-    let mut beliefs = Vec::new();
-    for recipe in &client.recipes {
-        if recipe.phase == Phase::Held
-            && matches!(recipe.kind, RecipeKind::Lock | RecipeKind::LeaderLatch | RecipeKind::ReadLock)
-        {
-            role = "holder";
-            beliefs.push(BelievedLock {
-                resource: recipe.name.to_string(),
-                token: recipe.token().map(|zxid| format!("#{zxid}")),
-                certainty: if is_connected { Certainty::Settled } else { Certainty::Uncertain },
-                gauge: session_gauge.clone(),
-            });
-        } else if role == "client" && !matches!(recipe.phase, Phase::Held | Phase::Deleting) {
-            role = "waiter";
-        }
-    }
+    let beliefs = locks::beliefs(world, id, client);
+    let is_waiting = client.recipes.iter().any(|recipe| !matches!(recipe.phase, Phase::Held | Phase::Deleting));
+    let role = match (beliefs.is_empty(), is_waiting) {
+        (false, _) => "holder",
+        (true, true) => "waiter",
+        (true, false) => "client",
+    };
     let mut rows = vec![Row::new(
         if is_connected { "connected to" } else { "next server" },
         Text::data(world.roster().name(client.connection.server)),
@@ -123,20 +104,22 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
         label: label.into(),
         role: role.to_owned(),
         role_style,
-        session: session_gauge,
+        session: locks::client_session_gauge(world, id, client),
         beliefs,
         rows,
         ..NodeView::default()
     }
 }
 
-fn resource_view(world: &World<ZooKeeper>, resource: &Resource) -> NodeView {
+fn resource_view(world: &World<ZooKeeper>, id: NodeId, resource: &Resource) -> NodeView {
     let zxid = |token: u64| format!("#{}", Zxid::from_u64(token));
     let highest = zxid(resource.fence.highest);
     let mut log = ResourceLog::from_fence(&resource.fence, zxid, |id| world.roster().name(id));
     log.note = text!("highest fencing token seen: {highest}");
     NodeView {
-        label: text!("fencing token {highest}"),
+        label: text!("resource"),
+        detail: text!("fencing token {highest}"),
+        is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
         role: "resource".to_owned(),
         resource_log: Some(log),
         rows: vec![Row::new("highest fencing token", highest)],

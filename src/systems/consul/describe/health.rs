@@ -1,0 +1,98 @@
+//! The health of agents and services, now and over time.
+
+use std::collections::BTreeMap;
+
+use describe::board::Status;
+use describe::{Certainty, TrackKind, TrackValue};
+use itertools::Itertools;
+use machines::key_value::Word;
+use sim::{NodeId, World};
+use text::{Text, text};
+
+use super::newest_server;
+use crate::Consul;
+use crate::store::Catalog;
+
+const MAX_SERVICE_TRACKS: usize = 2;
+/// If more nodes are critical, the `serfHealth` track counts them instead of naming them.
+const MAX_NAMED_NODES: usize = 3;
+
+/// An instance of a service in the catalog.
+pub struct InstanceHealth<'a> {
+    pub node: &'a Word,
+    pub is_node_alive: bool,
+    pub is_check_passing: bool,
+}
+
+pub fn instances_by_service(catalog: &Catalog) -> BTreeMap<&Word, Vec<InstanceHealth<'_>>> {
+    let mut services: BTreeMap<&Word, Vec<InstanceHealth<'_>>> = BTreeMap::new();
+    for (name, node) in &catalog.nodes {
+        for (service, registration) in &node.registrations {
+            let instance =
+                InstanceHealth { node: name, is_node_alive: node.is_alive, is_check_passing: registration.is_passing };
+            services.entry(service).or_default().push(instance);
+        }
+    }
+    services
+}
+
+/// Returns `None` if the node is not in the catalog.
+pub fn is_serf_health_passing(world: &World<Consul>, catalog: &Catalog, id: NodeId) -> Option<bool> {
+    catalog.nodes.get(&Word::from(world.roster().name(id))).map(|node| node.is_alive)
+}
+
+/// A member's status according to `observer`, or `None` if it is not in the observer's list.
+pub fn gossip_status(observer: &swim::Agent, id: NodeId) -> Option<(Status, Text)> {
+    let peer = observer.peer(id);
+    Some(match peer.status {
+        swim::Status::Unknown | swim::Status::LeaveIntentBuffered => return None,
+        swim::Status::Alive if peer.state.health == swim::Health::Suspect => (Status::Warning, text!("suspect")),
+        swim::Status::Alive => (Status::Ok, text!("alive")),
+        swim::Status::Leaving => (Status::Pending, text!("leaving")),
+        swim::Status::Left => (Status::Absent, text!("left")),
+        swim::Status::Failed => (Status::Critical, text!("failed")),
+    })
+}
+
+/// The worst check of a node in the catalog. A healthy node has a status only if it provides a service.
+pub fn node_status(world: &World<Consul>, id: NodeId) -> Option<Status> {
+    let catalog = &newest_server(world)?.raft.machine.catalog;
+    let node = catalog.nodes.get(&Word::from(world.roster().name(id)))?;
+    if node.is_alive && node.registrations.values().all(|registration| registration.is_passing) {
+        (!node.registrations.is_empty()).then_some(Status::Ok)
+    } else {
+        Some(Status::Critical)
+    }
+}
+
+/// One timeline track for the `serfHealth` of all nodes, and one for each of the first services.
+pub fn tracks(world: &World<Consul>) -> Vec<TrackValue> {
+    let catalog = newest_server(world).map(|server| &server.raft.machine.catalog);
+    let Some(catalog) = catalog.filter(|catalog| !catalog.nodes.is_empty()) else { return Vec::new() };
+    let track = |subject: &str, status: Status, label: Text| TrackValue {
+        subject: subject.to_owned(),
+        track: Text::default(),
+        label,
+        certainty: Certainty::Settled,
+        kind: TrackKind::Health(status),
+    };
+    let critical = catalog.nodes.iter().filter(|(_, node)| !node.is_alive).map(|(name, _)| name).collect_vec();
+    let (status, label) = match critical.len() {
+        0 => (Status::Ok, text!("all nodes passing")),
+        1..=MAX_NAMED_NODES => {
+            (Status::Critical, text!("{nodes} critical", nodes = Text::list(critical.into_iter().map(Text::verbatim))))
+        }
+        count => (Status::Critical, text!("{count} nodes critical")),
+    };
+    let mut tracks = vec![track("serfHealth", status, label)];
+    for (service, instances) in instances_by_service(catalog).into_iter().take(MAX_SERVICE_TRACKS) {
+        let passing = instances.iter().filter(|instance| instance.is_node_alive && instance.is_check_passing).count();
+        let status = match passing {
+            0 => Status::Critical,
+            _ if passing < instances.len() => Status::Warning,
+            _ => Status::Ok,
+        };
+        tracks.push(track(service, status, text!("{passing} of {all} passing", all = instances.len())));
+    }
+    tracks
+}
