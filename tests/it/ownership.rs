@@ -190,7 +190,7 @@ fn a_blocked_transaction_names_the_nodes_that_could_resolve_it() {
     assert_eq!(*metric(&view, "Locks held in doubt"), MetricValue::Count(2));
     let row: Vec<(&str, Certainty)> =
         end.timeline.intervals.iter().map(|bar| (bar.value.label.as_str(), bar.value.certainty)).collect();
-    assert!(row.contains(&("n1, n2 in doubt", Certainty::Uncertain)), "{row:?}");
+    assert!(row.contains(&("in doubt: n1, n2", Certainty::Uncertain)), "{row:?}");
     assert!(row.contains(&("waiting for a, locked by tx1 on n1", Certainty::Waiting)), "{row:?}");
     assert_eq!(row.last(), Some(&("committed", Certainty::Settled)));
 }

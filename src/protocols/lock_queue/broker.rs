@@ -82,6 +82,11 @@ impl Broker {
         self.consumer.as_ref().map_or(0, |consumer| consumer.unacked.len()) + on_dead_connections.sum::<usize>()
     }
 
+    /// Whether a queued message has been delivered and awaits its acknowledgement.
+    pub fn is_unacked(&self, number: u64) -> bool {
+        number < self.next_undelivered && !self.requeued.contains(&number)
+    }
+
     pub fn step(&mut self, event: Event<LockQueue>, ctx: &mut Ctx<'_>) {
         if let Event::Message { from, .. } = &event {
             self.record_heartbeat(*from, ctx);

@@ -1,5 +1,6 @@
 //! Views, scenarios and the consistency guarantee. The public modules are generic over [`crate::leased::LeasedLocks`].
 
+pub mod board;
 mod nodes;
 pub mod ownership;
 pub mod common;
@@ -7,6 +8,7 @@ pub mod messages;
 
 use checker_types::ModelKind;
 use checker_types::Value;
+use describe::board::Section;
 use describe::{
     Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, FailpointPreset,
     FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView,
@@ -69,6 +71,12 @@ impl ClusterView for LockQueue {
 }
 
 impl Panels for LockQueue {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        let mut sections = board::sections(world);
+        sections.push(board::broker_queue(world));
+        sections
+    }
+
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         ownership::tracks(world)
     }
@@ -101,38 +109,39 @@ impl Availability for LockQueue {
 
 impl Controls for LockQueue {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "paused_holder",
         "four_steps",
         "contention",
         "waiter_times_out",
+        "ten_drain",
+        "all_are_woken",
         "holder_crashes",
-        "paused_holder",
-        "paused_holder_no_fencing",
-        "lease_ignored",
-        "lease_ignored_no_fencing",
+        "cut_from_the_server",
         "two_believe",
         "late_release",
-        "late_release_unchecked",
         "lost_grant",
-        "dead_head_blocks_all",
         "duplicated_request",
-        "request_queued_twice",
-        "timed_out_is_granted",
+        "deadlock",
+        "clock_stepped",
         "server_restarts",
-        "volatile_tokens",
-        "cut_from_the_server",
         "broker_crashes",
         "broker_redelivers",
+        "crashes_and_pauses",
         "consumer_dies_in_silence",
         "acknowledgement_times_out",
         "message_kills_its_consumer",
         "order_is_confirmed",
+        "paused_holder_no_fencing",
+        "lease_ignored",
+        "lease_ignored_no_fencing",
+        "late_release_unchecked",
+        "dead_head_blocks_all",
+        "request_queued_twice",
+        "timed_out_is_granted",
         "redelivery_is_the_lock",
-        "clock_stepped",
-        "wall_clock_stepped",
-        "ten_drain",
-        "all_are_woken",
-        "deadlock",
-        "crashes_and_pauses"
+        "volatile_tokens",
+        "wall_clock_stepped"
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[

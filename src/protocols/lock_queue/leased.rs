@@ -4,6 +4,7 @@ use machines::lock_table::LockTable;
 use sim::{NodeId, NodeKind, PendingTimer, Protocol, Time, World};
 
 use super::client::Client;
+use super::resource::Resource;
 use super::{Config, Ghost, Timer};
 
 /// A system that leases locks to this crate's clients.
@@ -11,6 +12,7 @@ pub trait LeasedLocks: Protocol {
     fn lock_config(config: &Self::Config) -> &Config;
     fn lock_ghost(lock_ghost: &Self::Ghost) -> &Ghost;
     fn client(node: &Self::Node) -> Option<&Client>;
+    fn resource(node: &Self::Node) -> Option<&Resource>;
     fn wrap_timer(wrap_timer: Timer) -> Self::Timer;
     /// Returns the server that currently decides grants and times leases, if any.
     fn lessor_node(world: &World<Self>) -> Option<NodeId>;

@@ -55,6 +55,13 @@ impl LeasedLocks for LockQueue {
         }
     }
 
+    fn resource(node: &Node) -> Option<&Resource> {
+        match node {
+            Node::Resource(resource) => Some(resource),
+            _ => None,
+        }
+    }
+
     fn wrap_timer(timer: Timer) -> Timer {
         timer
     }

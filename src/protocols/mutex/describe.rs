@@ -1,11 +1,13 @@
 //! Views, scenarios and the consistency guarantee.
 
+mod board;
 mod ownership;
 
 use checker_types::ModelKind;
 use checker_types::Value;
+use describe::board::Section;
 use describe::{
-    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, Fill, FuzzHints,
+    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Fill, FuzzHints,
     Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Party,
     Row, Shape, ThreadView, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, scenarios,
 };
@@ -27,7 +29,7 @@ impl ClusterView for Mutex {
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         match world.node(id) {
             Some(Node(machine)) => view(world, machine),
-            None => NodeView { label: text!("memory lost"), role: "machine".to_owned(), ..NodeView::default() },
+            None => NodeView { detail: text!("memory lost"), ..NodeView::of_role("machine") },
         }
     }
 
@@ -42,13 +44,13 @@ impl ClusterView for Mutex {
             LegendLine::new(Shape::Bulk, Fill::Request, "load or store of x"),
         ]
     }
-
-    fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        None
-    }
 }
 
 impl Panels for Mutex {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::sections(world)
+    }
+
     fn failed_components(world: &World<Self>) -> Vec<Text> {
         let machines = super::properties::machines(world);
         let all = machines
@@ -105,30 +107,31 @@ impl Availability for Mutex {
 
 impl Controls for Mutex {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
-        "a_mutex",
+        "opening",
         "lock_off",
+        "a_mutex",
         "by_hand",
-        "test_then_set",
-        "unlock_by_anyone",
         "first_come",
-        "last_come_first_served",
         "barging_starves",
-        "times_out",
-        "given_up_stays",
-        "wakeup_lost",
         "try_instead",
+        "times_out",
         "reentrant",
-        "waits_for_itself",
+        "asked_over_the_network",
         "opposite_orders",
         "circle_refused",
+        "waits_for_itself",
         "owner_dies",
         "owner_dies_not_robust",
         "not_recoverable",
         "the_process_dies",
         "another_machine",
-        "asked_over_the_network",
         "dead_or_slow",
-        "slow_is_not_dead"
+        "slow_is_not_dead",
+        "test_then_set",
+        "unlock_by_anyone",
+        "last_come_first_served",
+        "given_up_stays",
+        "wakeup_lost"
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
@@ -244,9 +247,6 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
             );
         }
     }
-    if parts.is_empty() {
-        parts.push(text!("machine"));
-    }
     let mut rows: Vec<Row> = Vec::new();
     if machine.me == super::machine::FIRST_MACHINE {
         rows.push(Row::new(Text::verbatim("x"), memory.x));
@@ -258,8 +258,7 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
         rows.push(Row::new(Text::data("n1"), if machine.is_connected { "connected" } else { "disconnected" }));
     }
     NodeView {
-        label: Text::clauses(parts),
-        role: "machine".to_owned(),
+        detail: Text::clauses(parts),
         rows,
         threads: machine
             .threads
@@ -268,7 +267,7 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
             .map(|(index, thread)| program_view(machine, index as u8, thread))
             .collect(),
         queues: ownership::queues(machine),
-        ..NodeView::default()
+        ..NodeView::of_role("machine")
     }
 }
 

@@ -1,11 +1,13 @@
 //! Views, scenarios and the consistency guarantee.
 
+mod board;
 mod lag;
 mod nodes;
 mod availability;
 mod messages;
 
 use checker_types::ModelKind;
+use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
     AckedWrite, AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline,
@@ -54,6 +56,10 @@ impl ClusterView for Replication {
 impl Panels for Replication {
     const NOTES_COVER_OPERATIONS: bool = false;
 
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::sections(world)
+    }
+
     fn acked_writes(world: &World<Self>) -> AckedWrites {
         let ghost = world.ghost();
         let first = ghost.acknowledged.next_index().saturating_sub(MAX_LEDGER_ENTRIES);
@@ -98,24 +104,24 @@ impl Controls for Replication {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
         "asynchronous_loses_on_failover",
-        "semi_synchronous_survives_failover",
-        "semi_synchronous_wrong_backup",
-        "semi_synchronous_falls_back",
-        "cancelled_wait",
-        "shown_before_confirmed",
-        "synchronous_refuses_under_partition",
-        "two_primaries",
-        "available_under_partition",
-        "consistent_under_partition",
+        "lag",
         "stale_read",
         "session_waits",
-        "planned_handover",
+        "semi_synchronous_survives_failover",
+        "available_under_partition",
+        "consistent_under_partition",
+        "two_primaries",
+        "semi_synchronous_wrong_backup",
+        "semi_synchronous_falls_back",
+        "synchronous_refuses_under_partition",
         "restarted_primary",
+        "slow_disk",
+        "cancelled_wait",
+        "shown_before_confirmed",
+        "planned_handover",
         "join_by_log",
         "join_by_snapshot",
         "half_a_snapshot",
-        "lag",
-        "slow_disk",
         "ack_before_sync",
         "apply_out_of_order",
         "torn_snapshot_accepted"

@@ -2,6 +2,7 @@
 
 mod nodes;
 
+use describe::board::Section;
 use describe::{
     Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView,
@@ -68,6 +69,12 @@ impl ClusterView for LockService {
 }
 
 impl Panels for LockService {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        let mut sections = locks::board::sections(world);
+        sections.push(zab::describe::log_section(world, |id| world.node(id)?.zab()));
+        sections
+    }
+
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         ownership::tracks(world)
     }
@@ -108,21 +115,22 @@ impl Availability for LockService {
 
 impl Controls for LockService {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
         "leader_crashes",
+        "no_quorum_no_lock",
         "grant_survives_its_leader",
         "leader_cut_off",
-        "granted_in_a_minority",
+        "holder_dies_with_the_leader",
         "paused_across_failover",
-        "paused_across_failover_no_fencing",
-        "lease_ignored",
-        "lease_ignored_no_fencing",
         "two_believe",
         "waiter_times_out",
-        "holder_dies_with_the_leader",
-        "no_quorum_no_lock",
-        "all_servers_restart",
         "established_too_late",
-        "table_by_snapshot"
+        "all_servers_restart",
+        "table_by_snapshot",
+        "granted_in_a_minority",
+        "paused_across_failover_no_fencing",
+        "lease_ignored",
+        "lease_ignored_no_fencing"
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = lock_queue::LockQueue::COMMANDS;
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[

@@ -70,6 +70,13 @@ impl LeasedLocks for LockService {
         }
     }
 
+    fn resource(node: &Node) -> Option<&Resource> {
+        match node {
+            Node::Resource(resource) => Some(resource),
+            _ => None,
+        }
+    }
+
     fn wrap_timer(timer: lock_queue::Timer) -> Timer {
         Timer::Lock(timer)
     }

@@ -86,10 +86,10 @@ pub fn queues<S: LeasedLocks>(world: &World<S>) -> Vec<LockQueueView> {
 
 /// Returns the token that a client believes is valid. A paused client cannot check its clock, so it keeps believing.
 fn believed_token<S: LeasedLocks>(world: &World<S>, id: NodeId, acquisition: &Acquisition) -> Option<u64> {
-    let AcquisitionState::Holding { token: token_label, .. } = acquisition.state else { return None };
+    let AcquisitionState::Holding { token, .. } = acquisition.state else { return None };
     let is_paused = world.host(id).health == Health::Paused;
     let now = world.host(id).clock.monotonic(world.now());
-    if is_paused { Some(token_label) } else { acquisition.valid_token(now) }
+    if is_paused { Some(token) } else { acquisition.valid_token(now) }
 }
 
 /// Returns the locks that the client believes it holds. Those that the table disagrees with are uncertain.
@@ -108,7 +108,7 @@ pub fn beliefs<S: LeasedLocks>(world: &World<S>, id: NodeId, client: &Client) ->
 }
 
 /// Returns the believed locks of every client.
-fn all_beliefs<S: LeasedLocks>(world: &World<S>) -> Vec<(NodeId, BelievedLock)> {
+pub fn all_beliefs<S: LeasedLocks>(world: &World<S>) -> Vec<(NodeId, BelievedLock)> {
     clients(world)
         .flat_map(|(id, client, _)| beliefs(world, id, client).into_iter().map(move |belief| (id, belief)))
         .collect()

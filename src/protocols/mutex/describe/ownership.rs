@@ -23,7 +23,7 @@ pub fn queues(machine: &Machine) -> Vec<LockQueueView> {
 }
 
 /// Returns the thread's name, qualified with its machine if there are several.
-fn thread_name(config: Config, owner: ThreadId) -> Text {
+pub fn thread_name(config: Config, owner: ThreadId) -> Text {
     if config.machines > 1 { owner.qualified_name() } else { owner.text() }
 }
 

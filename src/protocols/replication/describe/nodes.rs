@@ -30,11 +30,10 @@ pub fn view(world: &World<Replication>, id: NodeId) -> NodeView {
 
 fn gauges(world: &World<Replication>, id: NodeId) -> Vec<Gauge> {
     let label = |timer: &Timer| match timer {
-        Timer::Heartbeat => Some("heartbeat"),
         Timer::Failure => Some("failure timeout"),
         Timer::Request => Some("request timeout"),
         Timer::SemiSync(_) => Some("semi-sync timeout"),
-        Timer::Reconnect(_) | Timer::Retry => None,
+        Timer::Heartbeat | Timer::Reconnect(_) | Timer::Retry => None,
     };
     world
         .host(id)
@@ -99,7 +98,7 @@ fn backup_label(world: &World<Replication>, server: &Server, backup: &Backup) ->
     }
 }
 
-fn log_view(world: &World<Replication>, server: &Server) -> LogView {
+pub fn log_view(world: &World<Replication>, server: &Server) -> LogView {
     let (log, durable) = (server.journal.log(), server.journal.durable_index());
     let mut view = cells(log, |index| {
         if index <= server.applied {
@@ -127,7 +126,7 @@ fn log_view(world: &World<Replication>, server: &Server) -> LogView {
     view
 }
 
-fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
+pub fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry)| LogCell {
         label: index.to_string(),
         title: Text::verbatim(format!("{}:{index} {}", entry.promotion, entry.op)),

@@ -1,5 +1,6 @@
 //! Node views, waits and acknowledged writes, as shown on the page.
 
+use describe::board::{Cell, SectionBody, Status};
 use describe::{Availability, CellState, ClusterView, Controls, Panels, RoleStyle, Vote};
 use sim::{CrashKind, Fault, NodeId, Span};
 use text::Text;
@@ -116,4 +117,15 @@ fn divergent_entries_do_not_count_as_progress() {
     }
     let view = Replication::node_view(&run.world, NodeId(0));
     assert_eq!((view.last.as_deref(), view.progress[0].upto), (Some("3"), 0));
+}
+
+#[test]
+fn the_board_flags_a_value_that_differs_from_the_primarys() {
+    let mut run = run("asynchronous");
+    run.set_partitioned(&[0], &[2], true);
+    run.input(3, "put x 1");
+    run.run_for(SECOND);
+    let SectionBody::Table { rows, .. } = Replication::board(&run.world).remove(1).body else { panic!("not a table") };
+    let values: Vec<&Cell> = rows.iter().map(|row| &row.cells[1]).collect();
+    assert_eq!(values, [&Cell::code(1), &Cell::code(1), &Cell::status(Status::Warning, Text::verbatim("–"))]);
 }

@@ -1,5 +1,6 @@
 //! Views, scenarios, model checking hints and the consistency guarantee.
 
+mod board;
 mod nodes;
 mod progress;
 mod messages;
@@ -8,8 +9,9 @@ mod waiting;
 
 use checker_types::ModelKind;
 use checker_types::Value;
+use describe::board::Section;
 use describe::{
-    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, FailpointPreset,
+    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, FailpointPreset,
     FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup,
     NodeView, Panels, TrackValue, Translation, WaitsFor, deadlines, scenarios,
 };
@@ -55,16 +57,16 @@ impl ClusterView for TwoPhaseCommit {
         messages::legend()
     }
 
-    fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
-        None
-    }
-
     fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
         waiting::node_groups(world)
     }
 }
 
 impl Panels for TwoPhaseCommit {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::sections(world)
+    }
+
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
         progress::tracks(world)
     }
@@ -93,30 +95,31 @@ impl Availability for TwoPhaseCommit {
 
 impl Controls for TwoPhaseCommit {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
-        "blocked",
+        "opening",
+        "coordinator_dies_after_its_decision",
         "commit",
         "abort_by_a_no",
         "read_only",
-        "reader_is_not_asked",
-        "duplicate_decision",
+        "any_server_coordinates",
         "participant_dies_before_its_vote",
         "participant_dies_after_its_vote",
         "coordinator_dies_before_its_decision",
-        "coordinator_dies_after_its_decision",
+        "blocked",
         "resolved_by_a_peer",
-        "partition_blocks_both_sides",
         "in_doubt_locks_stall_others",
-        "begun_and_committed_later",
-        "settled_by_hand",
+        "partition_blocks_both_sides",
+        "duplicate_decision",
+        "reader_is_not_asked",
         "deadlock",
         "under_load",
-        "any_server_coordinates",
+        "begun_and_committed_later",
+        "settled_by_hand",
         "majority",
-        "decision_not_forced",
+        "no_overlooked",
+        "timeout_decides",
         "prepared_not_forced",
         "mixed_outcome",
-        "timeout_decides",
-        "no_overlooked",
+        "decision_not_forced",
         "participants_not_logged",
         "late_yes_revives"
     ];

@@ -42,9 +42,14 @@ fn role(world: &TwoPhaseWorld, id: NodeId) -> &'static str {
 
 fn server_view(world: &TwoPhaseWorld, server: &Server) -> NodeView {
     let role = role(world, server.me);
-    let label = if role == "coordinator" { coordinator_label(server) } else { participant_label(server) };
+    let (label, detail) = if role == "coordinator" {
+        (role.into(), coordinator_detail(server))
+    } else {
+        (participant_label(server), Text::default())
+    };
     NodeView {
         label,
+        detail,
         role: role.to_owned(),
         rows: rows(world, server),
         queues: queues(world, server),
@@ -60,15 +65,15 @@ fn server_view(world: &TwoPhaseWorld, server: &Server) -> NodeView {
 }
 
 /// Describes the oldest unfinished transaction, or else the newest finished one.
-fn coordinator_label(server: &Server) -> Text {
+fn coordinator_detail(server: &Server) -> Text {
     let open = server.coordinated.iter().find(|(_, global)| !global.has_ended());
     match open.or_else(|| server.coordinated.iter().next_back()) {
         Some((tx, global)) => text!("{tx} {state}", state = phase_text(global.phase)),
-        None => text!("coordinator"),
+        None => Text::default(),
     }
 }
 
-fn phase_text(phase: Phase) -> Text {
+pub fn phase_text(phase: Phase) -> Text {
     Text::from(match phase {
         Phase::Working => "executing",
         Phase::Open => "open",
@@ -192,12 +197,11 @@ fn disk_view(world: &TwoPhaseWorld, id: NodeId) -> NodeView {
     let decided = stable.decided.keys().next().map(|tx| text!("{tx} commit logged"));
     let prepared = stable.prepared.keys().next().map(|tx| text!("{tx} in doubt on disk"));
     let role = role(world, id);
-    NodeView {
-        label: prepared.or(decided).unwrap_or_else(|| role.into()),
-        role: role.to_owned(),
-        badge: badge_on_disk(stable),
-        ..NodeView::default()
-    }
+    let (label, detail) = match prepared.or(decided) {
+        Some(state) if role == "coordinator" => (role.into(), state),
+        state => (state.unwrap_or_else(|| role.into()), Text::default()),
+    };
+    NodeView { label, detail, role: role.to_owned(), badge: badge_on_disk(stable), ..NodeView::default() }
 }
 
 fn gauges(world: &TwoPhaseWorld, id: NodeId) -> Vec<Gauge> {

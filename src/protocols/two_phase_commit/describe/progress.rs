@@ -40,7 +40,7 @@ fn in_doubt(world: &TwoPhaseWorld, tx: TxId) -> Vec<NodeId> {
 fn state(world: &TwoPhaseWorld, tx: TxId) -> (Text, Certainty) {
     let prepared = in_doubt(world, tx);
     if !prepared.is_empty() {
-        return (text!("{nodes} in doubt", nodes = names(world, &prepared)), Certainty::Uncertain);
+        return (text!("in doubt: {nodes}", nodes = names(world, &prepared)), Certainty::Uncertain);
     }
     for server in servers(world) {
         for (account, lock) in server.locks.iter() {
@@ -72,8 +72,8 @@ fn state(world: &TwoPhaseWorld, tx: TxId) -> (Text, Certainty) {
     }
 }
 
-/// Returns a track for each unfinished transaction and for each client's latest one.
-pub fn tracks(world: &TwoPhaseWorld) -> Vec<TrackValue> {
+/// Returns the unfinished transactions and each client's latest one.
+pub fn current_transactions(world: &TwoPhaseWorld) -> BTreeSet<TxId> {
     let open = servers(world).flat_map(|server| {
         let coordinated = server.coordinated.iter().filter(|(_, global)| !global.has_ended()).map(|(tx, _)| *tx);
         server.active.keys().copied().chain(coordinated)
@@ -89,6 +89,10 @@ pub fn tracks(world: &TwoPhaseWorld) -> Vec<TrackValue> {
     for client_id in (0..world.config().clients).map(|index| NodeId(world.config().first_client() + index)) {
         rows.extend(known.iter().rev().find(|tx| client(world, **tx) == client_id));
     }
+    rows
+}
+
+pub fn tracks(world: &TwoPhaseWorld) -> Vec<TrackValue> {
     let row = |tx: TxId| {
         let (label, certainty) = state(world, tx);
         TrackValue {
@@ -99,7 +103,7 @@ pub fn tracks(world: &TwoPhaseWorld) -> Vec<TrackValue> {
             kind: TrackKind::Authoritative,
         }
     };
-    rows.into_iter().map(row).collect()
+    current_transactions(world).into_iter().map(row).collect()
 }
 
 /// Returns the badge for a participant's most relevant transaction, or for the last one that ended.

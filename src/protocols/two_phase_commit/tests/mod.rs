@@ -2,6 +2,7 @@
 
 mod interactive;
 mod refinement;
+mod board;
 mod heuristics;
 
 use super::TwoPhaseCommit;
