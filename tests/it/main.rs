@@ -1,6 +1,7 @@
 //! The native integration tests, in one binary so that they link once.
 
 mod bad_input;
+mod boards;
 mod chinese;
 mod command_line;
 mod compare;
