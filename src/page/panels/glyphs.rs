@@ -78,8 +78,8 @@ pub fn legend_glyph(name: &str) -> Html {
         "stream" => html! { <path class="thin" d="M4 5.5 9 10 4 14.5M10.5 5.5 15.5 10 10.5 14.5" /> },
         "snapshot" => html! { <rect class="solid-sign" x="3" y="7" width="14" height="6" rx="1" /> },
         "calls" => html! { <path class="calls" d="M1 10h18" /> },
-        "accuses" => html! { <path class="thin" d="M1 10h4.5M8 10h11M15 6.5l4 3.5l-4 3.5" /> },
-        "failing" => html! { <path class="thin" d="M1 10h4.5M8 10h4.5M15 10h4" /> },
+        "accuses" => html! { <path class="thin suspects" d="M1 10h4.5M8 10h11M15 6.5l4 3.5l-4 3.5" /> },
+        "failing" => html! { <path class="thin failing" d="M1 10h4.5M8 10h4.5M15 10h4" /> },
         "overload" => html! { <path class="fill" d="M2 3h16v9H2zM2 15h3v3H2zM7 15h3v3H7zM12 15h3v3h-3z" /> },
         "tally" => {
             html! { <><circle class="solid-sign" cx="4.4" cy="10" r="3.6" /><path class="bar" d="M10 3.5v13" /><circle class="thin" cx="15.6" cy="10" r="3.6" /></> }

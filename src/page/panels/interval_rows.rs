@@ -1,6 +1,7 @@
 //! Rows of intervals, such as a lock's holders or a transaction's phases. The timeline shows the actual state, and the
 //! side panel compares it with each node's belief.
 
+use describe::board::Status;
 use describe::{Certainty, Time, TrackKind};
 use itertools::Itertools;
 use worker_api::{TimelineView, TrackInterval};
@@ -14,10 +15,17 @@ use crate::strings::{Strings, fill};
 const WINDOW_MICROS: u64 = 10_000_000;
 /// An interval that has just begun is drawn at least this wide, so that its label is readable.
 const MIN_OPEN_WIDTH_PERCENT: f64 = 14.0;
-/// The number of rows that fit in the dock.
-const MAX_ROWS: usize = 4;
 
 fn certainty_class(bar: &TrackInterval) -> &'static str {
+    if let TrackKind::Health(status) = bar.value.kind {
+        return match status {
+            Status::Ok => "health status-ok",
+            Status::Warning => "health status-warning",
+            Status::Critical => "health status-critical",
+            Status::Pending => "health status-pending",
+            Status::Absent => "health status-absent",
+        };
+    }
     match bar.value.certainty {
         Certainty::Settled => "settled",
         Certainty::InProgress => "open",
@@ -30,10 +38,10 @@ fn certainty_class(bar: &TrackInterval) -> &'static str {
 /// A row's name and its intervals.
 pub type IntervalRow<'a> = (String, Vec<&'a TrackInterval>);
 
-/// Returns up to `MAX_ROWS` rows of actual state, in order of first appearance. Rows that are active at `now` are
+/// Returns up to `max_rows` rows of actual state, in order of first appearance. Rows that are active at `now` are
 /// preferred, then those that ended most recently, then those that start soonest.
-pub fn actual_rows(timeline: &TimelineView, now: Time) -> Vec<IntervalRow<'_>> {
-    let rows = rows_of(timeline, TrackKind::Authoritative);
+pub fn actual_rows(timeline: &TimelineView, now: Time, max_rows: usize) -> Vec<IntervalRow<'_>> {
+    let rows = rows_of(timeline, |kind| matches!(kind, TrackKind::Authoritative | TrackKind::Health(_)));
     let distance = |(_, bars): &IntervalRow| {
         let start = bars.iter().map(|bar| bar.from).min().unwrap_or_default();
         let end = bars.iter().map(|bar| bar.to.unwrap_or(Time(u64::MAX))).max().unwrap_or_default();
@@ -44,18 +52,18 @@ pub fn actual_rows(timeline: &TimelineView, now: Time) -> Vec<IntervalRow<'_>> {
         }
     };
     let nearest = rows.iter().map(distance).zip(0..).sorted_by_key(|(distance, _)| *distance).collect_vec();
-    let chosen: Vec<usize> = nearest.into_iter().take(MAX_ROWS).map(|(_, index)| index).collect();
+    let chosen: Vec<usize> = nearest.into_iter().take(max_rows).map(|(_, index)| index).collect();
     rows.into_iter().zip(0..).filter(|(_, index)| chosen.contains(index)).map(|(row, _)| row).collect()
 }
 
 /// Returns the rows of numeric levels, in order of first appearance.
 pub fn level_rows(timeline: &TimelineView) -> Vec<IntervalRow<'_>> {
-    rows_of(timeline, TrackKind::Level)
+    rows_of(timeline, |kind| kind == TrackKind::Level)
 }
 
-fn rows_of(timeline: &TimelineView, viewpoint: TrackKind) -> Vec<IntervalRow<'_>> {
+fn rows_of(timeline: &TimelineView, is_wanted: fn(TrackKind) -> bool) -> Vec<IntervalRow<'_>> {
     let mut rows: Vec<IntervalRow> = Vec::new();
-    for bar in timeline.intervals.iter().filter(|bar| bar.value.kind == viewpoint) {
+    for bar in timeline.intervals.iter().filter(|bar| is_wanted(bar.value.kind)) {
         let name = if bar.value.track.is_empty() { bar.value.subject.as_str() } else { &bar.value.track };
         match rows.iter_mut().find(|(known, _)| known == name) {
             Some((_, bars)) => bars.push(bar),
@@ -200,7 +208,7 @@ mod tests {
         let timeline =
             TimelineView { intervals: intervals.chain([bar("c1", 9, None)]).collect(), ..TimelineView::default() };
         let names =
-            |now| actual_rows(&timeline, Time(now)).into_iter().map(|(name, _)| name).collect::<Vec<_>>().join(" ");
+            |now| actual_rows(&timeline, Time(now), 4).into_iter().map(|(name, _)| name).collect::<Vec<_>>().join(" ");
         assert_eq!(names(52), "T1 T3 T4 T5", "T1 is still active");
         assert_eq!((names(0), names(500)), ("T0 T1 T2 T3".to_owned(), "T1 T6 T7 T8".to_owned()));
     }

@@ -10,6 +10,7 @@ mod dock;
 mod drawer;
 mod field;
 mod metrics;
+mod gallery;
 mod glyphs;
 mod icons;
 mod tooltip;
@@ -24,7 +25,6 @@ mod playback_controls;
 mod diagnostic;
 mod action_button;
 
-pub use about::scenario_description;
 pub use action_button::action_button;
 pub use dock::dock;
 pub use drawer::{drawer, history, scroll_to_open_tab};
@@ -32,14 +32,15 @@ pub use glyphs::{legend_glyph, message_glyph, outcome_glyph};
 pub use icons::icon;
 pub use interval_rows::ownership_sections;
 pub use live_region::LiveRegion;
-pub use log_cells::{LogCells, lost_writes};
+pub use log_cells::{LogCells, log_cell, lost_writes};
 pub use metrics::main_metric_rows;
 pub use narration::current_caption;
 pub use overlay::{Overlay, TimeControls};
 pub use playback_controls::{playback_mode_selector, scale_selector};
+pub use side::thread_list;
 pub use side::{
-    SidePanel, WaitGraph, blocked_reasons, leader_name, leaderless_label, operations_heading, outages, readout,
-    side_row, verdict_bar, why_panel,
+    SidePanel, WaitGraph, call_counts, finished_lesson, leader_name, leader_terms, leaderless_period,
+    operations_heading, outages, readout, side_row, verdict_bar, why_panel,
 };
 pub use toast::toast;
 pub use tooltip::Tooltip;

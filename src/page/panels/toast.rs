@@ -6,14 +6,15 @@ use super::icon;
 use crate::intent::Intent;
 use crate::state::{Notice, WorkerStatus};
 use crate::strings::Strings;
+use crate::strings::glossary::with_code;
 
 pub fn toast(
     strings: &'static Strings,
     notice: Option<&Notice>,
-    engine: WorkerStatus,
+    worker_status: WorkerStatus,
     on_intent: &Callback<Intent>,
 ) -> Html {
-    let failure = match engine {
+    let failure = match worker_status {
         WorkerStatus::Unavailable => Some(strings.simulator_unavailable),
         WorkerStatus::Dead => Some(strings.simulator_crashed),
         WorkerStatus::Starting | WorkerStatus::Running => None,
@@ -25,7 +26,7 @@ pub fn toast(
             }
             if let Some(notice) = notice {
                 <div class={if matches!(notice.action, Some((_, Intent::Undo))) { "toast deed" } else { "toast" }}>
-                    <span>{ &notice.text }if !notice.hint.is_empty() { <em>{ &notice.hint }</em> }</span>
+                    <span>{ with_code(&notice.text) }if !notice.hint.is_empty() { <em>{ with_code(&notice.hint) }</em> }</span>
                     if let Some((name, intent)) = notice.action.clone() {
                         <button class="outlined" onclick={intent.clone().on_click(on_intent)}>{ name }</button>
                     }

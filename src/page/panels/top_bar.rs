@@ -4,6 +4,7 @@ use yew::{Callback, Html, html};
 
 use super::icon;
 use super::tracks::branch_letter;
+use crate::browser::fragment;
 use crate::intent::Intent;
 use crate::stage::input::gesture::Tool;
 use crate::state::Panel;
@@ -42,6 +43,7 @@ pub fn top_bar(
         <header class="bar">
             <h1 class="logo">{ logo() }{ "Netsplit" }</h1>
             <button class="plain" onclick={open(Panel::Menu)}>{ icon("menu") }{ strings.scenarios }</button>
+            <a class="plain" href={cap_url()} title={strings.cap_comparison}>{ icon("cap") }{ "CAP" }</a>
             <span class="rule"></span>
             { title }<span class="dim system">{ system }</span>
             <span class="spread"></span>
@@ -57,6 +59,11 @@ pub fn top_bar(
             <button class="plain" aria-label={strings.keys} title={strings.keys} onclick={open(Panel::Shortcuts)}><kbd>{ "?" }</kbd></button>
         </header>
     }
+}
+
+/// Returns the URL of the CAP comparison.
+pub fn cap_url() -> String {
+    fragment::path() + "#both=partition"
 }
 
 /// Toggles the cut tool. A phone's stage has no space for the tool palette.

@@ -6,11 +6,12 @@ use describe::RoleStyle;
 use worker_api::frame::{NodeFrame, Outcome};
 use yew::{Callback, Html, html};
 
+use crate::board::BoardSections;
 use crate::driver::Driver;
 use crate::intent::Intent;
 use crate::panels::{
-    LogCells, WaitGraph, blocked_reasons, drawer, icon, leader_name, leaderless_label, lost_writes, main_metric_rows,
-    operations_heading, outages, outcome_glyph, ownership_sections, side_row, verdict_bar, why_panel,
+    LogCells, WaitGraph, call_counts, drawer, icon, leader_name, leader_terms, leaderless_period, lost_writes,
+    main_metric_rows, operations_heading, outages, outcome_glyph, ownership_sections, side_row, verdict_bar, why_panel,
 };
 use crate::state::selection::Selection;
 use crate::state::shared_view::SharedView;
@@ -24,11 +25,12 @@ pub fn side_panel(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_i
     let drawer_view = state.drawer.unwrap_or(DrawerView::Logs);
     html! {
         <aside class="side present-side">
-            { verdict_bar(strings, view, on_intent) }
+            { verdict_bar(strings, &view.frame, on_intent) }
             { outages(strings, &view.frame, &state.what_ifs, on_intent) }
-            { blocked_reasons(&view.frame, strings) }
             if let Some(query) = &state.why { { why_panel(strings, query, &view.run, on_intent) } } else { { readout(strings, view) } }
-            if drawer_view == DrawerView::Logs {
+            if drawer_view == DrawerView::Logs && !view.frame.board.is_empty() {
+                <BoardSections {strings} view={view.clone()} selection={state.selection} on_intent={on_intent.clone()} />
+            } else if drawer_view == DrawerView::Logs {
                 { logs(strings, view, on_intent) }
             } else {
                 <div class="present-view">{ drawer(driver, state, Some(view), drawer_view, on_intent) }</div>
@@ -43,16 +45,19 @@ fn readout(strings: &'static Strings, view: &SharedView) -> Html {
     html! {
         <section class="readout">
             if readout.leaderless.is_some() && readout.metrics.is_empty() {
-                <div class="present-row"><span>{ leaderless_label(view, strings) }</span><b>{ format::duration(readout.last_leaderless) }</b></div>
-                <div class="present-row"><span>{ strings.leader_now }</span><span>{ leader_name(view, strings) }</span></div>
+                if let Some((label, period)) = leaderless_period(view, strings) {
+                    <div class="present-row"><span>{ label }</span><b>{ format::duration(period) }</b></div>
+                }
+                <div class="present-row"><span>{ leader_terms(view, strings).leader }</span><span>{ leader_name(view, strings) }</span></div>
             }
             { main_metric_rows(view, "present-row") }
-            <table>
+            { call_counts(strings, readout) }
+            if readout.operations != [0; 3] { <table>
                 <thead><tr><th>{ operations_heading(strings, readout) }</th>
                     { outcome_header(Outcome::Ok, strings.ok_count) }{ outcome_header(Outcome::Failed, strings.failed_count) }{ outcome_header(Outcome::Indeterminate, strings.indeterminate_count) }
                 </tr></thead>
                 <tbody>{ for readout.sides.iter().map(|side| side_row(view, side, strings)) }</tbody>
-            </table>
+            </table> }
         </section>
     }
 }

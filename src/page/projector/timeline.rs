@@ -33,6 +33,8 @@ pub struct TimelineProps {
 }
 
 const MAX_LABELS: u64 = 6;
+/// The only interval row is chosen among this many that are nearest to the playhead.
+const MAX_CANDIDATE_ROWS: usize = 4;
 
 /// The size of the text relative to the normal timeline.
 const TEXT_SCALE: f64 = 2.2;
@@ -60,8 +62,8 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             }
         })
     };
-    let actual = actual_rows(timeline, now);
-    let shows_leader = has_leader_track(view, &actual);
+    let actual = actual_rows(timeline, now, MAX_CANDIDATE_ROWS);
+    let shows_leader = has_leader_track(view) && actual.is_empty();
     let top = if shows_leader || !actual.is_empty() { TOP_ROW_HEIGHT } else { 0.0 };
     html! {
         <div class="present-field" ref={field} onpointerdown={seek} aria-label={strings.timeline} role="group">

@@ -42,7 +42,7 @@ pub fn diff_table(
     html! {
         <section class="differs" tabindex="0" aria-label={strings.differences}>
             { table.unwrap_or_else(|| html! { <p class="dim">{ own_strings.comparing }</p> }) }
-            if is_identical { <p class="dim">{ own_strings.no_difference }</p> }
+            if is_identical { <p class="dim">{ own_strings.no_difference }if difference.is_some_and(|difference| difference.milestone_divergence.is_none()) { { " " }{ strings.identical_runs_hint } }</p> }
         </section>
     }
 }

@@ -11,6 +11,7 @@ use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
 use crate::hooks::use_size;
 use crate::intent::Intent;
+use crate::panels::icon;
 use crate::panels::interval_rows::{actual_rows, interval_bars};
 use crate::panels::tracks::{
     ScrubHandlers, assign_fault_rows, fault_label, leader_bars, markers, ruler, use_playhead, use_scrubbing, zigzags,
@@ -43,7 +44,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let end = merged.end.max(now);
     let value = format!("{} s", format::timestamp(now));
     let leader_track = |view: &SharedView| {
-        let actual = actual_rows(&view.timeline, now);
+        let actual = actual_rows(&view.timeline, now, 1);
         match actual.first() {
             Some((_, bars)) => {
                 html! { <div class="track tenures">{ interval_bars(bars, end, |from, to| axis.bar_style(from, to)) }</div> }
@@ -68,7 +69,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             <div class="track-names" aria-hidden="true">
                 <span class="over-ruler"></span>
                 <span>{ &names[0] }</span><span>{ &names[1] }</span><span>{ strings.track_faults }</span>
-                { for names.iter().map(|_| html! { <span class="of-marks">{ strings.track_markers }</span> }) }
+                { for names.iter().map(|name| html! { <span class="of-marks" title={name.clone()}>{ icon("flag") }{ name }</span> }) }
             </div>
             <div class="field" ref={field.clone()} onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up}>
                 { ruler(strings, &axis, *scale, width, &merged, now, on_intent) }

@@ -1,8 +1,8 @@
-//! The Charts view: operations, messages and leaderless periods over time, and a sweep over 100 seeds.
+//! The Charts view: operations, messages and leaderless periods on a linear time axis, and a sweep over 100 seeds.
 
 use std::rc::Rc;
 
-use describe::Time;
+use describe::{Span, Time};
 use worker_api::{SampledOutcome, SeedOutcomes};
 use yew::{Callback, Html, html};
 
@@ -10,7 +10,7 @@ use super::system_metrics::{metric_tables, time_series_chart};
 use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
 use crate::intent::Intent;
-use crate::panels::interval_rows::actual_rows;
+use crate::panels::side::{leader_terms, leaderless_after_startup};
 use crate::panels::tracks::has_leader_track;
 use crate::state::shared_view::SharedView;
 use crate::strings::format;
@@ -29,12 +29,12 @@ pub fn charts(
     strings: &'static Strings,
     driver: &Rc<Driver>,
     view: &SharedView,
-    scale: TimeScale,
     outcomes: Option<&SeedOutcomes>,
     on_intent: &Callback<Intent>,
 ) -> Html {
     let now = view.frame.at.time;
-    let axis = TimeAxis::new(scale, &view.timeline, now);
+    // On the stretched axis, a constant load would look like a spike and a collapse.
+    let axis = TimeAxis::new(TimeScale::Linear, &view.timeline, now);
     let trace = driver.trace();
     let bars = buckets(&trace, &axis, BAR_COUNT);
     let playhead = axis.fraction_at(now) * BAR_COUNT as f64 * BAR_PITCH;
@@ -56,44 +56,47 @@ pub fn charts(
     let message_totals = fill(strings.in_total, &[&message_totals]);
     html! {
         <div class="charts scroll">
-            { for view.frame.time_series.iter().map(|operation_totals| time_series_chart(operation_totals, &axis, playhead)) }
-            <figure>
-                <figcaption class="line-head"><span>{ strings.operations }</span><span class="right">{ operation_totals.clone() }</span></figcaption>
-                { stacked_bar_chart(&bars, &operations, playhead, &operation_totals) }
-            </figure>
+            { for view.frame.time_series.iter().map(|series| time_series_chart(series, &axis, playhead)) }
+            if ok + failed + indeterminate > 0 || view.frame.time_series.is_empty() {
+                <figure>
+                    <figcaption class="line-head"><span>{ strings.operations }</span><span class="right">{ operation_totals.clone() }</span></figcaption>
+                    { stacked_bar_chart(&bars, &operations, &axis, playhead, &operation_totals) }
+                </figure>
+            }
             if !view.frame.links.is_empty() {
                 <figure>
                     <figcaption class="line-head"><span>{ strings.messages_per_second }</span><span class="right">{ message_totals.clone() }</span></figcaption>
-                    { message_rate_chart(&notable, &periodic, playhead, &message_totals) }
+                    { message_rate_chart(&notable, &periodic, &axis, playhead, &message_totals) }
                     <p class="caption">{ strings.logarithmic }</p>
                 </figure>
             }
-            if let Some(span) = view.frame.stats.leaderless.filter(|_| has_leader_track(view, &actual_rows(&view.timeline, view.frame.at.time))) {
+            if has_leader_track(view) {
                 <figure>
-                    <figcaption class="line-head"><span>{ strings.leaderless_for }</span><span class="right">{ format::duration(span) }</span></figcaption>
+                    <figcaption class="line-head"><span>{ leader_terms(view, strings).current_gap }</span>
+                        <span class="right">{ leaderless_after_startup(&view.frame.stats).map(|span| fill(strings.after_startup, &[&format::duration(span)])) }</span></figcaption>
                     { leaderless_chart(view, &axis, playhead, strings) }
                 </figure>
             }
-            <p class="caption ends"><span>{ "0 s" }</span>
-                if axis.fraction_at(now) > 0.1 { <span class="now" style={axis_label_style(&axis, now)}>{ format!("{} s", format::timestamp(now)) }</span> }
-            </p>
-            { metric_tables(&view.frame, false) }
+            { metric_tables(&view.frame) }
             { seed_sweep(strings, view, outcomes, on_intent) }
         </div>
     }
 }
 
-/// Positions a label at `time`, shifted so that it does not overflow either end of the axis.
-fn axis_label_style(axis: &TimeAxis, time: Time) -> String {
-    format!("{};transform:translateX(-{:.1}%)", axis.left_style(time), axis.fraction_at(time) * 100.0)
-}
-
 /// The frame of a chart. `peak` labels the value at full height.
-pub fn chart(label: &str, peak: String, content: Html) -> Html {
+pub fn chart(label: &str, peak: String, axis: &TimeAxis, content: Html) -> Html {
+    let width = BAR_COUNT as f64 * BAR_PITCH;
+    // The shift keeps the first and the last label inside the axis.
+    let ticks = axis.ticks(TimeScale::Linear, width, &[]).into_iter().map(|tick| {
+        let percent = tick.at / width * 100.0;
+        let shift = if percent < 1.0 { 0 } else if percent > 97.0 { 100 } else { 50 };
+        html! { <span style={format!("left:{percent:.1}%;transform:translateX(-{shift}%)")}>{ tick.label }{ " s" }</span> }
+    });
     html! {
         <div class="plot">
             <svg class="chart" viewBox={format!("0 0 {} {CHART_HEIGHT}", BAR_COUNT as f64 * BAR_PITCH)} preserveAspectRatio="none" role="img" aria-label={label.to_owned()}>{ content }</svg>
             <span class="peak">{ peak }</span>
+            <div class="chart-ticks" aria-hidden="true">{ for ticks }</div>
         </div>
     }
 }
@@ -103,7 +106,7 @@ pub fn playhead_line(x: f64) -> Html {
 }
 
 /// Operations as stacked bars, with one path per outcome.
-fn stacked_bar_chart(bars: &[Bucket], series_list: &[Series; 3], playhead: f64, label: &str) -> Html {
+fn stacked_bar_chart(bars: &[Bucket], series_list: &[Series; 3], axis: &TimeAxis, playhead: f64, label: &str) -> Html {
     let all = |bar: &Bucket| series_list.iter().map(|(_, series)| series(bar)).sum::<u32>();
     let max = f64::from(bars.iter().map(all).max().unwrap_or(0).max(1));
     let mut base = vec![0.0; bars.len()];
@@ -124,11 +127,12 @@ fn stacked_bar_chart(bars: &[Bucket], series_list: &[Series; 3], playhead: f64, 
         html! { <path class={*class} d={path} /> }
     });
     let paths: Vec<Html> = paths.collect();
-    chart(label, format!("{max}"), html! { <>{ for paths }{ playhead_line(playhead) }</> })
+    let bucket = format::duration(Span(axis.length() as u64 / BAR_COUNT as u64));
+    chart(label, format!("{max} / {bucket}"), axis, html! { <>{ for paths }{ playhead_line(playhead) }</> })
 }
 
 /// Messages per second, on a logarithmic scale from 1 to the peak.
-fn message_rate_chart(notable: &[f64], periodic: &[f64], playhead: f64, label: &str) -> Html {
+fn message_rate_chart(notable: &[f64], periodic: &[f64], axis: &TimeAxis, playhead: f64, label: &str) -> Html {
     let peak = notable.iter().chain(periodic).copied().fold(10.0, f64::max);
     let max = peak.log10();
     let path = |values: &[f64], shift: f64| -> String {
@@ -142,6 +146,7 @@ fn message_rate_chart(notable: &[f64], periodic: &[f64], playhead: f64, label: &
     chart(
         label,
         format!("{peak:.0}/s"),
+        axis,
         html! { <><path class="routine" d={path(periodic, 2.0)} /><path class="answered" d={path(notable, 0.0)} />{ playhead_line(playhead) }</> },
     )
 }
@@ -161,6 +166,7 @@ fn leaderless_chart(view: &SharedView, axis: &TimeAxis, playhead: f64, strings: 
     chart(
         strings.leaderless_for,
         String::new(),
+        axis,
         html! { <><path class="base" d={format!("M0 30H{}", BAR_COUNT as f64 * BAR_PITCH)} />{ for gaps }{ playhead_line(playhead) }</> },
     )
 }

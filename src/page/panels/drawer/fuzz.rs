@@ -77,6 +77,7 @@ pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
                         <option value={name.clone()} selected={target.bugs.contains(name)}>{ title.as_str() }</option>
                     }) }
                 </select></label>
+            if target.bugs.is_empty() && !bugs.is_empty() { <p class="caption">{ strings.fuzz_no_bug_note }</p> }
             if !kept_options.is_empty() {
                 <label class="flaw"><input type="checkbox" checked={*keeps_options} onchange={toggle_keep} disabled={is_running} />
                     <span>{ fill(strings.fuzz_keep_options, &[&kept_options.join(list_separator(strings, "；"))]) }</span></label>

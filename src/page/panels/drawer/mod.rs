@@ -4,7 +4,7 @@ mod branch_name_editor;
 mod branch_tree;
 mod canvas;
 mod charts;
-pub mod system_metrics;
+mod system_metrics;
 mod diagram;
 mod events;
 pub mod history;
@@ -71,7 +71,7 @@ pub fn drawer(
                 (DrawerView::Events, Some(view)) => html! {
                     <Events {strings} driver={driver.clone()} view={view.clone()} event={state.selected_event} {version} on_intent={on_intent.clone()} />
                 },
-                (DrawerView::Charts, Some(view)) => charts(strings, driver, view, state.scale, state.outcomes.as_deref(), on_intent),
+                (DrawerView::Charts, Some(view)) => charts(strings, driver, view, state.outcomes.as_deref(), on_intent),
                 (DrawerView::Fuzzer, Some(view)) => html! {
                     <FuzzPanel {strings} view={view.clone()} catalog={state.catalog.clone()} progress={state.fuzz_progress.clone()} on_intent={on_intent.clone()} />
                 },

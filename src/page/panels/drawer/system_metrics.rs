@@ -1,4 +1,4 @@
-//! Metrics that a system defines itself: time series on the timeline's axis, and tables.
+//! Metrics that a system defines itself: time series and tables.
 
 use describe::{Table, Time, TimeSeries};
 use text::Text;
@@ -36,7 +36,7 @@ pub fn time_series_chart(series: &TimeSeries, axis: &TimeAxis, playhead: f64) ->
     html! {
         <figure>
             <figcaption class="line-head">{ title.as_str() }</figcaption>
-            { chart(title, format!("{max} / {}", format::duration(*bucket_width)), html! { <>{ for shapes }{ playhead_line(playhead) }</> }) }
+            { chart(title, format!("{max} / {}", format::duration(*bucket_width)), axis, html! { <>{ for shapes }{ playhead_line(playhead) }</> }) }
             <ul class="key">{ for legend }</ul>
         </figure>
     }
@@ -46,9 +46,8 @@ fn series_class(part: usize) -> String {
     format!("part{part}")
 }
 
-/// The tables that belong in the side panel, or else those of the Charts view.
-pub fn metric_tables(frame: &Frame, is_in_side_panel: bool) -> Html {
-    html! { <>{ for frame.tables.iter().filter(|table_view| table_view.is_next_to_stage == is_in_side_panel).map(table) }</> }
+pub fn metric_tables(frame: &Frame) -> Html {
+    frame.tables.iter().map(table).collect()
 }
 
 /// The table can scroll, so it is focusable for keyboard users.

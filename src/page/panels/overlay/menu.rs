@@ -5,11 +5,11 @@ use std::rc::Rc;
 use worker_api::SystemInfo;
 use yew::{AttrValue, Callback, Html, html};
 
-use super::scenarios::ScenarioMenu;
 use crate::axis::TimeScale;
 use crate::browser::fragment;
 use crate::driver::playback::PlaybackSpeed;
 use crate::intent::Intent;
+use crate::panels::gallery::Gallery;
 use crate::panels::icon;
 use crate::panels::playback_controls::{RunUntil, drawer_tabs, measure_button, playback_mode_selector, scale_selector};
 use crate::state::cursors::Cursors;
@@ -38,7 +38,7 @@ pub fn side_by_side_menu(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let scenarios = catalog.map(|catalog| {
-        html! { <ScenarioMenu {strings} catalog={catalog.clone()} current={view.map(open_scenario)} is_collapsed=false on_intent={on_intent.clone()} /> }
+        html! { <Gallery {strings} catalog={catalog.clone()} current={view.map(open_scenario)} on_intent={on_intent.clone()} /> }
     });
     scenarios.unwrap_or_default()
 }
@@ -63,7 +63,7 @@ pub fn menu(
     html! {
         <>
             if let Some(catalog) = catalog {
-                <ScenarioMenu {strings} catalog={catalog.clone()} current={view.map(open_scenario)} is_collapsed={is_narrow} on_intent={on_intent.clone()} />
+                <Gallery {strings} catalog={catalog.clone()} current={view.map(open_scenario)} on_intent={on_intent.clone()} />
             }
             if is_narrow {
                 <div class="menu-foot">

@@ -4,7 +4,6 @@ mod incident;
 mod help;
 mod presentation_editor;
 mod menu;
-mod scenarios;
 mod options;
 mod workload;
 mod command;

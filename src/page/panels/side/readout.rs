@@ -17,50 +17,114 @@ use crate::strings::glossary::with_code;
 use crate::strings::{Strings, fill};
 use crate::tint::{epoch_label, tint_index};
 
+/// Shows the counters that the run has a use for: a run without operations, writes or service calls omits that part.
 pub fn readout(strings: &'static Strings, view: &SharedView, is_narrow: bool) -> Html {
-    let readout = &view.frame.stats;
+    let stats = &view.frame.stats;
+    let has_operations = stats.operations != [0; 3];
+    let ledger = (!stats.acked_writes.is_empty()).then(|| write_ledger(strings, view));
     if is_narrow {
         return html! {
             <section class="readout">
-                if readout.metrics.is_empty() {
-                    { for readout.sides.iter().map(|side| phone_row(view, side, strings)) }
-                    { write_ledger(strings, view) }
-                } else {
+                { call_counts(strings, stats) }
+                if !stats.metrics.is_empty() {
                     { main_metric_rows(view, "phone-row") }
+                } else if has_operations {
+                    { for stats.sides.iter().map(|side| phone_row(view, side, strings)) }
+                    { ledger }
                 }
             </section>
         };
     }
-    let line = readout.counted_since.as_ref().map(|(_, line)| line.to_string());
+    let counted_since = stats.counted_since.as_ref().map(|(_, line)| line.to_string());
     html! {
         <section class="readout">
-            if !readout.metrics.is_empty() {
+            { call_counts(strings, stats) }
+            if !stats.metrics.is_empty() {
                 { metric_list(view) }
-            } else if let Some(leaderless) = readout.leaderless {
-                <div class="leader-row">
-                    <div>
-                        <div class="caption">{ leaderless_label(view, strings) }</div>
-                        <div class="big">{ format::duration_parts(readout.last_leaderless).0 }<small>{ format!(" {}", format::duration_parts(readout.last_leaderless).1) }</small></div>
-                        if leaderless > readout.last_leaderless { <div class="caption">{ fill(strings.in_total, &[&format::duration(leaderless)]) }</div> }
-                    </div>
-                    <div class="leader-now">
-                        <div class="caption">{ strings.leader_now }</div>
-                        <div class="leader-name">{ leader_name(view, strings) }</div>
-                    </div>
-                </div>
+            } else if stats.leaderless.is_some() {
+                { leader_row(strings, view) }
             }
-            <table>
-                <thead><tr><th title={line}>{ operations_heading(strings, readout) }</th><th>{ strings.ok_count }</th><th>{ strings.failed_count }</th><th>{ strings.indeterminate_count }</th></tr></thead>
-                <tbody>{ for readout.sides.iter().map(|side| side_row(view, side, strings)) }</tbody>
-            </table>
-            if readout.voters > 0 { { write_ledger(strings, view) } }
+            if has_operations {
+                <table>
+                    <thead><tr><th title={counted_since}>{ operations_heading(strings, stats) }</th><th>{ strings.ok_count }</th><th>{ strings.failed_count }</th><th>{ strings.indeterminate_count }</th></tr></thead>
+                    <tbody>{ for stats.sides.iter().map(|side| side_row(view, side, strings)) }</tbody>
+                </table>
+            }
+            { ledger }
         </section>
     }
 }
 
-/// Returns the label of the leaderless time: the current period, or the last one if there is a leader.
-pub fn leaderless_label(view: &SharedView, strings: &Strings) -> &'static str {
-    if view.frame.stats.leader.is_some() { strings.last_leaderless_period } else { strings.leaderless_for }
+/// The calls between services by outcome. Of the failures, only those that have occurred are listed.
+pub fn call_counts(strings: &Strings, stats: &RunStats) -> Html {
+    let occurred = stats.calls.iter().enumerate().filter(|(index, (_, count))| *index == 0 || *count > 0);
+    html! {
+        if !stats.calls.is_empty() {
+            <div class="calls">
+                <div class="caption">{ strings.service_calls }</div>
+                <dl>{ for occurred.map(|(index, (outcome, count))| html! {
+                    <div class={(index > 0).then_some("failed")}><dt>{ outcome.as_str() }</dt><dd>{ count }</dd></div>
+                }) }</dl>
+            </div>
+        }
+    }
+}
+
+fn leader_row(strings: &Strings, view: &SharedView) -> Html {
+    let (stats, terms) = (&view.frame.stats, leader_terms(view, strings));
+    let Some((label, period)) = leaderless_period(view, strings) else {
+        return html! { <div class="leader-line"><span class="caption">{ terms.leader }</span><span>{ leader_name(view, strings) }</span></div> };
+    };
+    let (number, unit) = format::duration_parts(period);
+    html! {
+        <div class="leader-row">
+            <div>
+                <div class="caption">{ label }</div>
+                <div class="big">{ number }<small>{ format!(" {unit}") }</small></div>
+                if let Some(total) = leaderless_after_startup(stats).filter(|total| *total > period) {
+                    <div class="caption">{ fill(strings.in_total, &[&format::duration(total)]) }</div>
+                }
+            </div>
+            <div class="leader-now">
+                <div class="caption">{ terms.leader }</div>
+                <div class="leader-name">{ leader_name(view, strings) }</div>
+            </div>
+        </div>
+    }
+}
+
+/// Returns the time without a leader since the first one was elected, or `None` before that.
+pub fn leaderless_after_startup(stats: &RunStats) -> Option<Span> {
+    Some(Span(stats.leaderless?.0.saturating_sub(stats.first_election?.0)))
+}
+
+/// Returns the current period without a leader, or else the last one, with its label. A completed start-up election is
+/// not an outage, so it gives `None`.
+pub fn leaderless_period(view: &SharedView, strings: &Strings) -> Option<(&'static str, Span)> {
+    let (stats, terms) = (&view.frame.stats, leader_terms(view, strings));
+    match stats.leader {
+        None => Some((terms.current_gap, stats.last_leaderless)),
+        Some(_) => (leaderless_after_startup(stats)? > Span::ZERO).then_some((terms.last_gap, stats.last_leaderless)),
+    }
+}
+
+/// The labels about leadership.
+pub struct LeaderTerms {
+    pub leader: &'static str,
+    pub no_leader: &'static str,
+    pub current_gap: &'static str,
+    pub last_gap: &'static str,
+}
+
+/// Says "primary" for a system whose nodes call themselves primary and backup, and "leader" otherwise.
+pub fn leader_terms(view: &SharedView, strings: &Strings) -> LeaderTerms {
+    if view.frame.nodes.iter().any(|node| matches!(node.view.role.as_str(), "primary" | "backup")) {
+        let (current_gap, last_gap) = (strings.without_primary_for, strings.last_without_primary);
+        LeaderTerms { leader: strings.primary, no_leader: strings.no_primary, current_gap, last_gap }
+    } else {
+        let (current_gap, last_gap) = (strings.leaderless_for, strings.last_leaderless_period);
+        LeaderTerms { leader: strings.leader_now, no_leader: strings.no_leader, current_gap, last_gap }
+    }
 }
 
 pub fn leader_name(view: &SharedView, strings: &Strings) -> Html {
@@ -81,9 +145,8 @@ fn side_name(view: &SharedView, side: &PartitionSide, strings: &Strings) -> Stri
 
 /// Returns a side's share of the voters, such as `3 of 5`.
 fn voter_share(view: &SharedView, side: &PartitionSide, strings: &Strings) -> Option<String> {
-    let territory =
-        view.frame.node_groups.iter().find(|territory| territory.members.iter().all(|id| side.members.contains(id)));
-    territory.and_then(|territory| size_text(territory, strings))
+    let group = view.frame.node_groups.iter().find(|group| group.members.iter().all(|id| side.members.contains(id)));
+    group.and_then(|group| size_text(group, strings))
 }
 
 /// A table row with a side's name, its share of the voters, and its operations by outcome.
@@ -116,9 +179,8 @@ const MAX_SQUARES: usize = 20;
 
 fn write_ledger(strings: &'static Strings, view: &SharedView) -> Html {
     let readout = &view.frame.stats;
-    let count = fill(strings.kept_lost, &[&readout.kept_writes, &readout.lost_writes]);
+    let note = fill(strings.kept_lost, &[&readout.kept_writes, &readout.lost_writes]);
     let entries = &readout.acked_writes;
-    let note = if entries.is_empty() { strings.no_writes.to_string() } else { count };
     let shown = &entries[entries.len().saturating_sub(MAX_SQUARES)..];
     // Up to three older lost writes stay visible.
     let old_losses = entries[..entries.len() - shown.len()].iter().filter(|entry| entry.is_lost);
@@ -162,7 +224,7 @@ pub fn lasting_waits(frame: &Frame, is_playing: bool, since: &mut WaitingSince) 
             since.push((wait.clone(), now));
         }
     }
-    // Blocked waits are shown by `blocked_reasons`.
+    // Blocked waits are shown by `outages`.
     let lasts = |wait: &WaitsFor, from: Time| {
         wait.blocked_reason.is_none() && (!is_playing || now.since(from) >= MIN_SHOWN_WAIT)
     };
@@ -178,7 +240,7 @@ pub fn wait_list(strings: &'static Strings, frame: &Frame, waits: &[WaitsFor]) -
     }
     let mut groups: Vec<Vec<&WaitsFor>> = Vec::new();
     for wait in waits {
-        match groups.iter_mut().find(|groups| groups[0].description == wait.description) {
+        match groups.iter_mut().find(|group| group[0].description == wait.description) {
             Some(group) => group.push(wait),
             None => groups.push(vec![wait]),
         }

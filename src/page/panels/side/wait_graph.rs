@@ -1,4 +1,4 @@
-//! The wait-for graph, and sentences about blocked parties.
+//! The wait-for graph, and the chain of waits behind a node.
 
 use describe::{NodeId, Party, WaitsFor};
 use worker_api::frame::Frame;
@@ -11,28 +11,6 @@ use crate::strings::{Strings, fill};
 pub fn party_name(frame: &Frame, party: &Party) -> String {
     let node_name = || party.node.map(|id| node_name(frame, id).to_string()).unwrap_or_default();
     if party.name.is_empty() { node_name() } else { party.name.to_string() }
-}
-
-/// Lists the first two distinct reasons for which parties are blocked.
-pub fn blocked_reasons(frame: &Frame, strings: &'static Strings) -> Html {
-    // A total outage already explains them.
-    if frame.cluster_outage().is_some() {
-        return Html::default();
-    }
-    let mut reasons: Vec<&str> = Vec::new();
-    for reason in frame.waits.iter().filter_map(|wait| wait.blocked_reason.as_deref()) {
-        if !reasons.contains(&reason) {
-            reasons.push(reason);
-        }
-    }
-    if reasons.is_empty() {
-        return Html::default();
-    }
-    html! {
-        <section class="blocked">
-            { for reasons.into_iter().take(2).map(|reason| html! { <p><strong>{ format!("{}{}", strings.blocked, strings.colon) }</strong>{ reason }</p> }) }
-        </section>
-    }
 }
 
 /// A party, or a group of parties, drawn as a box on a grid.

@@ -29,9 +29,9 @@ pub struct TrackHeights {
 }
 
 impl TrackHeights {
-    /// Returns the height that is left by the leader track or the interval tracks.
+    /// Returns the height that is left by the leader track and the interval tracks.
     pub fn available(shows_leader: bool, interval_rows: usize, is_short_window: bool) -> f64 {
-        let above = if shows_leader { LEADER_TRACK_PX } else { interval_rows as f64 * INTERVAL_TRACK_PX };
+        let above = f64::from(u8::from(shows_leader)) * LEADER_TRACK_PX + interval_rows as f64 * INTERVAL_TRACK_PX;
         (if is_short_window { SHORT_SHARED_HEIGHT_PX } else { SHARED_HEIGHT_PX }) + LEADER_TRACK_PX - above
     }
 

@@ -5,7 +5,7 @@ use worker_api::LeaderBar;
 use yew::{Html, classes, html};
 
 use crate::axis::TimeAxis;
-use crate::panels::icon;
+use crate::panels::{icon, leader_terms};
 use crate::state::selection::node_name;
 use crate::state::shared_view::SharedView;
 use crate::strings::format;
@@ -17,6 +17,7 @@ pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Str
     let now = view.frame.at.time;
     // The run may have been computed beyond the playhead.
     let known_until = timeline.pacing.last().map_or(now, |last| last.until).max(now);
+    let no_leader = leader_terms(view, strings).no_leader;
     let mut parts = Vec::new();
     let mut leaderless_since = Time::ZERO;
     let (unconfirmed, confirmed): (Vec<&LeaderBar>, Vec<&LeaderBar>) =
@@ -24,7 +25,7 @@ pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Str
     for bar in confirmed {
         let to = bar.to.unwrap_or(known_until);
         if bar.from > leaderless_since {
-            parts.push(leaderless_gap(axis, leaderless_since, bar.from, width, strings));
+            parts.push(leaderless_gap(axis, leaderless_since, bar.from, width, no_leader));
         }
         leaderless_since = leaderless_since.max(to);
         let pixels = (axis.fraction_at(to) - axis.fraction_at(bar.from)) * width;
@@ -40,7 +41,7 @@ pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Str
         });
     }
     if known_until > leaderless_since && view.frame.stats.leaderless.is_some() {
-        parts.push(leaderless_gap(axis, leaderless_since, known_until, width, strings));
+        parts.push(leaderless_gap(axis, leaderless_since, known_until, width, no_leader));
     }
     for bar in unconfirmed {
         let title = fill(
@@ -56,15 +57,15 @@ pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Str
 }
 
 /// A period without a leader, labeled with its duration if there is space.
-fn leaderless_gap(axis: &TimeAxis, from: Time, to: Time, width: f64, strings: &Strings) -> Html {
+fn leaderless_gap(axis: &TimeAxis, from: Time, to: Time, width: f64, no_leader: &str) -> Html {
     let pixels = (axis.fraction_at(to) - axis.fraction_at(from)) * width;
     if pixels < 3.0 {
         return Html::default();
     }
     let length = format::duration(to.since(from));
     html! {
-        <div class="leaderless" style={axis.bar_style(from, to)} title={format!("{} {length}", strings.no_leader)}>
-            if pixels > 130.0 { <span>{ format!("{} {length}", strings.no_leader) }</span> }
+        <div class="leaderless" style={axis.bar_style(from, to)} title={format!("{no_leader} {length}")}>
+            if pixels > 130.0 { <span>{ format!("{no_leader} {length}") }</span> }
         </div>
     }
 }

@@ -21,6 +21,7 @@ use worker_api::frame::Position;
 use yew::{Callback, Html, Properties, component, html, use_node_ref};
 
 use super::interval_rows::{IntervalRow, actual_rows, interval_bars, level_rows};
+use super::leader_terms;
 use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
 use crate::hooks::{use_media_query, use_size};
@@ -41,6 +42,9 @@ use measure::measurement;
 pub use playhead::{ScrubHandlers, time_at_pointer, use_playhead, use_scrubbing};
 pub use ruler::{notable_times, ruler, zigzags};
 
+/// The number of leader and interval tracks that fit in the dock.
+const MAX_ROWS: usize = 4;
+const MAX_PHONE_ROWS: usize = 2;
 /// Level tracks are added only until there are this many interval and level tracks together.
 const MAX_ROWS_WITH_LEVELS: usize = 3;
 /// A press this close to a measuring cursor drags it.
@@ -87,10 +91,15 @@ pub fn Tracks(props: &TracksProps) -> Html {
     let controls = if is_measuring { ".measured button" } else { "button, .bar-verbs" };
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, Some(controls), on_scrub);
     let value = format!("{} s", format::timestamp(now));
-    let actual = actual_rows(timeline, now);
-    let shows_leader = has_leader_track(view, &actual);
+    let shows_leader = has_leader_track(view);
+    let max_rows = if *is_narrow { MAX_PHONE_ROWS } else { MAX_ROWS };
+    let actual = actual_rows(timeline, now, max_rows - usize::from(shows_leader));
     let mut levels = level_rows(timeline);
-    levels.truncate(if *is_narrow { 0 } else { MAX_ROWS_WITH_LEVELS.saturating_sub(actual.len()) });
+    levels.truncate(if *is_narrow {
+        0
+    } else {
+        MAX_ROWS_WITH_LEVELS.saturating_sub(actual.len() + usize::from(shows_leader))
+    });
     let available = TrackHeights::available(shows_leader, actual.len() + levels.len(), is_short_window);
     let heights = TrackHeights::new(available, assign_fault_rows(&timeline.faults).1, timeline.branches.len());
     let name_column = track_names(strings, view, shows_leader, &actual, &levels, heights);
@@ -124,9 +133,10 @@ pub fn Tracks(props: &TracksProps) -> Html {
     }
 }
 
-/// Returns whether to show the leader track: the system has leaders, and no interval tracks replace it.
-pub fn has_leader_track(view: &SharedView, actual: &[IntervalRow]) -> bool {
-    actual.is_empty() && view.frame.stats.leaderless.is_some()
+/// Returns whether to show the leader track. A system without voters shows it only if it has nothing else to show.
+pub fn has_leader_track(view: &SharedView) -> bool {
+    let stats = &view.frame.stats;
+    stats.leaderless.is_some() && (stats.voters > 0 || stats.metrics.is_empty() && view.timeline.intervals.is_empty())
 }
 
 /// The column of track names, each as high as its track.
@@ -142,10 +152,10 @@ fn track_names(
     html! {
         <div class="track-names" aria-hidden="true">
             <span class="over-ruler"></span>
-            if shows_leader { <span>{ strings.track_leader }</span> }
-            { for actual.iter().map(|(name, _)| html! { <span class="tenures">{ name }</span> }) }
+            if shows_leader { <span>{ leader_terms(view, strings).leader }</span> }
+            { for actual.iter().map(|(name, _)| html! { <span class="tenures" title={name.clone()}>{ name }</span> }) }
             <span style={height_style(heights.faults)}>{ strings.track_faults }</span>
-            { for levels.iter().map(|(name, _)| html! { <span class="tenures">{ name }</span> }) }
+            { for levels.iter().map(|(name, _)| html! { <span class="tenures" title={name.clone()}>{ name }</span> }) }
             <span>{ resource_writes::track_title(view, strings) }</span><span class="of-marks">{ strings.track_markers }</span>
             if heights.lanes > 0 { <span style={height_style(heights.branches)}>{ strings.track_branches }</span> }
         </div>
