@@ -57,7 +57,7 @@ fn the_main_thread_time_of_a_frame() {
         page.wait_until("it is the run on screen", |page| page.has("button", last));
         // A new branch opens at the previous playhead.
         page.press("Home");
-        page.wait_until("the playhead is at the start", |page| page.text().contains("no writes yet"));
+        page.wait_until("the playhead is at the start", |page| page.clock() < 0.001);
         page.press("6");
         page.click("button", "Steady");
         page.click("button", "Play");

@@ -45,7 +45,7 @@ fn terms_have_tooltips_everywhere() {
 fn the_description_is_shown_at_first_and_reopened_from_the_title() {
     let page = Page::open_at(Device::DESKTOP, "#replication/two_primaries");
     page.wait_for_text("n1 is partitioned but still running");
-    page.click("button", "Close");
+    page.click("button", "Dismiss");
     page.wait_until("it can be closed", |page| !page.text().contains("n1 is partitioned but still running"));
     page.click("button", "Split brain: two primaries accept writes");
     page.wait_for_text("n1 is partitioned but still running");

@@ -66,9 +66,10 @@ fn an_election_is_shown_in_chinese() {
     page.press("Escape");
     page.click("button", "场景");
     page.wait_for_text("基于消息队列的分布式锁");
-    page.run_js("document.querySelectorAll('.menu details').forEach((system) => system.open = true)");
-    page.wait_for_text("ZooKeeper 五节点集群的 Leader 选举");
-    assert_no_english(&page, "the menu");
+    assert_no_english(&page, "the gallery");
+    page.click("button", "ZooKeeper 3.9 · Zab…");
+    page.wait_for_text("新建集群");
+    assert_no_english(&page, "a system's scenarios");
     page.press("Escape");
 
     page.click("button", "English");

@@ -8,6 +8,7 @@ mod etcd;
 mod experiment;
 mod figures;
 mod focus;
+mod gallery;
 mod gestures;
 mod hints;
 mod history;

@@ -1,4 +1,4 @@
-//! The Options dialog, the scenario menu and other controls. Each change of an option is a branch that can be undone.
+//! The Options dialog and other controls. Each change of an option is a branch that can be undone.
 
 use crate::page::{Device, Page};
 
@@ -49,51 +49,6 @@ fn typed_text_survives_rendering_until_submitted() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn another_system_is_two_clicks_away_and_so_is_another_language() {
-    let page = Page::open_paused(Device::DESKTOP);
-    page.click("button", "Scenarios");
-    page.run_js("[...document.querySelectorAll('.menu summary')].find((s) => s.innerText.includes('Zab')).click()");
-    page.screenshot("menu");
-    page.click("button", "Leader election in a five-server ZooKeeper ensemble…");
-    page.wait_until("five servers are there", |page| page.has("button", "n5, …"));
-    page.click("button", "中文");
-    page.wait_for_text("场景");
-    assert_eq!(page.run_js("return document.documentElement.lang"), "zh-Hans");
-    page.click("button", "English");
-    page.find("button", "Scenarios");
-}
-
-/// The query is typed one key at a time, so the field must survive each change of the results.
-#[test]
-#[ignore = "needs the built page: `cargo xtask e2e`"]
-fn a_scenario_is_found_by_search() {
-    let page = Page::open_paused(Device::DESKTOP);
-    page.click("button", "Scenarios");
-    page.find("searchbox", "Search scenarios").focus();
-    let shown = |page: &Page| {
-        page.run_js(
-            "return [...document.querySelectorAll('.menu details[open] b')].map((title) => title.textContent).join()",
-        )
-    };
-    page.type_text("observer ");
-    page.wait_until("others are gone", |page| !shown(page).to_string().contains("two primaries"));
-    page.type_text("knows no such words");
-    page.wait_for_text("No matching scenarios.");
-    page.run_js("document.activeElement.value = ''");
-    page.type_text("two primaries");
-    page.wait_until("the best match is first", |page| {
-        shown(page).as_str().is_some_and(|all| all.starts_with("Split brain: two"))
-    });
-    // Past the system's heading and its link to the manual.
-    for _ in 0..3 {
-        page.press("Tab");
-    }
-    page.press("Enter");
-    page.wait_until("it runs", |page| page.address().ends_with("#replication/two_primaries"));
-}
-
-#[test]
-#[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_workload_is_applied_to_the_clients() {
     let page = Page::open_paused(Device::DESKTOP);
     page.click("button", "Options");
@@ -127,8 +82,6 @@ fn a_node_is_copied_as_text_even_without_a_clipboard() {
 fn the_sheet_of_a_phone_opens_by_its_handle() {
     let page = Page::open(Device::PHONE).with_timeout_secs(40);
     page.wait_until("n1 leads", |page| page.has("button", "n1, primary…"));
-    // The intro covers the handle at first.
-    page.click("button", "Close");
     let top = |page: &Page| page.find("button", "Details").bounds()[1];
     let rest = top(&page);
     let (x, y) = page.find("button", "Details").centre();

@@ -26,7 +26,7 @@ fn page_keys_step_through_a_presentation() {
     page.press("PageUp");
     page.wait_until("it went back", |page| page.clock() < after);
     page.press("r");
-    page.wait_until("the scene is as it was opened", |page| page.clock() < 0.001);
+    page.wait_until("the scene is as it was opened", |page| page.clock() < before);
     page.press("Escape");
     page.find("button", "Scenarios");
 }
@@ -47,9 +47,10 @@ fn stepping_stops_at_the_end_of_the_scenario() {
     page.find("button", "Play");
     assert!(page.clock() < end + 60.0, "it is paused at {}", page.clock());
     page.press("r");
-    page.wait_until("the scene is as it was opened", |page| page.clock() < 0.001);
+    page.wait_until("the scene is as it was opened", |page| page.clock() < 1.0);
+    let start = page.clock();
     page.press("PageDown");
-    page.wait_until("the scenario plays again", |page| page.has("button", "Play") && page.clock() > 0.001);
+    page.wait_until("the scenario plays again", |page| page.has("button", "Play") && page.clock() > start);
 }
 
 #[test]

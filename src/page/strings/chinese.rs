@@ -13,6 +13,7 @@ pub static ZH: Strings = Strings {
     theme: "浅色或深色主题",
     menu: "菜单",
     close: "关闭",
+    dismiss: "收起",
     starting: "正在启动模拟器……",
     translation_failed: "译文加载失败，模拟器的消息仍显示为英文。再切换一次语言即可重试。",
     simulator_restarted: "模拟器崩溃后已重启，将从原位置继续运行。",

@@ -11,6 +11,7 @@ pub static EN: Strings = Strings {
     theme: "Light or dark theme",
     menu: "Menu",
     close: "Close",
+    dismiss: "Dismiss",
     starting: "Starting the simulator …",
     translation_failed: "The translation could not be loaded, so simulator messages stay in English. Switch the language again to retry.",
     simulator_restarted: "The simulator crashed and was restarted. The run continues from the same point.",

@@ -25,6 +25,7 @@ pub struct Strings {
     pub theme: &'static str,
     pub menu: &'static str,
     pub close: &'static str,
+    pub dismiss: &'static str,
     pub starting: &'static str,
     pub translation_failed: &'static str,
     pub simulator_restarted: &'static str,

@@ -53,7 +53,7 @@ pub fn use_lesson_card(
     Some(html! {
         <div {class} role="note">
             <div>{ content }</div>
-            <button class="plain" aria-label={strings.close} onclick={dismiss}>{ icon("cross") }</button>
+            <button class="plain" aria-label={strings.dismiss} onclick={dismiss}>{ icon("cross") }</button>
         </div>
     })
 }
