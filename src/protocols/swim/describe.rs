@@ -72,18 +72,19 @@ impl Availability for Swim {}
 
 impl Controls for Swim {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
         "flapping",
         "flapping_with_lifeguard",
         "crash",
-        "crash_among_hundreds",
-        "long_pause",
-        "leave_or_fail",
-        "forced_farewell",
-        "partition_heals",
-        "found_by_others",
-        "one_bad_link",
         "joining",
         "event_for_all",
+        "crash_among_hundreds",
+        "long_pause",
+        "one_bad_link",
+        "partition_heals",
+        "found_by_others",
+        "leave_or_fail",
+        "forced_farewell",
         "wide_area",
         "reaped",
         "no_indirect_probes",
@@ -94,7 +95,7 @@ impl Controls for Swim {
         "no_awareness",
         "no_push_pull",
         "endless_rumours",
-        "endless_suspicion"
+        "endless_suspicion",
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
