@@ -58,7 +58,7 @@ pub use self::message::{Fill, LegendLine, MessageView, Shape};
 pub use self::model_check_hints::ModelCheckHints;
 pub use self::node::{
     Epoch, EpochKind, Gauge, LogProgress, NodeView, PeerStatus, ReplicationState, RoleStyle, Row, Tally, ThreadView,
-    TreeEntry, Vote, gauges,
+    Vote, gauges,
 };
 pub use self::ownership::{
     Admission, Badge, BelievedLock, Certainty, Holder, LockQueueView, ResourceLog, ResourceWrite, Waiter,

@@ -29,12 +29,8 @@ pub struct NodeView {
     pub last: Option<String>,
     pub committed: Option<String>,
     pub log: Option<LogView>,
-    /// The log's title, if the log is also shown next to the node on the stage: `revisions`.
-    pub log_title: Option<Text>,
     /// The remaining time of a client's session, by its own clock.
     pub session: Option<Gauge>,
-    /// The replicated tree or map, in display order. Shown next to the stage.
-    pub tree: Vec<TreeEntry>,
     /// Its positions in the replicated log, for conditions in scripts.
     pub progress: Vec<LogProgress>,
     /// Label and value, for the inspector.
@@ -171,20 +167,6 @@ pub struct ThreadView {
     pub lines: Vec<String>,
     /// The index of the next line, from 0; `None` if it has none to run.
     pub current: Option<u32>,
-}
-
-/// One entry of a tree or a map.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TreeEntry {
-    /// The number of levels below the root.
-    pub depth: u32,
-    pub name: String,
-    pub value: String,
-    /// The session or lease that owns the entry; `gauge` is its remaining time.
-    pub owner: Option<Text>,
-    pub gauge: Option<Gauge>,
-    /// The clients that watch the entry.
-    pub watchers: Vec<String>,
 }
 
 /// A timer that was set for `span` and fires at `ends_at`, both in world time.

@@ -45,13 +45,11 @@ pub struct TimeSeries {
     pub buckets: Vec<Vec<u32>>,
 }
 
-/// A table of protocol-specific values.
+/// A table in the Charts view.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Table {
     pub title: Text,
     pub columns: Vec<Text>,
     /// The first cell is the row's header.
     pub rows: Vec<Vec<Text>>,
-    /// Whether it is shown next to the stage instead of among the charts.
-    pub is_next_to_stage: bool,
 }

@@ -180,12 +180,7 @@ pub fn tables<P: ServiceSystem>(world: &World<P>) -> Vec<Table> {
         let mut columns = vec!["instance"];
         columns.extend(OUTCOMES);
         columns.push("mean latency");
-        tables.push(Table {
-            title: text!("Requests per instance"),
-            columns: owned(&columns),
-            rows,
-            is_next_to_stage: false,
-        });
+        tables.push(Table { title: text!("Requests per instance"), columns: owned(&columns), rows });
     }
     if !ghost.crashes.is_empty() {
         let rows = ghost.crashes.iter().map(|crash| {
@@ -202,7 +197,7 @@ pub fn tables<P: ServiceSystem>(world: &World<P>) -> Vec<Table> {
             "balancer cache",
         ];
         let title = text!("Time to remove a dead instance, by stage");
-        tables.push(Table { title, columns: owned(&columns), rows: rows.collect(), is_next_to_stage: false });
+        tables.push(Table { title, columns: owned(&columns), rows: rows.collect() });
     }
     tables
 }
