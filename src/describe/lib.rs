@@ -65,7 +65,7 @@ pub use self::ownership::{
 };
 pub use self::panels::{AckedWrite, AckedWrites, Panels};
 pub use self::requirements::{Deadline, Requirement, TimerPurpose, deadlines};
-pub use self::stores::{StoreMode, key_value_operation};
+pub use self::stores::{StoreGuarantee, StoreMode, key_value_operation};
 pub use self::tracks::{Metric, MetricSource, TrackKind, TrackValue};
 pub use self::traffic::{CallStream, Load, Table, TimeSeries};
 pub use self::translation::Translation;

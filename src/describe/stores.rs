@@ -18,6 +18,23 @@ pub struct StoreMode {
     pub read: &'static str,
     /// The operator's input to a server on the majority side of a partition, if failover is manual.
     pub failover: &'static str,
+    pub guarantee: StoreGuarantee,
+}
+
+/// The consistency that a product promises in one mode, whatever a particular run shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StoreGuarantee {
+    Linearizable,
+    /// Writes are linearizable. The leader serves reads without confirming that it still leads.
+    LeaderReads,
+    /// Writes are linearizable. Reads may be stale, but each client sees the writes in order.
+    Sequential,
+    /// No acknowledged write is lost, but reads may be arbitrarily stale.
+    StaleReads,
+    /// Every server accepts writes, and the replicas converge later.
+    Eventual,
+    /// A failover may lose acknowledged writes.
+    LossyFailover,
 }
 
 impl StoreMode {

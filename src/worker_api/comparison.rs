@@ -34,7 +34,7 @@ pub enum ComparisonRequest {
     /// Compares the runs of two scripts up to `until`. `Time::MAX` means the end of the longer script.
     Diff { scripts: [String; 2], until: Time },
     /// Runs the partition experiment on the store with this index in menu order.
-    MeasureStore { store: u32 },
+    MeasureStore { store: u32, seed: u64 },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -145,12 +145,18 @@ pub struct ReadStaleness {
     pub max_staleness: Span,
 }
 
-/// The result of the partition experiment for one store.
+/// One run of the partition experiment on one store; see [`crate::cap`] for the ranges over several.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoreReport {
     pub system: String,
     pub title: Text,
     pub mode: Text,
+    /// The consistency that the product promises in this mode.
+    pub guarantee: Text,
+    pub is_linearizable_by_design: bool,
+    pub seed: u64,
+    /// The time from the cut until a write succeeds on the majority side; `None` if none does before healing.
+    pub failover_time: Option<Span>,
     /// The majority side, then the minority side.
     pub sides: [Availability; 2],
     pub linearizability: LinearizabilityResult,
@@ -194,6 +200,7 @@ pub struct KeyPositions {
     /// Per side, the first write and the first read that did not succeed, or else the first of each.
     pub sides: [[Position; 2]; 2],
     pub linearizability: Position,
+    pub failover: Position,
     pub lost_write: Position,
     pub converged: Position,
     pub latency: Position,

@@ -109,10 +109,10 @@ fn the_cap_comparison_measures_every_system() {
     assert_eq!(page.run_js("return document.querySelectorAll('.partition tbody tr').length"), 12);
     assert_accessible(&page, "one partition");
     page.screenshot("pair-4-partition");
-    page.find("link", "20 / 40").click();
-    page.wait_until("the run opens at the first missed write", |page| {
-        page.has("main", "Cluster") && page.text().contains("105.000 s")
-    });
+    page.wait_for_text("CP writes; reads can be stale (sequential consistency)");
+    // The last cell with this class in the first row counts the lost writes of asynchronous replication.
+    page.run_js("[...document.querySelectorAll('.partition tbody tr:first-child .bad-text a')].at(-1).click()");
+    page.wait_until("the run opens", |page| page.has("main", "Cluster"));
 }
 
 #[test]

@@ -73,35 +73,48 @@ fn partition_sides_are_reported_after_healing() {
 
 #[test]
 fn no_store_is_both_available_and_linearizable_under_partition() {
-    // The flags are: minority writes succeed, minority reads succeed, linearizable, acknowledged writes are lost.
+    // Whether writes succeed in the minority, the verdict on linearizability, and whether acknowledged writes are lost.
+    // The verdict is `None` where no run shows a violation but the product does not promise linearizable reads.
     let expected = [
-        ("replication", "asynchronous", [true, true, false, true]),
-        ("replication", "semi-synchronous", [false, true, false, false]),
-        ("replication", "synchronous", [false, true, true, false]),
-        ("zookeeper", "", [false, false, true, false]),
-        ("etcd", "", [false, false, true, false]),
-        ("etcd", "serializable reads", [false, true, false, false]),
-        ("nacos", "ephemeral instances", [true, true, false, false]),
-        ("nacos", "persistent instances", [false, true, false, false]),
-        ("nacos", "configurations", [false, true, false, false]),
-        ("consul", "", [false, false, true, false]),
-        ("consul", "consistent reads", [false, false, true, false]),
-        ("consul", "stale reads", [false, true, false, false]),
+        ("replication", "asynchronous", (true, Some(false), true)),
+        ("replication", "semi-synchronous", (false, Some(false), false)),
+        ("replication", "synchronous", (false, Some(true), false)),
+        ("zookeeper", "", (false, None, false)),
+        ("etcd", "", (false, Some(true), false)),
+        ("etcd", "serializable reads", (false, Some(false), false)),
+        ("nacos", "ephemeral instances", (true, Some(false), false)),
+        ("nacos", "persistent instances", (false, Some(false), false)),
+        ("nacos", "configurations", (false, Some(false), false)),
+        ("consul", "", (false, None, false)),
+        ("consul", "consistent reads", (false, Some(true), false)),
+        ("consul", "stale reads", (false, Some(false), false)),
     ];
-    let (report, _) = json(&["compare", "--json"]);
+    let (report, _) = json(&["compare", "--seeds", "1", "--json"]);
     let rows = report.as_array().expect("a row for each store");
     assert_eq!(rows.len(), expected.len());
     for (row, (system, mode, expected)) in rows.iter().zip(expected) {
         let name = format!("{system} {mode}");
         assert_eq!([&row["system"], &row["manner"]], [system, mode]);
-        let [writes, reads] = ["writes", "parses"].map(|kind| row["smaller_side"][kind]["answered"] != 0);
-        assert_eq!([writes, reads, row["linearizable"] == true, row["lost"] != 0], expected, "{name}");
-        assert_eq!(row["against"].is_null(), row["linearizable"] == true, "{name}");
+        let minority_writes = row["smaller_side"]["writes"]["answered"] != 0;
+        assert_eq!((minority_writes, row["linearizable"].as_bool(), row["lost"] != 0), expected, "{name}");
+        assert_eq!(row["against"].is_string(), row["linearizable"] == false, "{name}");
+        // Clients send requests from the cut on, so a store that needs a failover misses some writes.
+        let majority_writes = &row["larger_side"]["writes"];
+        assert_eq!(majority_writes["answered"] == majority_writes["asked"], mode == "ephemeral instances", "{name}");
+        assert_eq!(row["failover_ms"].is_null(), mode == "synchronous", "{name}");
         assert_eq!(row["copies"], if mode == "synchronous" { 1 } else { 2 }, "{name}");
         assert!(row["agreed_after_ms"].is_number(), "{name}: copies agree again");
         let write = row["latency_ms"]["write"].as_f64();
         assert!(write.is_some_and(|took| took < 100.0), "{name} is ready before the cut: {write:?}");
     }
+}
+
+#[test]
+fn each_seed_of_the_cap_comparison_is_a_different_run() {
+    let (report, _) = json(&["compare", "zookeeper", "--seeds", "2", "--json"]);
+    let runs = report[0]["runs"].as_array().expect("the runs");
+    assert_eq!([&runs[0]["seed"], &runs[1]["seed"]], [1, 2]);
+    assert_ne!(runs[0]["failover_ms"], runs[1]["failover_ms"]);
 }
 
 #[test]

@@ -33,8 +33,8 @@ pub fn handle(systems: Systems, request: &ComparisonRequest) -> ComparisonReply 
         ComparisonRequest::Diff { scripts, until } => {
             diff_runs(systems, scripts, *until).map(|result| ComparisonReply::Diff(Box::new(result)))
         }
-        ComparisonRequest::MeasureStore { store } => {
-            let measured = stores(systems).nth(*store as usize).map(|(system, store)| measure_store(system, store));
+        ComparisonRequest::MeasureStore { store, seed } => {
+            let measured = stores(systems).nth(*store as usize).map(|(system, store)| measure_store(system, store, *seed));
             measured.transpose().map(|result| ComparisonReply::StoreReport(result.map(Box::new)))
         }
     };

@@ -63,7 +63,7 @@ pub fn SideBySideApp() -> Html {
         })
     };
     let body = if *is_table {
-        cap_table(services, strings, own_strings, &table.borrow())
+        cap_table(services, own_strings, &table.borrow())
     } else {
         two_runs(&controller, difference.as_ref(), is_narrow, &on_intent)
     };

@@ -1,50 +1,85 @@
-//! The CAP comparison: each store is measured in turn under the same partition. Each cell links to its run.
+//! The CAP comparison: every store under the same partition, one seed after the other. Each cell links to its worst run.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
-use worker_api::comparison::{ComparisonReply, ComparisonRequest, KeyPositions, StoreReport};
+use worker_api::cap::{DEFAULT_SEEDS, Measure, count_verdicts, first_violation};
+use worker_api::comparison::{ComparisonReply, ComparisonRequest, StoreReport};
 use worker_api::encode;
-use worker_api::frame::Position;
+use worker_api::history::Verdict;
 use yew::{Callback, Html, MouseEvent, hook, html, use_effect_with, use_force_update, use_mut_ref};
 
-use super::cap_chart::{cap_chart_svg, system_label, verdict_label};
-use super::diff_table::{stale_reads, success_rate};
+use super::cap_chart::{ChartRow, cap_chart_svg};
 use super::strings::SideBySideStrings as Own;
 use super::url::pack_run;
 use crate::app_services::AppServices;
 use crate::browser::download::download_text;
 use crate::panels::icon;
-use crate::strings::{Strings, fill, format};
+use crate::strings::{Strings, fill};
 use crate::workers::on_demand::{self, OnDemandWorker};
 
-#[derive(Clone)]
+/// The runs of one store so far.
+#[derive(Default)]
 struct Row {
-    measurement: StoreReport,
-    /// Links to the moments behind the cells: first the writes and reads of each side, then the verdict, the lost
-    /// writes, convergence and latency.
-    links: Rc<[[String; 4]; 2]>,
+    runs: Vec<StoreReport>,
+    /// For each measure, a link to its moment in the worst run.
+    links: [String; Measure::ALL.len()],
+    violation_link: String,
 }
 
 impl Row {
-    fn new(measurement: StoreReport) -> Row {
-        let link = |at: Position| format!("#{}", pack_run(&measurement.script, at));
-        let KeyPositions { sides: [larger, smaller], linearizability: checked, lost_write, converged, latency } =
-            measurement.positions;
-        let moments = [[larger[0], larger[1], smaller[0], smaller[1]], [checked, lost_write, converged, latency]];
-        Row { links: Rc::new(moments.map(|moments| moments.map(link))), measurement }
+    fn add(&mut self, run: StoreReport) {
+        self.runs.push(run);
+        let link = |run: &StoreReport, at| format!("#{}", pack_run(&run.script, at));
+        self.links = Measure::ALL.map(|measure| {
+            let run = &self.runs[measure.spread(&self.runs).worst_run];
+            link(run, measure.position(run))
+        });
+        let run = first_violation(&self.runs);
+        self.violation_link = link(run, run.positions.linearizability);
     }
 }
 
 #[derive(Default)]
 pub struct CapTable {
     rows: Vec<Row>,
+    /// The number of seeds with which every store has been run.
+    seeds_done: u64,
+    next_store: usize,
     is_complete: bool,
     worker: Option<OnDemandWorker>,
 }
 
-/// Starts measuring when `is_wanted` first becomes true, and renders again as each row arrives.
+impl CapTable {
+    fn next_request(&self) -> Vec<u8> {
+        encode(&ComparisonRequest::MeasureStore { store: self.next_store as u32, seed: self.seeds_done + 1 })
+    }
+
+    /// Records a reply, and requests the next run or releases the worker.
+    fn on_reply(&mut self, reply: ComparisonReply) {
+        match reply {
+            ComparisonReply::StoreReport(Some(run)) => {
+                if self.rows.len() == self.next_store {
+                    self.rows.push(Row::default());
+                }
+                self.rows[self.next_store].add(*run);
+                self.next_store += 1;
+            }
+            ComparisonReply::StoreReport(None) => {
+                (self.seeds_done, self.next_store) = (self.seeds_done + 1, 0);
+                self.is_complete = self.seeds_done == DEFAULT_SEEDS;
+            }
+            ComparisonReply::Diff(_) | ComparisonReply::Error(_) => self.is_complete = true,
+        }
+        match &self.worker {
+            Some(worker) if !self.is_complete => worker.send_comparison(&self.next_request()),
+            _ => self.worker = None,
+        }
+    }
+}
+
+/// Starts measuring when `is_wanted` first becomes true, and renders again as each run arrives.
 #[hook]
 pub fn use_cap_table(services: &Rc<AppServices>, strings: &'static Strings, is_wanted: bool) -> Rc<RefCell<CapTable>> {
     let table = use_mut_ref(CapTable::default);
@@ -56,27 +91,20 @@ pub fn use_cap_table(services: &Rc<AppServices>, strings: &'static Strings, is_w
                 return;
             }
             let shared = table.clone();
-            let worker =
-                on_demand::start_comparison(&encode(&ComparisonRequest::MeasureStore { store: 0 }), move |result| {
-                    let (table, services, update) = (shared.clone(), services.clone(), update.clone());
-                    // Deferred, because the worker must not be dropped inside its own message handler.
-                    spawn_local(async move {
-                        let ComparisonReply::StoreReport(Some(measurement)) = result else {
-                            table.borrow_mut().is_complete = true;
-                            let _done = table.borrow_mut().worker.take();
-                            return update.force_update();
-                        };
-                        if !services.translator.is_loaded(&measurement.system) {
-                            services.translator.load(&measurement.system).await;
-                        }
-                        table.borrow_mut().rows.push(Row::new(*measurement));
-                        let store = table.borrow().rows.len() as u32;
-                        if let Some(worker) = &table.borrow().worker {
-                            worker.send_comparison(&encode(&ComparisonRequest::MeasureStore { store }));
-                        }
-                        update.force_update();
-                    });
+            let request = table.borrow().next_request();
+            let worker = on_demand::start_comparison(&request, move |reply| {
+                let (table, services, update) = (shared.clone(), services.clone(), update.clone());
+                // Deferred, because the worker must not be dropped inside its own message handler.
+                spawn_local(async move {
+                    if let ComparisonReply::StoreReport(Some(run)) = &reply
+                        && !services.translator.is_loaded(&run.system)
+                    {
+                        services.translator.load(&run.system).await;
+                    }
+                    table.borrow_mut().on_reply(reply);
+                    update.force_update();
                 });
+            });
             table.borrow_mut().worker = Some(worker);
         });
     }
@@ -84,8 +112,7 @@ pub fn use_cap_table(services: &Rc<AppServices>, strings: &'static Strings, is_w
         let (table, services) = (table.clone(), services.clone());
         use_effect_with(strings.language_tag, move |_| {
             spawn_local(async move {
-                let systems: Vec<String> =
-                    table.borrow().rows.iter().map(|row| row.measurement.system.clone()).collect();
+                let systems: Vec<String> = table.borrow().rows.iter().map(|row| row.runs[0].system.clone()).collect();
                 for system in systems {
                     if !services.translator.is_loaded(&system) {
                         services.translator.load(&system).await;
@@ -98,61 +125,78 @@ pub fn use_cap_table(services: &Rc<AppServices>, strings: &'static Strings, is_w
     table
 }
 
-pub fn cap_table(
-    services: &AppServices,
-    strings: &'static Strings,
-    own_strings: &'static Own,
-    table: &CapTable,
-) -> Html {
-    let translate = |row: &Row| {
-        let mut measurement = row.measurement.clone();
-        services.translator.translate(&mut measurement);
-        measurement
+fn violations_cell(own_strings: &Own, row: &Row) -> Html {
+    let all = row.runs.len();
+    let (violated, undecided) =
+        (count_verdicts(&row.runs, Verdict::Violated), count_verdicts(&row.runs, Verdict::Unknown));
+    let label = match (violated, undecided) {
+        (0, 0) => own_strings.none_seen.to_owned(),
+        (0, _) => fill(own_strings.undecided_in, &[&undecided, &all]),
+        _ => fill(own_strings.violated_in, &[&violated, &all]),
     };
-    let rows: Vec<StoreReport> = table.rows.iter().map(translate).collect();
-    let cell = |link: &String, text: String, is_bad: bool| html! { <td class={is_bad.then_some("bad-text")}><a href={link.clone()}>{ text }</a></td> };
-    let row = |(measurement, row): (&StoreReport, &Row)| {
-        let [larger, smaller] = measurement.sides;
-        let [side_links, [checked_link, lost_link, converged_link, latency_link]] = &*row.links;
-        let served = [larger.writes, larger.reads, smaller.writes, smaller.reads];
-        let latency = measurement.latency.map(|took| took.map_or_else(|| "–".to_owned(), format::duration));
-        let (lost, all) = measurement.lost_writes;
-        let violation = measurement.linearizability.failing_operation.clone();
-        html! {
+    let example = first_violation(&row.runs).linearizability.failing_operation.clone();
+    html! { <td class={(violated > 0).then_some("bad-text")} title={example}><a href={row.violation_link.clone()}>{ label }</a></td> }
+}
+
+fn table_row(own_strings: &Own, row: &Row, labels: &ChartRow<'_>) -> Html {
+    let cell = |(measure, link): (Measure, &String)| {
+        let is_bad = measure == Measure::LostWrites && measure.spread(&row.runs).max > Some(0);
+        html! { <td class={is_bad.then_some("bad-text")}><a href={link.clone()}>{ measure.format(&row.runs, own_strings.never) }</a></td> }
+    };
+    html! {
+        <tr>
+            <th scope="row">{ labels.title.as_str() }<small>{ labels.mode.as_str() }</small></th>
+            <td><small>{ labels.guarantee.as_str() }</small></td>
+            { violations_cell(own_strings, row) }
+            { for Measure::ALL.into_iter().zip(&row.links).map(cell) }
+        </tr>
+    }
+}
+
+fn table_head(own_strings: &Own) -> Html {
+    let single = |heading: &'static str| html! { <th rowspan="2" scope="col">{ heading }</th> };
+    let double = |heading: &'static str| html! { <th colspan="2" scope="colgroup">{ heading }</th> };
+    html! {
+        <thead>
             <tr>
-                <th scope="row">{ &measurement.title }<small>{ measurement.mode.as_str() }</small></th>
-                { for side_links.iter().zip(served).map(|(link, served)| cell(link, success_rate(served), false)) }
-                <td title={violation.clone()}><a href={checked_link.clone()}>{ verdict_label(own_strings, measurement.linearizability.verdict) }if let Some(violation) = violation { <small>{ violation }</small> }</a></td>
-                { cell(lost_link, format!("{lost} / {all}"), lost > 0) }
-                { cell(checked_link, stale_reads(own_strings, measurement.reads), false) }
-                <td><a href={converged_link.clone()}>{ measurement.convergence_time.map_or_else(|| own_strings.not_converged.to_owned(), format::duration) }
-                    if measurement.distinct_replicas > 1 { <small>{ fill(own_strings.divergent_copies, &[&measurement.distinct_replicas]) }</small> }</a></td>
-                { for latency.map(|took| cell(latency_link, took, false)) }
+                { for [own_strings.system_and_mode, own_strings.guarantee, own_strings.violations].map(single) }
+                { for [own_strings.majority_side, own_strings.minority_side].map(double) }
+                { for [own_strings.failover, own_strings.writes_lost, own_strings.stale_reads, own_strings.time_to_converge].map(single) }
+                { double(own_strings.latency) }
             </tr>
-        }
-    };
-    let chart = table.is_complete.then(|| cap_chart_svg(&rows, own_strings));
+            <tr>{ for [own_strings.writes, own_strings.reads].repeat(3).into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr>
+        </thead>
+    }
+}
+
+pub fn cap_table(services: &AppServices, own_strings: &'static Own, table: &CapTable) -> Html {
+    let mut rows = Vec::new();
+    for Row { runs, .. } in &table.rows {
+        let mut labels = [runs[0].title.clone(), runs[0].mode.clone(), runs[0].guarantee.clone()];
+        services.translator.translate(&mut labels);
+        let [title, mode, guarantee] = labels;
+        rows.push(ChartRow { title, mode, guarantee, runs });
+    }
+    let chart = (table.seeds_done > 0).then(|| cap_chart_svg(&rows, table.seeds_done as usize, own_strings));
     let save =
         chart.clone().map(|chart| Callback::from(move |_: MouseEvent| download_text("cap-comparison.svg", &chart)));
-    let description = rows.iter().map(|row| system_label(row, strings.comma)).collect::<Vec<_>>().join("; ");
+    let status = match table.is_complete {
+        true => fill(own_strings.measured, &[&table.seeds_done]),
+        false => fill(own_strings.measuring, &[&table.seeds_done, &DEFAULT_SEEDS]),
+    };
     html! {
         <main class="partition" tabindex="0">
             <h2>{ own_strings.cap_comparison }</h2>
             <p class="dim">{ own_strings.table_note }</p>
+            <p role="status" class="dim">{ status }</p>
             <div class="wide"><table>
-                <thead>
-                    <tr><th rowspan="2" scope="col">{ own_strings.system_and_mode }</th><th colspan="2" scope="colgroup">{ own_strings.majority_side }</th><th colspan="2" scope="colgroup">{ own_strings.minority_side }</th>
-                        { for [own_strings.linearizable, own_strings.writes_lost, own_strings.stale_reads, own_strings.time_to_converge].map(|heading| html! { <th rowspan="2" scope="col">{ heading }</th> }) }
-                        <th colspan="2" scope="colgroup">{ own_strings.latency }</th></tr>
-                    <tr>{ for [own_strings.writes, own_strings.reads].repeat(3).into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr>
-                </thead>
-                <tbody>{ for rows.iter().zip(&table.rows).map(row) }</tbody>
+                { table_head(own_strings) }
+                <tbody>{ for table.rows.iter().zip(&rows).map(|(row, labels)| table_row(own_strings, row, labels)) }</tbody>
             </table></div>
-            if !table.is_complete { <p role="status" class="dim">{ fill(own_strings.measuring, &[&rows.len()]) }</p> }
             <ul>{ for own_strings.theorem.into_iter().map(|line| html! { <li>{ line }</li> }) }</ul>
             if let Some(chart) = chart {
                 <figure>
-                    <div role="img" aria-label={format!("{}{}{description}", own_strings.chart_label, strings.colon)}>{ Html::from_html_unchecked(chart.into()) }</div>
+                    <div role="img" aria-label={own_strings.chart_label}>{ Html::from_html_unchecked(chart.into()) }</div>
                     <figcaption><button class="outlined" onclick={save}>{ icon("download") }{ own_strings.save_chart }</button></figcaption>
                 </figure>
             }

@@ -12,7 +12,7 @@ use describe::key_value_operation;
 use describe::{
     AckedWrite, AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline,
     Epoch, EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction,
-    NodeGroup, NodeView, Panels, Requirement, StoreMode, Translation, WaitsFor, deadlines, scenarios,
+    NodeGroup, NodeView, Panels, Requirement, StoreGuarantee, StoreMode, Translation, WaitsFor, deadlines, scenarios,
 };
 use machines::key_value::{Op, Response};
 use sim::{NodeId, World};
@@ -148,12 +148,21 @@ impl Controls for Replication {
     ];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
     const STORES: &'static [StoreMode] = &[
-        store("asynchronous", &[("mode", "asynchronous"), ("backups", "4"), ("clients", "4")]),
+        store(
+            "asynchronous",
+            StoreGuarantee::LossyFailover,
+            &[("mode", "asynchronous"), ("backups", "4"), ("clients", "4")],
+        ),
         store(
             "semi-synchronous",
+            StoreGuarantee::LossyFailover,
             &[("mode", "semi_synchronous"), ("acknowledgements", "2"), ("backups", "4"), ("clients", "4")],
         ),
-        store("synchronous", &[("mode", "synchronous"), ("backups", "4"), ("clients", "4")]),
+        store(
+            "synchronous",
+            StoreGuarantee::Linearizable,
+            &[("mode", "synchronous"), ("backups", "4"), ("clients", "4")],
+        ),
     ];
 
     fn replica_hashes(world: &World<Self>) -> Vec<u64> {
@@ -219,8 +228,12 @@ impl HistoryChecking for Replication {
     }
 }
 
-const fn store(description: &'static str, options: &'static [(&'static str, &'static str)]) -> StoreMode {
-    StoreMode { description, options, write: "put KEY VALUE", read: "get KEY", failover: "promote" }
+const fn store(
+    description: &'static str,
+    guarantee: StoreGuarantee,
+    options: &'static [(&'static str, &'static str)],
+) -> StoreMode {
+    StoreMode { description, options, write: "put KEY VALUE", read: "get KEY", failover: "promote", guarantee }
 }
 
 /// Whether a failover has promoted a backup that may lack writes that clients have seen.

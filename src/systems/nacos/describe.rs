@@ -11,8 +11,8 @@ use describe::key_value_operation;
 use describe::{
     AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, Fill,
     FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
-    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor,
-    deadlines, lock_tracks, scenarios,
+    Panels, Requirement, Shape, StoreGuarantee, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation,
+    WaitsFor, deadlines, lock_tracks, scenarios,
 };
 use machines::key_value;
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
@@ -25,20 +25,31 @@ use super::client::rpc::Task;
 use super::node::{clients, servers};
 use super::{Message, Nacos, Node, Operation, Outcome, Timer};
 
-const fn store_profile(data_kind: &'static str, write: &'static str, read: &'static str) -> StoreMode {
+const fn store_profile(
+    data_kind: &'static str,
+    write: &'static str,
+    read: &'static str,
+    guarantee: StoreGuarantee,
+) -> StoreMode {
     StoreMode {
         description: data_kind,
         options: &[("servers", "5"), ("clients", "4"), ("judged", "on")],
         write,
         read,
         failover: "",
+        guarantee,
     }
 }
 
 const STORES: &[StoreMode] = &[
-    store_profile("ephemeral instances", "register KEY", "instance KEY WRITER"),
-    store_profile("persistent instances", "register KEY --persistent", "instance KEY WRITER"),
-    store_profile("configurations", "put KEY VALUE", "get KEY"),
+    store_profile("ephemeral instances", "register KEY", "instance KEY WRITER", StoreGuarantee::Eventual),
+    store_profile(
+        "persistent instances",
+        "register KEY --persistent",
+        "instance KEY WRITER",
+        StoreGuarantee::StaleReads,
+    ),
+    store_profile("configurations", "put KEY VALUE", "get KEY", StoreGuarantee::StaleReads),
 ];
 
 impl ClusterView for Nacos {

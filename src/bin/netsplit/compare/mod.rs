@@ -8,6 +8,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use serde_json::{Value, json};
+use worker_api::cap::DEFAULT_SEEDS;
 use worker_api::comparison::{self, ReadStaleness};
 
 use crate::error::BadInput;
@@ -25,6 +26,9 @@ pub struct CompareArgs {
     /// Compare two runs up to this time, such as `20s` [default: the end of the longer run]
     #[arg(long, value_name = "TIME")]
     until: Option<String>,
+    /// Run each store of the CAP comparison with this many seeds
+    #[arg(long, value_name = "N", default_value_t = DEFAULT_SEEDS, value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    seeds: u64,
     /// Print a JSON report
     #[arg(long)]
     json: bool,
@@ -44,7 +48,7 @@ pub fn compare(args: &CompareArgs) -> Result<ExitCode, BadInput> {
             let scripts = comparison::split_scripts(&text).ok_or_else(only_one_run)?;
             compare_runs([&"left".to_owned(), &"right".to_owned()], &scripts, args)
         }
-        systems => compare_stores(systems, args.json),
+        systems => compare_stores(systems, args.seeds, args.json),
     }
 }
 

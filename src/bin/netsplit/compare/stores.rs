@@ -1,22 +1,23 @@
-//! The CAP comparison: each data store under the same network partition.
+//! The CAP comparison: each data store under the same network partition, with several seeds.
 
 use std::process::ExitCode;
 
 use catalogue::SYSTEMS;
 use netsplit::Verdict;
 use serde_json::{Value, json};
+use worker_api::cap::{Measure, count_verdicts, first_violation};
 use worker_api::comparison::StoreReport;
 
 use super::reads_json;
 use crate::error::BadInput;
 use crate::millis;
 use crate::run::find_system;
-use crate::terminal::{BAD, GOOD, UNDECIDED, columns, print, progress_bar, styled};
+use crate::terminal::{BAD, UNDECIDED, columns, print, progress_bar, styled};
 
 const CAP_FOOTER: &str = "\n\nCAP: during a partition, a system cannot be both available on every side and linearizable.\n\
-                       Each row is one run with one seed: it shows observed behaviour, not a guarantee.\n";
+                          A run can disprove linearizability but not prove it: rely on the guarantee.\n";
 
-pub fn compare_stores(systems: &[String], as_json: bool) -> Result<ExitCode, BadInput> {
+pub fn compare_stores(systems: &[String], seeds: u64, as_json: bool) -> Result<ExitCode, BadInput> {
     for name in systems {
         if find_system(name)?.stores().is_empty() {
             let with_data = SYSTEMS.iter().filter(|system| !system.stores().is_empty());
@@ -26,96 +27,124 @@ pub fn compare_stores(systems: &[String], as_json: bool) -> Result<ExitCode, Bad
     }
     let is_chosen = |name: &str| systems.is_empty() || systems.iter().any(|chosen| chosen == name);
     let stores: Vec<_> = lab::comparison::stores(SYSTEMS).filter(|(system, _)| is_chosen(system.name())).collect();
-    let progress = progress_bar(stores.len() as u64, "stores");
-    let mut results = Vec::new();
-    for (system, store) in progress.wrap_iter(stores.into_iter()) {
-        results.push(
-            lab::comparison::measure_store(system, store)
-                .map_err(|diagnostic| BadInput::of(system.name(), diagnostic))?,
-        );
-    }
-    drop(progress);
+    let progress = progress_bar(stores.len() as u64 * seeds, "runs");
+    let measure = |index: usize| {
+        let (system, store) = stores[index];
+        let runs = (1..=seeds).map(|seed| lab::comparison::measure_store(system, store, seed));
+        let runs: Result<Vec<StoreReport>, _> = runs.inspect(|_| progress.inc(1)).collect();
+        runs.map_err(|diagnostic| (system.name(), diagnostic))
+    };
+    let results = std::thread::scope(|scope| {
+        let threads: Vec<_> = (0..stores.len()).map(|index| scope.spawn(move || measure(index))).collect();
+        let results = threads.into_iter().map(|thread| thread.join().expect("a measurement does not panic"));
+        results.collect::<Result<Vec<_>, _>>()
+    });
+    progress.finish_and_clear();
+    let results = results.map_err(|(system, diagnostic)| BadInput::of(system, diagnostic))?;
     if as_json {
-        let results: Vec<Value> = results.iter().map(store_json).collect();
+        let results: Vec<Value> = results.iter().map(|runs| store_json(runs)).collect();
         print(&format!("{}\n", json!(results)));
     } else {
-        print(&stores_table(&results));
+        print(&stores_tables(&results, seeds));
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn percent((ok, all): (u32, u32)) -> String {
-    (ok * 100).checked_div(all).map_or_else(|| "-".to_owned(), |share| format!("{share} %"))
+fn store_name(store: &StoreReport) -> String {
+    if store.mode.is_empty() { store.title.to_string() } else { format!("{}, {}", store.title, store.mode) }
 }
 
-fn stores_table(results: &[StoreReport]) -> String {
-    let name = |store: &StoreReport| match store.mode.is_empty() {
-        true => store.title.to_string(),
-        false => format!("{}, {}", store.title, store.mode),
-    };
-    let header = |cells: [&str; 8]| cells.map(str::to_owned).to_vec();
-    let mut rows = vec![
-        header(["", "writes ok", "reads ok", "writes", "stale", "time to", "latency", "history"]),
-        header(["", "major/minor", "major/minor", "lost", "reads", "converge", "write, read", "linearizable"]),
+fn observed_violations(runs: &[StoreReport]) -> String {
+    let (all, run) = (runs.len(), first_violation(runs));
+    match (&run.linearizability.failing_operation, count_verdicts(runs, Verdict::Unknown)) {
+        (Some(operation), _) => {
+            let violated = styled(BAD, format!("in {} of {all} runs", count_verdicts(runs, Verdict::Violated)));
+            format!("{violated} (seed {}: {operation})", run.seed)
+        }
+        (None, 0) => "none seen".to_owned(),
+        (None, undecided) => styled(UNDECIDED, format!("undecided in {undecided} of {all} runs")),
+    }
+}
+
+/// One table for availability and one for consistency, so that each fits a terminal.
+fn stores_tables(results: &[Vec<StoreReport>], seeds: u64) -> String {
+    let header = |cells: &[&str]| cells.iter().map(|cell| (*cell).to_owned()).collect::<Vec<String>>();
+    let mut availability = vec![
+        header(&["Availability", "majority", "majority", "minority", "minority", "first write", "time to", "latency"]),
+        header(&["", "writes ok", "reads ok", "writes ok", "reads ok", "after cut", "converge", "write, read"]),
     ];
-    for store in results {
-        let StoreReport { sides: [majority, minority], lost_writes, reads, convergence_time, latency, .. } = store;
-        rows.push(vec![
-            name(store),
-            format!("{} / {}", percent(majority.writes), percent(minority.writes)),
-            format!("{} / {}", percent(majority.reads), percent(minority.reads)),
-            format!("{} of {}", lost_writes.0, lost_writes.1),
-            format!("{} of {}", reads.stale, reads.total),
-            convergence_time.map_or_else(|| "not yet".to_owned(), |span| span.to_string()),
-            latency.map(|took| took.map_or_else(|| "-".to_owned(), |took| took.to_string())).join(", "),
-            match store.linearizability.verdict {
-                Verdict::Holds => styled(GOOD, "yes"),
-                Verdict::Violated => styled(BAD, "no"),
-                Verdict::Unknown => styled(UNDECIDED, "unknown"),
-            },
+    let mut consistency = vec![
+        header(&["Consistency", "", "writes", "stale", "linearizability"]),
+        header(&["", "guarantee", "lost", "reads", "violations"]),
+    ];
+    for runs in results {
+        let [
+            majority_writes,
+            majority_reads,
+            minority_writes,
+            minority_reads,
+            failover,
+            lost,
+            stale,
+            converge,
+            write,
+            read,
+        ] = Measure::ALL.map(|measure| measure.format(runs, "never"));
+        let (name, latency) = (store_name(&runs[0]), format!("{write}, {read}"));
+        consistency.push(vec![name.clone(), runs[0].guarantee.to_string(), lost, stale, observed_violations(runs)]);
+        availability.push(vec![
+            name,
+            majority_writes,
+            majority_reads,
+            minority_writes,
+            minority_reads,
+            failover,
+            converge,
+            latency,
         ]);
     }
-    let setup =
-        "Five servers, partitioned into a majority of three and a minority of two, with two clients on each side";
-    let mut text = format!("{setup}\n\n{}", columns("", &rows));
-    for store in results {
-        if let Some(operation) = &store.linearizability.failing_operation {
-            text.push_str(&format!("\n{}: cannot linearize {operation}", name(store)));
-        }
-    }
-    text + CAP_FOOTER
+    let seeds = if seeds == 1 { "One seed".to_owned() } else { format!("Ranges over {seeds} seeds") };
+    format!(
+        "Five servers are split 3/2 for 50 s, with the leader in the minority. Two clients on each side read and write\n\
+         throughout, so the failover is included. {seeds}.\n\n{}\n{}{CAP_FOOTER}",
+        columns("", &availability),
+        columns("", &consistency).trim_end()
+    )
 }
 
-fn store_json(store: &StoreReport) -> Value {
-    let StoreReport {
-        system,
-        mode,
-        sides,
-        linearizability,
-        lost_writes,
-        distinct_replicas,
-        convergence_time,
-        script,
-        ..
-    } = store;
-    let [larger, smaller] = sides.map(|side| {
+/// The keys of the first run that shows a violation, or else of the first run, and every run under `runs`.
+fn store_json(runs: &[StoreReport]) -> Value {
+    let example = first_violation(runs);
+    let violations = count_verdicts(runs, Verdict::Violated);
+    let is_linearizable = example.is_linearizable_by_design && count_verdicts(runs, Verdict::Holds) == runs.len();
+    let mut store = run_json(example);
+    store["system"] = json!(example.system);
+    store["manner"] = json!(example.mode);
+    store["guarantee"] = json!(example.guarantee);
+    store["linearizable"] = json!(if violations > 0 { Some(false) } else { is_linearizable.then_some(true) });
+    store["violations"] = json!(violations);
+    store["script"] = json!(example.script);
+    store["runs"] = runs.iter().map(run_json).collect();
+    store
+}
+
+fn run_json(run: &StoreReport) -> Value {
+    let [larger, smaller] = run.sides.map(|side| {
         let part = |(ok, total): (u32, u32)| json!({"answered": ok, "asked": total});
         json!({"writes": part(side.writes), "reads": part(side.reads)})
     });
-    let [write, read] = store.latency.map(|took| took.map(|took| millis(took.0)));
+    let [write, read] = run.latency.map(|took| took.map(|took| millis(took.0)));
     json!({
-        "system": system,
-        "manner": mode,
+        "seed": run.seed,
         "larger_side": larger,
         "smaller_side": smaller,
-        "linearizable": match linearizability.verdict { Verdict::Holds => Some(true), Verdict::Violated => Some(false), Verdict::Unknown => None },
-        "against": linearizability.failing_operation,
-        "lost": lost_writes.0,
-        "acknowledged": lost_writes.1,
-        "reads": reads_json(store.reads),
-        "copies": distinct_replicas,
-        "agreed_after_ms": convergence_time.map(|span| millis(span.0)),
+        "failover_ms": run.failover_time.map(|span| millis(span.0)),
+        "against": run.linearizability.failing_operation,
+        "lost": run.lost_writes.0,
+        "acknowledged": run.lost_writes.1,
+        "reads": reads_json(run.reads),
+        "copies": run.distinct_replicas,
+        "agreed_after_ms": run.convergence_time.map(|span| millis(span.0)),
         "latency_ms": {"write": write, "read": read},
-        "script": script,
     })
 }

@@ -1,26 +1,27 @@
 //! The read modes for the CAP comparison, and the mapping of operations for the linearizability checker.
 
 use checker_types::Value;
-use describe::{CheckerOp, StoreMode};
+use describe::{CheckerOp, StoreGuarantee, StoreMode};
 
 use crate::rpc::{Datacenter, Method, Rpc};
 use crate::store::{ReplyBody, Request};
 use crate::{Operation, Outcome};
 
-const fn store_profile(read_mode: &'static str, read: &'static str) -> StoreMode {
+const fn store_profile(read_mode: &'static str, read: &'static str, guarantee: StoreGuarantee) -> StoreMode {
     StoreMode {
         description: read_mode,
         options: &[("servers", "5"), ("clients", "4")],
         write: "put KEY VALUE",
         read,
         failover: "",
+        guarantee,
     }
 }
 
 pub const STORES: &[StoreMode] = &[
-    store_profile("", "get KEY"),
-    store_profile("consistent reads", "get KEY --consistent"),
-    store_profile("stale reads", "get KEY --stale"),
+    store_profile("", "get KEY", StoreGuarantee::LeaderReads),
+    store_profile("consistent reads", "get KEY --consistent", StoreGuarantee::Linearizable),
+    store_profile("stale reads", "get KEY --stale", StoreGuarantee::StaleReads),
 ];
 
 /// Converts a plain KV operation for the checker. Keys in dc2 are registers of their own.

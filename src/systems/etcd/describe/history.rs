@@ -1,7 +1,7 @@
 //! The read modes for the CAP comparison, and the mapping of operations for the linearizability checker.
 
 use checker_types::Value;
-use describe::{CheckerOp, StoreMode};
+use describe::{CheckerOp, StoreGuarantee, StoreMode};
 use raft::Call;
 
 use crate::store::{Keys, Range, Request, ResponseBody, Selection};
@@ -9,12 +9,14 @@ use crate::{Operation, Outcome};
 
 const CLUSTER: &[(&str, &str)] = &[("members", "5"), ("clients", "4")];
 
-const fn store_profile(read_mode: &'static str, read: &'static str) -> StoreMode {
-    StoreMode { description: read_mode, options: CLUSTER, write: "put KEY VALUE", read, failover: "" }
+const fn store_profile(read_mode: &'static str, read: &'static str, guarantee: StoreGuarantee) -> StoreMode {
+    StoreMode { description: read_mode, options: CLUSTER, write: "put KEY VALUE", read, failover: "", guarantee }
 }
 
-pub const STORES: &[StoreMode] =
-    &[store_profile("", "get KEY"), store_profile("serializable reads", "get KEY --consistency=s")];
+pub const STORES: &[StoreMode] = &[
+    store_profile("", "get KEY", StoreGuarantee::Linearizable),
+    store_profile("serializable reads", "get KEY --consistency=s", StoreGuarantee::StaleReads),
+];
 
 /// Maps puts, deletes and current reads of a single key to register operations, and all others to `None`.
 pub fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {

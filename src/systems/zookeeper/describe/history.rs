@@ -1,7 +1,7 @@
 //! ZooKeeper as a key-value store: for comparisons with other systems, and for the history checker.
 
 use checker_types::Value;
-use describe::{CheckerOp, StoreMode};
+use describe::{CheckerOp, StoreGuarantee, StoreMode};
 use zab::Call;
 
 use crate::tree::{CreateMode, Request, Response};
@@ -13,6 +13,7 @@ pub const STORES: &[StoreMode] = &[StoreMode {
     write: "put KEY VALUE",
     read: "get KEY",
     failover: "",
+    guarantee: StoreGuarantee::Sequential,
 }];
 
 /// Maps an operation on one znode's data to a register operation. Returns None for all others.
