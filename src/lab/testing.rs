@@ -36,7 +36,7 @@ macro_rules! system_tests {
 
         #[test]
         fn scenarios_match_their_transcripts() {
-            let folder = $crate::testing::scenario_folder();
+            let folder = $crate::testing::scenario_folder(SYSTEM);
             $crate::testing::check_scenario_list(SYSTEM, &folder);
             $crate::testing::check_scenarios(SYSTEM, &folder);
         }
@@ -51,10 +51,12 @@ macro_rules! system_tests {
 /// The number of commands that [`fuzz_with_commands`] adds to each plan.
 const EXTRA_COMMANDS: u32 = 30;
 
-/// The `scenarios` folder of the crate under test.
-pub fn scenario_folder() -> PathBuf {
+/// The system's `scenarios` folder, whether its own crate or the workspace's root package is under test.
+pub fn scenario_folder(system: &dyn System) -> PathBuf {
     // Cargo runs tests in the crate's folder, so an empty path is the right fallback.
-    PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default()).join("scenarios")
+    let package = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default());
+    let below_root = ["src/protocols", "src/systems"].map(|group| package.join(group).join(system.name()));
+    below_root.into_iter().find(|folder| folder.is_dir()).unwrap_or(package).join("scenarios")
 }
 
 /// Asserts that the files in `folder` are exactly the system's scenarios.

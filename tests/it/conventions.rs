@@ -103,6 +103,9 @@ fn every_system_has_the_standard_tests() {
         let mut files = code.iter().filter(|file| file.path.starts_with(&packages[&name].folder));
         assert!(files.any(|file| file.text.contains("lab::system_tests!(")), "{name} must call lab::system_tests!");
     }
+    for file in code.iter().filter(|file| file.path.ends_with("/tests/scenarios.rs")) {
+        assert!(include_str!("systems.rs").contains(&file.path), "add {} to tests/it/systems.rs", file.path);
+    }
 }
 
 #[test]

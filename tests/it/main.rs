@@ -25,6 +25,7 @@ mod scripts;
 mod search;
 mod session;
 mod sources;
+mod systems;
 mod pacing;
 mod timeline;
 mod why;

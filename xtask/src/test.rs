@@ -25,7 +25,11 @@ use crate::{
 pub const BASELINES: &str = "baselines/Cargo.toml";
 
 /// The package selection of every native step. With another one, cargo would unify features differently and recompile.
-pub const TESTED_PACKAGES: [&str; 3] = ["--workspace", "--exclude", "xtask"];
+/// `catalogue` and `worker` have no tests, and `--lib` would compile all engines again for their empty harnesses.
+pub const TESTED_PACKAGES: [&str; 4] = ["--workspace", "--exclude=xtask", "--exclude=catalogue", "--exclude=worker"];
+
+/// Leaves out each system's `scenarios` binary, whose tests `it` includes.
+const TESTED_TARGETS: [&str; 3] = ["--lib", "--test=it", "--test=e2e"];
 
 /// Makes the fuzzing tests run all their seeds.
 const LONG_FUZZING: &str = "NETSPLIT_LONG_FUZZING";
@@ -66,6 +70,7 @@ pub fn test(mut args: Args) -> TaskResult {
         cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
         run(native_tests(all).arg("--no-run"))
     })?;
+    steps.step("doctests", || cargo(&["test", "--doc", "--package", "netsplit"]))?;
     let Some(browser_tools) = browser_tools else {
         steps.step("native tests", || run(&mut native_tests(all)))?;
         steps.end("; the browser tests were skipped");
@@ -97,7 +102,12 @@ pub fn test(mut args: Args) -> TaskResult {
 
 fn native_tests(long_fuzzing: bool) -> Command {
     let mut tests = Command::new("cargo");
-    tests.arg("test").args(TESTED_PACKAGES).current_dir(root()).envs(long_fuzzing.then_some((LONG_FUZZING, "1")));
+    tests
+        .arg("test")
+        .args(TESTED_PACKAGES)
+        .args(TESTED_TARGETS)
+        .current_dir(root())
+        .envs(long_fuzzing.then_some((LONG_FUZZING, "1")));
     tests
 }
 
