@@ -94,7 +94,7 @@ fn no_store_is_both_available_and_linearizable_under_partition() {
     for (row, (system, mode, expected)) in rows.iter().zip(expected) {
         let name = format!("{system} {mode}");
         assert_eq!([&row["system"], &row["manner"]], [system, mode]);
-        let [writes, reads] = ["writes", "parses"].map(|kind| row["smaller_side"][kind]["answered"] != 0);
+        let [writes, reads] = ["writes", "reads"].map(|kind| row["smaller_side"][kind]["answered"] != 0);
         assert_eq!([writes, reads, row["linearizable"] == true, row["lost"] != 0], expected, "{name}");
         assert_eq!(row["against"].is_null(), row["linearizable"] == true, "{name}");
         assert_eq!(row["copies"], if mode == "synchronous" { 1 } else { 2 }, "{name}");

@@ -99,8 +99,8 @@ fn editing_a_checker_rebuilds_neither_protocols_nor_the_page() {
 #[test]
 fn every_system_has_the_standard_tests() {
     let (packages, code) = (packages(), sources(".rs"));
-    for name in algorithms() {
-        let mut files = code.iter().filter(|file| file.path.starts_with(&packages[&name].folder));
+    for name in catalogue::SYSTEMS.iter().map(|system| system.name()) {
+        let mut files = code.iter().filter(|file| file.path.starts_with(&packages[name].folder));
         assert!(files.any(|file| file.text.contains("lab::system_tests!(")), "{name} must call lab::system_tests!");
     }
     for file in code.iter().filter(|file| file.path.ends_with("/tests/scenarios.rs")) {
