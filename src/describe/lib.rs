@@ -54,11 +54,11 @@ pub use self::membership::{MemberStatus, MembershipMatrix};
 pub use self::message::{Fill, LegendLine, MessageView, Shape};
 pub use self::model_check_hints::ModelCheckHints;
 pub use self::node::{
-    Epoch, EpochKind, Gauge, LogProgress, NodeView, PeerStatus, ReplicationState, RoleStyle, Row, Tally, ThreadView,
+    Epoch, EpochKind, FollowerProgress, Gauge, LogProgress, NodeView, PeerStatus, RoleStyle, Row, Tally, ThreadView,
     TreeEntry, Vote, gauges,
 };
 pub use self::ownership::{
-    Admission, Badge, BelievedLock, Certainty, Holder, LockQueueView, ResourceLog, ResourceWrite, Waiter,
+    Admission, Badge, BelievedLock, Certainty, Holder, LockView, ResourceLog, ResourceWrite, Waiter,
 };
 pub use self::panels::{AckedWrite, AckedWrites, Panels};
 pub use self::requirements::{Deadline, Requirement, TimerPurpose, deadlines};

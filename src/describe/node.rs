@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, Protocol, Span, Time, World};
 use text::Text;
 
-use crate::{Badge, BelievedLock, CallStream, Load, LockQueueView, LogView, ResourceLog};
+use crate::{Badge, BelievedLock, CallStream, Load, LockView, LogView, ResourceLog};
 
 /// The displayed state of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,7 +45,7 @@ pub struct NodeView {
     /// Its vote or replication state per peer, drawn on the outline in that peer's direction.
     pub peers: Vec<(NodeId, PeerStatus)>,
     /// The locks that it manages, with their holders and waiters.
-    pub queues: Vec<LockQueueView>,
+    pub queues: Vec<LockView>,
     /// The locks that it believes it holds.
     pub beliefs: Vec<BelievedLock>,
     pub resource_log: Option<ResourceLog>,
@@ -92,12 +92,12 @@ pub enum PeerStatus {
     /// The node requested this peer's vote.
     Vote(Vote),
     /// The node replicates its log to this peer.
-    Replication(ReplicationState),
+    Progress(FollowerProgress),
 }
 
 /// The state of replication to a follower, like etcd's `tracker.StateType`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ReplicationState {
+pub enum FollowerProgress {
     /// One message at a time, until the match index is found.
     Probe,
     /// Pipelined, without waiting for responses.

@@ -23,7 +23,7 @@ pub enum Certainty {
 
 /// A lock as seen by the node that manages it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LockQueueView {
+pub struct LockView {
     /// The lock's name: `printer`.
     pub resource: String,
     /// Usually one; several for a shared lock.
@@ -34,18 +34,16 @@ pub struct LockQueueView {
     pub next_token: Option<String>,
 }
 
-impl LockQueueView {
+impl LockView {
     /// Groups `(resource, requester)` entries by resource. The first of each holds the lock, and the others wait.
-    pub fn from_fifo(entries: impl IntoIterator<Item = (String, Holder)>) -> Vec<LockQueueView> {
-        let mut queues: Vec<LockQueueView> = Vec::new();
+    pub fn from_fifo(entries: impl IntoIterator<Item = (String, Holder)>) -> Vec<LockView> {
+        let mut queues: Vec<LockView> = Vec::new();
         for (resource, entry) in entries {
             match queues.iter_mut().find(|queue| queue.resource == resource) {
                 Some(queue) => {
                     queue.waiters.push(Waiter { name: entry.name, node: entry.node, gauge: entry.gauge });
                 }
-                None => {
-                    queues.push(LockQueueView { resource, holders: vec![entry], waiters: Vec::new(), next_token: None })
-                }
+                None => queues.push(LockView { resource, holders: vec![entry], waiters: Vec::new(), next_token: None }),
             }
         }
         queues

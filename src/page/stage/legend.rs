@@ -1,6 +1,6 @@
 //! The legend for the symbols on the stage. During playback, transient lines linger so that the legend does not flicker.
 
-use describe::{Admission, CallStream, Certainty, NodeKind, PeerStatus, ReplicationState, RoleStyle, Shape, Vote};
+use describe::{Admission, CallStream, Certainty, FollowerProgress, NodeKind, PeerStatus, RoleStyle, Shape, Vote};
 use litemap::LiteMap;
 use worker_api::frame::{Frame, Health, NodeFrame, Outcome};
 use yew::{Html, Properties, component, html, use_mut_ref};
@@ -150,9 +150,9 @@ fn is_on_stage(frame: &Frame, line: LegendLine) -> bool {
         LegendLine::Symbol("given") => has_peer_status(frame, PeerStatus::Vote(Vote::Granted)),
         LegendLine::Symbol("awaited") => has_peer_status(frame, PeerStatus::Vote(Vote::Pending)),
         LegendLine::Symbol("denied") => has_peer_status(frame, PeerStatus::Vote(Vote::Rejected)),
-        LegendLine::Symbol("probe") => has_peer_status(frame, PeerStatus::Replication(ReplicationState::Probe)),
-        LegendLine::Symbol("stream") => has_peer_status(frame, PeerStatus::Replication(ReplicationState::Replicate)),
-        LegendLine::Symbol("snapshot") => has_peer_status(frame, PeerStatus::Replication(ReplicationState::Snapshot)),
+        LegendLine::Symbol("probe") => has_peer_status(frame, PeerStatus::Progress(FollowerProgress::Probe)),
+        LegendLine::Symbol("stream") => has_peer_status(frame, PeerStatus::Progress(FollowerProgress::Replicate)),
+        LegendLine::Symbol("snapshot") => has_peer_status(frame, PeerStatus::Progress(FollowerProgress::Snapshot)),
         LegendLine::Symbol("tally") => {
             views().any(|view| view.is_voting() && view.tallies.first().is_some_and(|tally| granted_votes(tally) > 1))
         }

@@ -39,7 +39,7 @@ pub struct Primary {
 /// The primary's view of one backup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct PeerState {
-    pub state: ReplicationState,
+    pub state: FollowerProgress,
     /// The last index sent.
     pub sent: u64,
     /// The last index that the backup has acknowledged as flushed.
@@ -56,7 +56,7 @@ pub struct PeerState {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub enum ReplicationState {
+pub enum FollowerProgress {
     /// No connection.
     #[default]
     Disconnected,
@@ -70,16 +70,16 @@ pub enum ReplicationState {
 
 impl PeerState {
     pub fn is_replicating(&self) -> bool {
-        self.state == ReplicationState::Replicating
+        self.state == FollowerProgress::Replicating
     }
 
     /// Whether a `Join` is expected: after `Lead` or a complete snapshot. A backup that was paused may respond to
     /// several `Lead` messages at once.
     fn may_join(&self) -> bool {
         match &self.state {
-            ReplicationState::Handshaking => true,
-            ReplicationState::Snapshot(transfer) => transfer.is_complete(),
-            ReplicationState::Disconnected | ReplicationState::Replicating => false,
+            FollowerProgress::Handshaking => true,
+            FollowerProgress::Snapshot(transfer) => transfer.is_complete(),
+            FollowerProgress::Disconnected | FollowerProgress::Replicating => false,
         }
     }
 }
@@ -136,7 +136,7 @@ impl Server {
         let promotion = self.promotion.number;
         let Some(peer_state_mut) = self.peer_state_mut(peer) else { return };
         *peer_state_mut =
-            PeerState { state: ReplicationState::Handshaking, flushed: peer_state_mut.flushed, ..PeerState::default() };
+            PeerState { state: FollowerProgress::Handshaking, flushed: peer_state_mut.flushed, ..PeerState::default() };
         ctx.cancel_timer(Timer::Reconnect(peer));
         ctx.send(peer, Message::Lead { promotion });
     }
@@ -189,7 +189,7 @@ impl Server {
         );
         let target = self.journal.durable_index();
         let Some(peer_state_mut) = self.peer_state_mut(from) else { return };
-        peer_state_mut.state = ReplicationState::Replicating;
+        peer_state_mut.state = FollowerProgress::Replicating;
         peer_state_mut.sent = common_index;
         peer_state_mut.flushed = peer_state_mut.flushed.min(common_index);
         peer_state_mut.catch_up_index = Some(target);
@@ -301,7 +301,7 @@ impl Server {
         for (peer, peer_state_mut) in primary
             .backups
             .iter_mut()
-            .filter(|(_, peer_state_mut)| peer_state_mut.state != ReplicationState::Disconnected)
+            .filter(|(_, peer_state_mut)| peer_state_mut.state != FollowerProgress::Disconnected)
         {
             peer_state_mut.missed_heartbeats += 1;
             if peer_state_mut.missed_heartbeats > max_missed { timed_out.push(*peer) } else { alive.push(*peer) }

@@ -12,7 +12,7 @@ use super::disk::{self, Record, Snapshot};
 use super::log::EpochRun;
 use super::message::{Message, SnapshotChunk};
 use super::node::{Ctx, Server, UnsyncedSnapshot};
-use super::primary::ReplicationState;
+use super::primary::FollowerProgress;
 
 /// A snapshot being sent by the primary.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -93,13 +93,13 @@ impl Server {
         let checksum = hash_of(&bytes);
         let Some(peer_state) = self.peer_state_mut(to) else { return };
         peer_state.state =
-            ReplicationState::Snapshot(OutgoingSnapshot { runs, bytes, checksum, acked_bytes: 0, sent_bytes: 0 });
+            FollowerProgress::Snapshot(OutgoingSnapshot { runs, bytes, checksum, acked_bytes: 0, sent_bytes: 0 });
         self.send_chunk(to, ctx);
     }
 
     fn send_chunk(&mut self, to: NodeId, ctx: &mut Ctx<'_>) {
         let (promotion, size) = (self.promotion.number, self.config.snapshot_chunk);
-        let Some(ReplicationState::Snapshot(transfer)) =
+        let Some(FollowerProgress::Snapshot(transfer)) =
             self.peer_state_mut(to).map(|peer_state| &mut peer_state.state)
         else {
             return;
@@ -111,7 +111,7 @@ impl Server {
     /// Primary: sends the next chunk. After the last one the backup installs the snapshot and joins again.
     pub fn on_chunk_ack(&mut self, from: NodeId, promotion: u64, upto: u32, ctx: &mut Ctx<'_>) {
         let Some(peer_state) = self.check_backup(from, promotion, ctx) else { return };
-        let ReplicationState::Snapshot(transfer) = &mut peer_state.state else { return };
+        let FollowerProgress::Snapshot(transfer) = &mut peer_state.state else { return };
         if upto != transfer.sent_bytes {
             ctx.note("{0} acknowledges an outdated snapshot chunk", [from.into()]);
             return;

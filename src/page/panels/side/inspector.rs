@@ -1,6 +1,6 @@
 //! The inspector: details of the selected node, link, group, operation or message.
 
-use describe::{BelievedLock, Certainty, Gauge, LockQueueView, RoleStyle, Row, Tally, Vote};
+use describe::{BelievedLock, Certainty, Gauge, LockView, RoleStyle, Row, Tally, Vote};
 use describe::{Span, Time};
 use itertools::Itertools;
 use worker_api::frame::{
@@ -183,7 +183,7 @@ fn group_body(frame: &Frame, group: NodeSet, strings: &Strings) -> Html {
 }
 
 /// A lock's holders with their remaining time, and its wait queue.
-fn queue_row(queue: &LockQueueView, now: Time, strings: &Strings) -> Html {
+fn queue_row(queue: &LockView, now: Time, strings: &Strings) -> Html {
     let time_left =
         |gauge: &Option<Gauge>| Some(fill(strings.time_left, &[&duration(gauge.as_ref()?.ends_at.since(now))]));
     let holders = queue.holders.iter().map(|holder| {

@@ -1,6 +1,6 @@
 //! Markers at a node's edge, one facing each peer: the state of a vote request, or of log replication to that peer.
 
-use describe::{NodeId, PeerStatus, ReplicationState, Vote};
+use describe::{FollowerProgress, NodeId, PeerStatus, Vote};
 
 use crate::stage::brush::Brush;
 use crate::stage::palette::Tint;
@@ -26,7 +26,7 @@ pub fn draw_peer_status(brush: &Brush, axis: Segment, status: PeerStatus, tint: 
     let scale = axis.length() / LENGTH_PX;
     match status {
         PeerStatus::Vote(vote) => draw_vote(brush, axis, vote, scale),
-        PeerStatus::Replication(progress) => draw_progress(brush, axis, progress, tint, scale),
+        PeerStatus::Progress(progress) => draw_progress(brush, axis, progress, tint, scale),
     }
 }
 
@@ -50,16 +50,16 @@ fn leaf(axis: Segment, half: f64) -> Vec<Point> {
     (0..=LEAF_POINTS).map(|step| at(step, 1.0)).chain((1..LEAF_POINTS).rev().map(|step| at(step, -1.0))).collect()
 }
 
-fn draw_progress(brush: &Brush, axis: Segment, progress: ReplicationState, tint: &Tint, scale: f64) {
+fn draw_progress(brush: &Brush, axis: Segment, progress: FollowerProgress, tint: &Tint, scale: f64) {
     let (direction, right) = (axis.direction(), axis.direction().right());
     let at = middle(axis);
     match progress {
-        ReplicationState::Probe => {
+        FollowerProgress::Probe => {
             brush.circle(at, 3.6 * scale);
             brush.fill(&brush.palette.paper);
             brush.stroke(&tint.line, 1.5);
         }
-        ReplicationState::Replicate => {
+        FollowerProgress::Replicate => {
             for back in [-3.0, 2.0] {
                 let tip = at.plus(direction, (back + 3.0) * scale);
                 let end = |side: f64| tip.plus(direction, -4.0 * scale).plus(right, side * 4.0 * scale);
@@ -67,7 +67,7 @@ fn draw_progress(brush: &Brush, axis: Segment, progress: ReplicationState, tint:
                 brush.stroke(&tint.line, 1.5);
             }
         }
-        ReplicationState::Snapshot => {
+        FollowerProgress::Snapshot => {
             let corner =
                 |along: f64, side: f64| at.plus(direction, along * 8.0 * scale).plus(right, side * 3.4 * scale);
             brush.path(&[corner(-1.0, -1.0), corner(1.0, -1.0), corner(1.0, 1.0), corner(-1.0, 1.0)], true);

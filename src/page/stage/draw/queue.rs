@@ -1,6 +1,6 @@
 //! A lock at its server: the holder, the waiters as numbered tickets, and the next fencing token.
 
-use describe::{Certainty, Holder, LockQueueView, Time, Waiter};
+use describe::{Certainty, Holder, LockView, Time, Waiter};
 
 use super::lock::{KEY_LENGTH_PX, draw_countdown, draw_key};
 use crate::stage::brush::{Align, Brush};
@@ -18,7 +18,7 @@ pub fn height(is_only_queue: bool) -> f64 {
 }
 
 /// Returns the width of the row of tickets, in pixels.
-pub fn width(queue: &LockQueueView) -> f64 {
+pub fn width(queue: &LockView) -> f64 {
     TICKET_PITCH_PX * queue.waiters.len() as f64
 }
 
@@ -26,7 +26,7 @@ pub fn draw_queue(
     brush: &Brush,
     layout: &Layout,
     at: Point,
-    queue: &LockQueueView,
+    queue: &LockView,
     now: Time,
     strings: &Strings,
     is_only_queue: bool,

@@ -1,6 +1,6 @@
 //! Places and draws the tables next to a node: its lock queues and its client-visible log.
 
-use describe::{LockQueueView, NodeKind, Time};
+use describe::{LockView, NodeKind, Time};
 use worker_api::frame::NodeFrame;
 
 use super::{log, queue};
@@ -55,7 +55,7 @@ fn area(layout: &Layout, at: Point, size: Point) -> Area {
 struct SideTables<'a> {
     log: Option<Point>,
     first_queue: Point,
-    queues: &'a [LockQueueView],
+    queues: &'a [LockView],
 }
 
 impl<'a> SideTables<'a> {
@@ -80,7 +80,7 @@ impl<'a> SideTables<'a> {
     }
 
     /// Returns each queue with the position of its title.
-    fn queues(&self) -> impl Iterator<Item = (&'a LockQueueView, Point)> + use<'a> {
+    fn queues(&self) -> impl Iterator<Item = (&'a LockView, Point)> + use<'a> {
         let (first_queue, height) = (self.first_queue, queue::height(self.has_one_queue()));
         self.queues
             .iter()

@@ -1,7 +1,7 @@
 //! Lock ownership for the stage, the timeline and the metrics: in the server's table, and as each client sees it.
 
 use describe::{
-    Admission, BelievedLock, Certainty, Gauge, Holder, LockQueueView, Metric, MetricSource, ResourceLog, ResourceWrite,
+    Admission, BelievedLock, Certainty, Gauge, Holder, LockView, Metric, MetricSource, ResourceLog, ResourceWrite,
     TrackKind, TrackValue, Waiter,
 };
 use machines::key_value::Word;
@@ -37,7 +37,7 @@ fn certainty(grant: Grant) -> Certainty {
 }
 
 /// Returns the holder and the wait queue of each lock.
-pub fn queues<S: LeasedLocks>(world: &World<S>) -> Vec<LockQueueView> {
+pub fn queues<S: LeasedLocks>(world: &World<S>) -> Vec<LockView> {
     let Some(table) = S::table(world) else { return Vec::new() };
     let name = |client: u16| world.roster().name(NodeId(client)).to_owned();
     let lessor_gauge = |timer, label| gauge(world, S::lessor_node(world)?, timer, label);
@@ -56,7 +56,7 @@ pub fn queues<S: LeasedLocks>(world: &World<S>) -> Vec<LockQueueView> {
         }
     };
     let next_token = Some(token_label(table.last_token() + 1));
-    let queue = |(resource, lock): (&Word, &Lock)| LockQueueView {
+    let queue = |(resource, lock): (&Word, &Lock)| LockView {
         resource: resource.to_string(),
         holders: lock.grant.map(|grant| holder(resource, grant)).into_iter().collect(),
         waiters: lock
@@ -70,12 +70,12 @@ pub fn queues<S: LeasedLocks>(world: &World<S>) -> Vec<LockQueueView> {
             .collect(),
         next_token: next_token.clone(),
     };
-    let queues: Vec<LockQueueView> = table.locks().map(queue).collect();
+    let queues: Vec<LockView> = table.locks().map(queue).collect();
     if !queues.is_empty() {
         return queues;
     }
     // Before the first request the table is empty; show every lock as free.
-    let free = |id| LockQueueView {
+    let free = |id| LockView {
         resource: S::lock_config(world.config()).resource_name(id).to_owned(),
         holders: Vec::new(),
         waiters: Vec::new(),

@@ -1,6 +1,6 @@
 //! Lock ownership for the stage, the timeline and the metrics: as recorded in the lock and as seen by each thread.
 
-use describe::{Certainty, Holder, LockQueueView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
+use describe::{Certainty, Holder, LockView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -12,8 +12,8 @@ use crate::program::LockName;
 use crate::properties::{locks, machines};
 use crate::thread::Thread;
 
-pub fn queues(machine: &Machine) -> Vec<LockQueueView> {
-    let queue = |(thread_name, lock): (&LockName, &Lock)| LockQueueView {
+pub fn queues(machine: &Machine) -> Vec<LockView> {
+    let queue = |(thread_name, lock): (&LockName, &Lock)| LockView {
         resource: thread_name.to_string(),
         holders: lock.owner.map(|owner| holder(machine.config, owner)).into_iter().collect(),
         waiters: lock.waiters.iter().map(|owner| waiter(machine.config, *owner)).collect(),

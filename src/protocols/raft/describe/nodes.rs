@@ -181,11 +181,11 @@ fn peer_statuses<M: Machine>(server: &Server<M>) -> Vec<(NodeId, PeerStatus)> {
         }
         ServerState::Leader(leader) => {
             let flow = |progress: &crate::progress::Progress| match progress.state {
-                ProgressState::Probe => describe::ReplicationState::Probe,
-                ProgressState::Replicate => describe::ReplicationState::Replicate,
-                ProgressState::Snapshot(_) => describe::ReplicationState::Snapshot,
+                ProgressState::Probe => describe::FollowerProgress::Probe,
+                ProgressState::Replicate => describe::FollowerProgress::Replicate,
+                ProgressState::Snapshot(_) => describe::FollowerProgress::Snapshot,
             };
-            leader.followers.iter().map(|(id, progress)| (*id, PeerStatus::Replication(flow(progress)))).collect()
+            leader.followers.iter().map(|(id, progress)| (*id, PeerStatus::Progress(flow(progress)))).collect()
         }
         ServerState::Follower => Vec::new(),
     }

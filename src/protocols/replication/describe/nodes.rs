@@ -10,7 +10,7 @@ use crate::client::Client;
 use crate::disk::{Promotion, Stable};
 use crate::log::{Entry, Log};
 use crate::node::{Node, Server, ServerRole};
-use crate::primary::{PeerState, Primary, ReplicationState};
+use crate::primary::{FollowerProgress, PeerState, Primary};
 use crate::{Replication, Role, Timer};
 
 const MAX_KEYS_SHOWN: usize = 6;
@@ -156,16 +156,16 @@ fn rows(world: &World<Replication>, server: &Server) -> Vec<Row> {
     if let ServerRole::Primary(primary) = &server.role {
         for (peer, peer_state) in &primary.backups {
             let state = match &peer_state.state {
-                ReplicationState::Disconnected => text!("not connected"),
-                ReplicationState::Handshaking => text!("handshaking"),
-                ReplicationState::Snapshot(transfer) => {
+                FollowerProgress::Disconnected => text!("not connected"),
+                FollowerProgress::Handshaking => text!("handshaking"),
+                FollowerProgress::Snapshot(transfer) => {
                     text!(
                         "snapshot, {sent} of {total} bytes",
                         sent = transfer.acked_bytes,
                         total = transfer.bytes.len()
                     )
                 }
-                ReplicationState::Replicating => {
+                FollowerProgress::Replicating => {
                     let PeerState { sent, written, flushed, applied, .. } = peer_state;
                     text!("sent {sent}, written {written}, flushed {flushed}, applied {applied}")
                 }

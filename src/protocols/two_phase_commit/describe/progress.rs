@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use describe::{Badge, Certainty, Holder, LockQueueView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
+use describe::{Badge, Certainty, Holder, LockView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
 use itertools::Itertools;
 use sim::{NodeId, Time, World};
 use text::{Text, text};
@@ -166,13 +166,13 @@ pub fn badge_on_disk(stable: &Stable) -> Option<Badge> {
 }
 
 /// Returns the holders and waiters of each locked row on a participant.
-pub fn queues(world: &TwoPhaseWorld, server: &Server) -> Vec<LockQueueView> {
+pub fn queues(world: &TwoPhaseWorld, server: &Server) -> Vec<LockView> {
     let node = |tx: TxId| Some(client(world, tx));
     let certainty = |tx: &TxId| match server.active.get(tx).map(|active| active.state) {
         Some(BranchState::Prepared) => Certainty::Uncertain,
         _ => Certainty::Settled,
     };
-    let queue = |(account, lock): (machines::bank::Account, &crate::strict_locks::Lock<TxId>)| LockQueueView {
+    let queue = |(account, lock): (machines::bank::Account, &crate::strict_locks::Lock<TxId>)| LockView {
         resource: account.to_string(),
         holders: lock
             .holders

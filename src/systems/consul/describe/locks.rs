@@ -1,6 +1,6 @@
 //! Lock holders, according to the store and according to the clients.
 
-use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockView};
 use machines::key_value::Word;
 use raft::embedding::leader;
 use sim::{NodeId, Span, World};
@@ -43,11 +43,11 @@ pub fn is_delayed(world: &World<Consul>, key: &Word) -> bool {
 }
 
 /// The locked keys, each with the time that its session has left on the leader's clock.
-pub fn lock_queues(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
+pub fn lock_queues(world: &World<Consul>, server: &Server) -> Vec<LockView> {
     let store = &server.raft.machine;
     let now = world.host(server.raft.me).clock.monotonic(world.now());
     let held = store.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?)));
-    LockQueueView::from_fifo(held.map(|(key, id)| {
+    LockView::from_fifo(held.map(|(key, id)| {
         let node = clients(world)
             .find(|(_, client)| client.locks.iter().any(|lock| lock.session_id() == Some(id)))
             .map(|(node, _)| node);

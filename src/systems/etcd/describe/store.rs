@@ -1,6 +1,6 @@
 //! Views of the store: the revision history with its watchers, the keys, and the lock queues.
 
-use describe::{CellState, Certainty, Gauge, Holder, LockQueueView, LogCell, LogPointer, LogView, TreeEntry};
+use describe::{CellState, Certainty, Gauge, Holder, LockView, LogCell, LogPointer, LogView, TreeEntry};
 use sim::{NodeId, Span, World};
 use text::{Text, text};
 
@@ -102,11 +102,11 @@ fn parse_lock_key(pair: &KeyValue) -> Option<(&str, u64)> {
 }
 
 /// The lock queues, and the other keys that are attached to a lease.
-pub fn lock_queues(world: &World<Etcd>, server: &Server) -> Vec<LockQueueView> {
+pub fn lock_queues(world: &World<Etcd>, server: &Server) -> Vec<LockView> {
     let owner = |lease: u64| clients(world).find(|(_, client)| client.session.lease == Some(lease)).map(|(id, _)| id);
     let mut leased: Vec<KeyValue> = server.raft.machine.key_values().filter(|pair| pair.lease.is_some()).collect();
     leased.sort_unstable_by_key(|pair| pair.create_revision);
-    LockQueueView::from_fifo(leased.iter().map(|pair| {
+    LockView::from_fifo(leased.iter().map(|pair| {
         let (resource, lease) = parse_lock_key(pair).unwrap_or((&*pair.key, pair.lease.unwrap_or_default()));
         let node = owner(lease);
         let holder = Holder {

@@ -1,6 +1,6 @@
 //! Views of locks: their holders and queues at the leader, and the locks that each client believes it holds.
 
-use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView, Waiter, WaitsFor};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockView, Waiter, WaitsFor};
 use machines::key_value::Word;
 use sim::{NodeId, Time, World};
 use text::text;
@@ -18,7 +18,7 @@ fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -
 }
 
 /// Returns the holder and the waiters of each lock in the server's state machine.
-pub fn lock_queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> {
+pub fn lock_queues(world: &World<Nacos>, server: &Server) -> Vec<LockView> {
     let name = |id: NodeId| world.roster().name(id).to_owned();
     let queue = |(resource, lock): (&Word, &Lock)| {
         let client = lock.holder.client;
@@ -28,7 +28,7 @@ pub fn lock_queues(world: &World<Nacos>, server: &Server) -> Vec<LockQueueView> 
             Holder { name: name(client), node: Some(client), token, certainty: Certainty::Settled, gauge: ends };
         let waiters = lock.waiting.iter().map(|owner| owner.client);
         let waiter = |client| Waiter { name: name(client), node: Some(client), gauge: None };
-        LockQueueView {
+        LockView {
             resource: resource.to_string(),
             holders: vec![holder],
             waiters: waiters.map(waiter).collect(),

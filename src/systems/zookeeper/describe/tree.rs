@@ -1,6 +1,6 @@
 //! The leader's tree, with the owners and watchers of its znodes.
 
-use describe::{Certainty, Gauge, Holder, LockQueueView, TreeEntry};
+use describe::{Certainty, Gauge, Holder, LockView, TreeEntry};
 use machines::key_value::Word;
 use sim::{NodeId, World};
 use text::{Text, text};
@@ -53,7 +53,7 @@ pub fn znode_tree(world: &World<ZooKeeper>) -> Vec<TreeEntry> {
 }
 
 /// Lock queues in sequence order: the holder, then the waiters.
-pub fn lock_queues(world: &World<ZooKeeper>) -> Vec<LockQueueView> {
+pub fn lock_queues(world: &World<ZooKeeper>) -> Vec<LockView> {
     let Some((leader_id, server)) = leader(world) else { return Vec::new() };
     let is_lock_znode = |path: &str| path.contains("lock-") || path.contains("share-");
     let nodes =
@@ -62,7 +62,7 @@ pub fn lock_queues(world: &World<ZooKeeper>) -> Vec<LockQueueView> {
     nodes.sort_by(|(one, _), (other, _)| {
         (parent(one), sequence_number(one)).cmp(&(parent(other), sequence_number(other)))
     });
-    LockQueueView::from_fifo(nodes.into_iter().map(|(path, node)| {
+    LockView::from_fifo(nodes.into_iter().map(|(path, node)| {
         let session = node.ephemeral_owner.unwrap_or_default();
         let client = client_of(world, session);
         let holder = Holder {
