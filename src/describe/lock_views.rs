@@ -4,14 +4,14 @@ use sim::NodeId;
 use text::{Text, text};
 
 use crate::board::{Cell, Section, Status, TableRow};
-use crate::{BelievedLock, Certainty, Gauge, Holder, LockQueueView, TrackKind, TrackValue};
+use crate::{BelievedLock, Certainty, Gauge, Holder, LockView, TrackKind, TrackValue};
 
 const MAX_ROWS: usize = 8;
 
 /// Lists the holders and waiters of each lock, and the clients that wrongly believe they hold one.
 ///
 /// Returns `None` if there are none.
-pub fn lock_section(queues: &[LockQueueView], beliefs: &[(NodeId, BelievedLock)]) -> Option<Section> {
+pub fn lock_section(queues: &[LockView], beliefs: &[(NodeId, BelievedLock)]) -> Option<Section> {
     let mut rows = Vec::new();
     for queue in queues {
         for holder in &queue.holders {
@@ -61,8 +61,8 @@ fn lock_row(lock: &str, client: Cell, state: Cell, token: Option<&str>, expiry: 
 }
 
 /// Returns a timeline track for each lock, with its first holder.
-pub fn lock_tracks(queues: &[LockQueueView]) -> Vec<TrackValue> {
-    let track = |queue: &LockQueueView| {
+pub fn lock_tracks(queues: &[LockView]) -> Vec<TrackValue> {
+    let track = |queue: &LockView| {
         let Holder { name, token, certainty, .. } = queue.holders.first()?;
         Some(TrackValue {
             subject: queue.resource.clone(),
@@ -89,7 +89,7 @@ mod tests {
             certainty: Certainty::Settled,
             gauge: None,
         };
-        let queues = LockQueueView::from_fifo([("printer".to_owned(), holder)]);
+        let queues = LockView::from_fifo([("printer".to_owned(), holder)]);
         let belief =
             BelievedLock { resource: "printer".into(), token: None, certainty: Certainty::Uncertain, gauge: None };
         let section = lock_section(&queues, &[(NodeId(1), belief.clone()), (NodeId(2), belief)]).unwrap();

@@ -34,7 +34,8 @@ pub fn handle(systems: Systems, request: &ComparisonRequest) -> ComparisonReply 
             diff_runs(systems, scripts, *until).map(|result| ComparisonReply::Diff(Box::new(result)))
         }
         ComparisonRequest::MeasureStore { store, seed } => {
-            let measured = stores(systems).nth(*store as usize).map(|(system, store)| measure_store(system, store, *seed));
+            let measured =
+                stores(systems).nth(*store as usize).map(|(system, store)| measure_store(system, store, *seed));
             measured.transpose().map(|result| ComparisonReply::StoreReport(result.map(Box::new)))
         }
     };

@@ -1,6 +1,6 @@
 //! Places and draws a node's lock queues next to it.
 
-use describe::{LockQueueView, NodeId, NodeKind, Time};
+use describe::{LockView, NodeId, NodeKind, Time};
 use worker_api::frame::NodeFrame;
 
 use super::queue;
@@ -50,7 +50,7 @@ fn area(layout: &Layout, at: Point, size: Point) -> Area {
 /// The position of each table's title.
 struct SideTables<'a> {
     first_queue: Point,
-    queues: &'a [LockQueueView],
+    queues: &'a [LockView],
 }
 
 impl<'a> SideTables<'a> {
@@ -74,7 +74,7 @@ impl<'a> SideTables<'a> {
     }
 
     /// Returns each queue with the position of its title.
-    fn queues(&self) -> impl Iterator<Item = (&'a LockQueueView, Point)> + use<'a> {
+    fn queues(&self) -> impl Iterator<Item = (&'a LockView, Point)> + use<'a> {
         let (first_queue, height) = (self.first_queue, queue::height(self.has_one_queue()));
         self.queues
             .iter()

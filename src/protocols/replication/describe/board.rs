@@ -9,7 +9,7 @@ use text::{Text, text};
 use super::nodes::{cells, log_view};
 use super::{is_primary, server};
 use crate::node::{Server, ServerRole};
-use crate::primary::{PeerState, ReplicationState};
+use crate::primary::{FollowerProgress, PeerState};
 use crate::properties::servers;
 use crate::{Mode, Replication};
 
@@ -97,19 +97,19 @@ fn backups(world: &World<Replication>, primary: Option<&Server>) -> Section {
 
 fn backup_row(id: NodeId, backup: &PeerState) -> TableRow {
     let (status, state) = match &backup.state {
-        ReplicationState::Disconnected => (Status::Critical, "not connected"),
-        ReplicationState::Handshaking => (Status::Pending, "handshaking"),
-        ReplicationState::Snapshot(_) => (Status::Pending, "snapshot"),
-        ReplicationState::Replicating if backup.catch_up_index.is_some() => (Status::Pending, "catching up"),
-        ReplicationState::Replicating => (Status::Ok, "streaming"),
+        FollowerProgress::Disconnected => (Status::Critical, "not connected"),
+        FollowerProgress::Handshaking => (Status::Pending, "handshaking"),
+        FollowerProgress::Snapshot(_) => (Status::Pending, "snapshot"),
+        FollowerProgress::Replicating if backup.catch_up_index.is_some() => (Status::Pending, "catching up"),
+        FollowerProgress::Replicating => (Status::Ok, "streaming"),
     };
     let mut cells = vec![Cell::node(id), Cell::status(status, state)];
     match &backup.state {
-        ReplicationState::Replicating => cells.extend([backup.sent, backup.flushed, backup.applied].map(Cell::number)),
-        ReplicationState::Snapshot(snapshot) => {
+        FollowerProgress::Replicating => cells.extend([backup.sent, backup.flushed, backup.applied].map(Cell::number)),
+        FollowerProgress::Snapshot(snapshot) => {
             cells.push(Cell::code(format!("{}/{} B", snapshot.acked_bytes, snapshot.bytes.len())));
         }
-        ReplicationState::Disconnected | ReplicationState::Handshaking => {}
+        FollowerProgress::Disconnected | FollowerProgress::Handshaking => {}
     }
     TableRow::new(cells)
 }

@@ -1,6 +1,6 @@
 //! Lock holders, according to the store and according to the clients.
 
-use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView, Waiter};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockView, Waiter};
 use machines::key_value::Word;
 use raft::embedding::leader;
 use sim::{NodeId, Span, Time, World};
@@ -51,7 +51,7 @@ pub fn session_gauge(world: &World<Consul>, server: &Server, id: u64) -> Option<
 }
 
 /// The keys that are locked or in a lock-delay, according to one server.
-pub fn queues_at(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
+pub fn queues_at(world: &World<Consul>, server: &Server) -> Vec<LockView> {
     let store = &server.raft.machine;
     let now = world.host(server.raft.me).clock.monotonic(world.now());
     let held = store.keys.iter().filter_map(|(key, entry)| {
@@ -70,16 +70,16 @@ pub fn queues_at(world: &World<Consul>, server: &Server) -> Vec<LockQueueView> {
             Holder { name: "lock-delay".to_owned(), node: None, token: None, certainty: Certainty::Waiting, gauge },
         )
     };
-    LockQueueView::from_fifo(held.chain(server.lock_delays.active(now).map(delay)))
+    LockView::from_fifo(held.chain(server.lock_delays.active(now).map(delay)))
 }
 
 /// The locks in the newest store.
-pub fn queues(world: &World<Consul>) -> Vec<LockQueueView> {
+pub fn queues(world: &World<Consul>) -> Vec<LockView> {
     newest_server(world).map_or_else(Vec::new, |server| queues_at(world, server))
 }
 
 /// Like [`queues`], with the clients that wait for each lock. Consul has no queue: they race once the lock is free.
-pub fn queues_with_waiters(world: &World<Consul>) -> Vec<LockQueueView> {
+pub fn queues_with_waiters(world: &World<Consul>) -> Vec<LockView> {
     let mut queues = queues(world);
     for (id, client) in clients(world) {
         for queue in &mut queues {

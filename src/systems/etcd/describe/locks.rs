@@ -1,6 +1,6 @@
 //! Leases and locks, according to the store and according to the clients.
 
-use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockView};
 use sim::{NodeId, Span, World};
 use text::text;
 
@@ -31,10 +31,10 @@ pub fn parse_lock_key(pair: &KeyValue) -> Option<(&str, u64)> {
 }
 
 /// The lock queues in a member's store, each in the order of its keys' create revisions.
-pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockQueueView> {
+pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockView> {
     let mut leased: Vec<KeyValue> = server.raft.machine.key_values().filter(|pair| pair.lease.is_some()).collect();
     leased.sort_unstable_by_key(|pair| pair.create_revision);
-    LockQueueView::from_fifo(leased.iter().filter_map(|pair| {
+    LockView::from_fifo(leased.iter().filter_map(|pair| {
         let (lock, lease) = parse_lock_key(pair)?;
         let node = lease_owner(world, lease);
         let holder = Holder {
@@ -49,7 +49,7 @@ pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockQueueView> {
 }
 
 /// The lock queues in the newest store.
-pub fn queues(world: &World<Etcd>) -> Vec<LockQueueView> {
+pub fn queues(world: &World<Etcd>) -> Vec<LockView> {
     let server = newest_member(world).filter(|server| !server.raft.machine.leases.is_empty());
     server.map_or_else(Vec::new, |server| queues_at(world, server))
 }

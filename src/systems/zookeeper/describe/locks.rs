@@ -1,6 +1,6 @@
 //! Sessions and locks, according to the data tree and according to the clients.
 
-use describe::{BelievedLock, Certainty, Gauge, Holder, LockQueueView};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockView};
 use sim::{NodeId, World};
 use text::text;
 use zab::Zxid;
@@ -42,13 +42,13 @@ pub fn lock_znode_name(name: &str) -> Option<&str> {
 }
 
 /// The lock queues in the newest tree, in sequence order.
-pub fn queues(world: &World<ZooKeeper>) -> Vec<LockQueueView> {
+pub fn queues(world: &World<ZooKeeper>) -> Vec<LockView> {
     let Some(newest) = newest_server(world) else { return Vec::new() };
     let znodes = newest.1.zab.machine.nodes.iter().map(|(path, znode)| (&**path, znode));
     let mut znodes: Vec<(&str, &Znode)> =
         znodes.filter(|(path, znode)| znode.ephemeral_owner.is_some() && lock_znode_name(path).is_some()).collect();
     znodes.sort_by_key(|(path, _)| (parent(path), sequence_number(path)));
-    LockQueueView::from_fifo(znodes.into_iter().filter_map(|(path, znode)| {
+    LockView::from_fifo(znodes.into_iter().filter_map(|(path, znode)| {
         let session = znode.ephemeral_owner?;
         let node = session_owner(world, session);
         let holder = Holder {
