@@ -10,21 +10,21 @@ mod backend {
     pub use web_sys::CanvasRenderingContext2d as Canvas;
     use web_sys::{HtmlCanvasElement, Path2d};
 
-    pub fn of(element: &HtmlCanvasElement) -> Option<Canvas> {
+    pub fn context_of(element: &HtmlCanvasElement) -> Option<Canvas> {
         element.get_context("2d").ok()??.dyn_into().ok()
     }
 
-    pub fn dash(on: &Canvas, pattern: &[f64]) {
+    pub fn set_dash(canvas: &Canvas, pattern: &[f64]) {
         let pattern: Array = pattern.iter().map(|&length| JsValue::from_f64(length)).collect();
-        let _ = on.set_line_dash(&pattern);
+        let _ = canvas.set_line_dash(&pattern);
     }
 
-    pub fn stroke_path(on: &Canvas, path: &Path2d) {
-        on.stroke_with_path(path);
+    pub fn stroke_path(canvas: &Canvas, path: &Path2d) {
+        canvas.stroke_with_path(path);
     }
 
-    pub fn fill_path(on: &Canvas, path: &Path2d) {
-        on.fill_with_path_2d(path);
+    pub fn fill_path(canvas: &Canvas, path: &Path2d) {
+        canvas.fill_with_path_2d(path);
     }
 }
 
@@ -43,9 +43,9 @@ mod backend {
     }
 
     // Only the drawer's canvases use `Path2d`, and they are never drawn natively.
-    pub fn stroke_path(_on: &Canvas, _path: &Path2d) {}
+    pub fn stroke_path(_canvas: &Canvas, _path: &Path2d) {}
 
-    pub fn fill_path(_on: &Canvas, _path: &Path2d) {}
+    pub fn fill_path(_canvas: &Canvas, _path: &Path2d) {}
 
     pub fn intern(text: &str) -> &str {
         text

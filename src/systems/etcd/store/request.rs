@@ -257,7 +257,7 @@ impl Request {
     /// Checks that neither branch of a transaction writes a key twice (`checkIntervals`).
     ///
     /// # Errors
-    /// [`StoreError::DuplicateKey`](super::StoreError::DuplicateKey) if one does.
+    /// [`StoreError::DuplicateKey`] if one does.
     pub fn check_duplicates(&self) -> Result<(), StoreError> {
         match self {
             Request::Txn { then, otherwise, .. } if has_duplicates(then) || has_duplicates(otherwise) => {
