@@ -4,7 +4,7 @@ use describe::board::{Cell, Section, Status, TableRow};
 use describe::lock_section;
 use itertools::Itertools;
 use raft::describe::log_section;
-use sim::{NodeId, World};
+use sim::{NodeId, Span, World};
 use text::{Text, text};
 
 use super::{clients, health, locks, newest_server};
@@ -40,13 +40,15 @@ fn check_cell(is_passing: bool) -> Cell {
     if is_passing { Cell::status(Status::Ok, "passing") } else { Cell::status(Status::Critical, "critical") }
 }
 
-/// Each service with its instances, and the clients that have a blocking query on it.
+/// Each service with its instances, and the clients that watch it. In a long list, unhealthy instances come first.
 fn catalog(world: &World<Consul>, server: Option<&Server>) -> Section {
     let table = |rows| Section::table("Catalog", &["service, node", "serfHealth", "service check", "watchers"], rows);
     let Some(server) = server else { return table(Vec::new()).or_else("no server is running") };
     let store = &server.raft.machine;
     let mut rows = Vec::new();
-    for (service, instances) in health::instances_by_service(&store.catalog) {
+    for (service, mut instances) in health::instances_by_service(&store.catalog) {
+        let is_long = instances.len() >= MAX_CATALOG_ROWS;
+        instances.sort_by_key(|instance| (is_long && instance.is_passing(), world.roster().find(instance.node)));
         let is_watched =
             |request: &Request| matches!(request, Request::Instances { service: watched, .. } if watched == service);
         let watchers =
@@ -125,7 +127,7 @@ fn sessions(world: &World<Consul>, server: &Server) -> Option<Section> {
             Cell::code(id),
             node_cell(world, &session.node),
             Cell::code(checks),
-            if session.ttl > 0 { Cell::code(format!("{} s", session.ttl)) } else { Cell::Empty },
+            if session.ttl > 0 { Cell::code(Span::seconds(session.ttl)) } else { Cell::Empty },
             locks::session_gauge(world, server, *id).as_ref().map_or(Cell::Empty, Cell::countdown),
         ])
     });

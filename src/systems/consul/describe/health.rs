@@ -24,6 +24,12 @@ pub struct InstanceHealth<'a> {
     pub is_check_passing: bool,
 }
 
+impl InstanceHealth<'_> {
+    pub fn is_passing(&self) -> bool {
+        self.is_node_alive && self.is_check_passing
+    }
+}
+
 pub fn instances_by_service(catalog: &Catalog) -> BTreeMap<&Word, Vec<InstanceHealth<'_>>> {
     let mut services: BTreeMap<&Word, Vec<InstanceHealth<'_>>> = BTreeMap::new();
     for (name, node) in &catalog.nodes {
@@ -86,7 +92,7 @@ pub fn tracks(world: &World<Consul>) -> Vec<TrackValue> {
     };
     let mut tracks = vec![track("serfHealth", status, label)];
     for (service, instances) in instances_by_service(catalog).into_iter().take(MAX_SERVICE_TRACKS) {
-        let passing = instances.iter().filter(|instance| instance.is_node_alive && instance.is_check_passing).count();
+        let passing = instances.iter().filter(|instance| instance.is_passing()).count();
         let status = match passing {
             0 => Status::Critical,
             _ if passing < instances.len() => Status::Warning,
