@@ -292,10 +292,8 @@ fn lock_status(name: LockName, lock: &Lock) -> Option<Text> {
     Some(Text::clauses([state].into_iter().chain(detail)))
 }
 
-fn program_view(machine: &Machine, index: u8, thread: &Thread) -> ThreadView {
-    let current =
-        (thread.instruction().is_some() && thread.state != ThreadState::Dead).then_some(thread.program_counter);
-    let state = match thread.state {
+fn thread_state_text(thread: &Thread) -> Text {
+    match thread.state {
         ThreadState::Idle if thread.program.is_empty() => text!("idle"),
         ThreadState::Idle => text!("finished"),
         ThreadState::Running => text!("running"),
@@ -308,8 +306,18 @@ fn program_view(machine: &Machine, index: u8, thread: &Thread) -> ThreadView {
         ThreadState::HandedOver { .. } => text!("handed the lock, waking up"),
         ThreadState::AwaitingRemote => text!("waiting for n1"),
         ThreadState::Dead => text!("process killed"),
-    };
-    let mut parts = vec![state];
+    }
+}
+
+/// Returns `r = 0` between a load and its store.
+fn register_text(thread: &Thread) -> Option<Text> {
+    (thread.instruction() == Some(Instruction::Store)).then(|| Text::verbatim(format!("r = {}", thread.register)))
+}
+
+fn program_view(machine: &Machine, index: u8, thread: &Thread) -> ThreadView {
+    let current =
+        (thread.instruction().is_some() && thread.state != ThreadState::Dead).then_some(thread.program_counter);
+    let mut parts = vec![thread_state_text(thread)];
     if let Some(owner) = thread
         .awaited_lock()
         .filter(|_| thread.state == ThreadState::Blocked)
@@ -318,9 +326,7 @@ fn program_view(machine: &Machine, index: u8, thread: &Thread) -> ThreadView {
         parts.push(text!("held by {owner}", owner = owner.text()));
     }
     parts.extend(thread.held_locks.keys().map(|name| text!("holds lock {name}")));
-    if thread.instruction() == Some(Instruction::Store) {
-        parts.push(Text::verbatim(format!("r = {}", thread.register)));
-    }
+    parts.extend(register_text(thread));
     let state = Text::clauses(parts);
     let lines = thread.program.iter().map(ToString::to_string).collect();
     ThreadView { title: format!("t{}", index + 1), state, lines, current }

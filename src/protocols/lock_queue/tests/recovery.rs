@@ -45,16 +45,15 @@ pub fn fuzz_and_recover(system: &'static dyn System, options: &[(&str, &str)], s
 
 /// Unlocks repeatedly, because each release can grant the lock to another waiter.
 fn release_all(engine: &mut dyn Engine) {
-    // A failpoint may pause a client even after healing.
-    let round = CLIENTS.map(|client| format!("resume {client}\n{client} unlock printer\n{client} unlock scanner\n"));
+    let round = CLIENTS.map(|client| format!("{client} unlock printer\n{client} unlock scanner\n"));
     continue_with(engine, &format!("run 5s\n{}", round.concat()).repeat(20));
 }
 
 fn can_lock(engine: &mut dyn Engine, client: &str) -> bool {
     let before = engine.milestone_counts().count(HELD);
-    continue_with(engine, &format!("{client} lock printer wait forever lease 10s"));
     let is_held = (0..60).any(|_| {
-        continue_with(engine, "run 2s");
+        // With packet loss, an offer can expire before its acceptance arrives, and the client must lock again.
+        continue_with(engine, &format!("{client} lock printer wait forever lease 10s\nrun 2s"));
         engine.milestone_counts().count(HELD) > before
     });
     continue_with(engine, &format!("{client} unlock printer\nrun 10s"));

@@ -6,7 +6,7 @@ use sim::World;
 use text::{Text, text};
 
 use super::ownership::thread_name;
-use super::program_view;
+use super::{program_view, register_text, thread_state_text};
 use crate::machine::{FIRST_MACHINE, Machine};
 use crate::memory::Lock;
 use crate::program::LockName;
@@ -32,7 +32,9 @@ fn qualified(world: &World<Mutex>, machine: &Machine, name: String) -> String {
 fn programs<'a>(world: &'a World<Mutex>, machine: &'a Machine) -> impl Iterator<Item = ThreadView> + 'a {
     (0..).zip(&machine.threads).map(|(index, thread)| {
         let view = program_view(machine, index, thread);
-        ThreadView { title: qualified(world, machine, view.title), ..view }
+        // The column is narrow, and the lock table already shows the owners.
+        let state = Text::clauses([thread_state_text(thread)].into_iter().chain(register_text(thread)));
+        ThreadView { title: qualified(world, machine, view.title), state, ..view }
     })
 }
 

@@ -184,11 +184,8 @@ fn tally(tx: TxId, global: &GlobalTransaction) -> Tally {
 }
 
 fn client_view(client: &Client) -> NodeView {
-    let label = match &client.pending {
-        Some(current) => Text::verbatim(format!("{} {}", current.tx, current.order)),
-        None => text!("client"),
-    };
-    NodeView { label, role: "client".to_owned(), ..NodeView::default() }
+    let detail = client.pending.as_ref().map(|pending| Text::verbatim(format!("{} {}", pending.tx, pending.order)));
+    NodeView { detail: detail.unwrap_or_default(), ..NodeView::of_role("client") }
 }
 
 /// Returns the view of a crashed node, from its disk.
