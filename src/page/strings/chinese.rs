@@ -463,7 +463,7 @@ pub static ZH: Strings = Strings {
     sweep_start: "运行 100 个种子",
     stop: "停止",
     show_seed: "查看种子 {}",
-    leaderless_spread: "无 Leader 时长：最短 {}，中位数 {}，最长 {}。",
+    leaderless_spread: "无 Leader 时长（含启动）：最短 {}，中位数 {}，最长 {}。",
     no_violation: "未违反不变量",
     writes_lost: "写入丢失",
     still_waiting: "仍在等待",

@@ -461,7 +461,7 @@ pub static EN: Strings = Strings {
     sweep_start: "Run 100 seeds",
     stop: "Stop",
     show_seed: "Show seed {}",
-    leaderless_spread: "Time without a leader: min {}, median {}, max {}.",
+    leaderless_spread: "Time without a leader, including start-up: min {}, median {}, max {}.",
     no_violation: "no violation",
     writes_lost: "writes lost",
     still_waiting: "still waiting",
