@@ -3,6 +3,7 @@
 //! `cargo xtask e2e` builds the page and runs them; a plain `cargo test` ignores them. The test harness is in `page`.
 
 mod accessibility;
+mod board;
 mod election;
 mod etcd;
 mod experiment;

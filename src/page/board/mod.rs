@@ -40,17 +40,21 @@ pub fn Board(props: &BoardProps) -> Html {
         let is_open = is_open.clone();
         Callback::from(move |_| is_open.set(!*is_open))
     };
-    let (symbol, label) = if *is_open { ("back", strings.cluster) } else { ("menu", first.title.as_str()) };
+    let (symbol, label) = if *is_open { (icon("back"), strings.cluster) } else { (table_icon(), first.title.as_str()) };
     html! {
         <>
             <button class="board-toggle outlined" onclick={toggle} aria-expanded={if *is_open { "true" } else { "false" }} aria-controls="board">
-                { icon(symbol) }<span>{ label }</span>
+                { symbol }<span>{ label }</span>
             </button>
             <aside id="board" class={classes!("board", is_open.then_some("open"))} aria-label={strings.system_state} tabindex="0">
                 <BoardSections ..props.clone() />
             </aside>
         </>
     }
+}
+
+fn table_icon() -> Html {
+    html! { <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d="M2.5 3h11v10h-11zM2.5 6.4h11M2.5 9.7h11M6.4 6.4V13" /></svg> }
 }
 
 /// The sections alone, for a parent that lays them out.

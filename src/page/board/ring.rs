@@ -4,10 +4,11 @@ use std::f64::consts::TAU;
 
 use describe::NodeId;
 use describe::board::HashRing;
-use yew::{Html, html};
+use yew::{Html, classes, html};
 
 use super::Context;
 use super::strings::BoardStrings;
+use crate::state::selection::Selection;
 
 /// The positions in a full turn.
 const TURN: u32 = 1 << 16;
@@ -18,9 +19,12 @@ const COLOURS: u16 = 8;
 pub fn ring(context: &Context, ring: &HashRing) -> Html {
     let strings = BoardStrings::of(context.strings);
     let owners = owners(&ring.points);
-    let arcs = owners
-        .iter()
-        .map(|owner| html! { <path class={format!("arc {}", colour(owner.node))} d={owner.path.clone()} /> });
+    // Selecting an owner fades the arcs of the others.
+    let selected = owners.iter().map(|owner| owner.node).find(|node| context.selection == Some(Selection::Node(*node)));
+    let arcs = owners.iter().map(|owner| {
+        let is_faded = selected.is_some_and(|node| node != owner.node);
+        html! { <path class={classes!("arc", colour(owner.node), is_faded.then_some("faded"))} d={owner.path.clone()} /> }
+    });
     let keys: String = ring.keys.iter().map(|key| format!("M{}h.01", point((*key).into(), RADIUS - 13.0))).collect();
     let shares = owners.iter().map(|owner| {
         let percent = (owner.length * 100 + TURN / 2) / TURN;
@@ -72,7 +76,7 @@ fn owners(points: &[(u16, NodeId)]) -> Vec<Owner> {
 
 fn point(position: u32, radius: f64) -> String {
     let angle = f64::from(position) / f64::from(TURN) * TAU;
-    format!("{:.1} {:.1}", radius * angle.sin(), -radius * angle.cos())
+    format!("{:.2} {:.2}", radius * angle.sin(), -radius * angle.cos())
 }
 
 /// A node keeps its colour when others join or leave.

@@ -15,7 +15,7 @@ const KEPT_TAIL_CHARS: usize = 4;
 pub fn table(context: &Context, columns: &[Text], rows: &[TableRow], placeholder: &Text, height: usize) -> Html {
     let width = rows.iter().map(|row| row.cells.len()).chain([columns.len(), 1]).max().unwrap_or(1);
     let header = |(index, title): (usize, &Text)| {
-        let is_numeric = index > 0 && rows.iter().any(|row| matches!(row.cells.get(index), Some(Cell::Number(_))));
+        let is_numeric = index > 0 && rows.iter().any(|row| row.cells.get(index).is_some_and(is_count));
         if title.is_empty() {
             return html! { <td></td> };
         }
@@ -40,7 +40,7 @@ fn row(context: &Context, row: &TableRow, width: usize) -> Html {
         Emphasis::Dimmed => Some("dimmed"),
     };
     let cells = row.cells.iter().enumerate().map(|(index, value)| {
-        let is_numeric = index > 0 && matches!(value, Cell::Number(_));
+        let is_numeric = index > 0 && is_count(value);
         let spans_rest = index + 1 == row.cells.len() && row.cells.len() < width && !is_numeric;
         let style = spans_rest.then(|| format!("grid-column:{}/-1", index + 1));
         if index == 0 {
@@ -50,6 +50,15 @@ fn row(context: &Context, row: &TableRow, width: usize) -> Html {
         }
     });
     html! { <tr {class}>{ for cells }</tr> }
+}
+
+/// Whether a cell is right-aligned: a number, alone or as the label of a status.
+fn is_count(cell: &Cell) -> bool {
+    match cell {
+        Cell::Number(_) => true,
+        Cell::Status(_, label) => label.parse::<i64>().is_ok(),
+        _ => false,
+    }
 }
 
 fn cell(context: &Context, cell: &Cell) -> Html {
@@ -70,10 +79,11 @@ fn cell(context: &Context, cell: &Cell) -> Html {
         }
         Cell::Countdown { ends_at, span } => {
             let left = ends_at.since(context.frame.at.time);
-            meter(left.0, span.0, left.0 < span.0 / 5, seconds_left(left))
+            meter(left.0, span.0, left.0 < span.0 / 5, seconds_left(left), "99.9 s".len())
         }
         Cell::Bar { value, max } => {
-            meter((*value).into(), (*max).into(), value >= max && *value > 0, format!("{value}/{max}"))
+            let widest = format!("{max}/{max}").len();
+            meter((*value).into(), (*max).into(), value >= max && *value > 0, format!("{value}/{max}"), widest)
         }
     }
 }
@@ -94,9 +104,10 @@ fn status_label(context: &Context, status: Status, label: &Text) -> Html {
     }
 }
 
-fn meter(value: u64, max: u64, is_urgent: bool, label: String) -> Html {
+/// The label takes at least `label_chars`, so that the bar does not move as it changes.
+fn meter(value: u64, max: u64, is_urgent: bool, label: String, label_chars: usize) -> Html {
     let percent = value.min(max).saturating_mul(100) / max.max(1);
-    html! { <b class={classes!("board-meter", is_urgent.then_some("urgent"))}><i style={format!("--filled:{percent}%")}></i><code>{ label }</code></b> }
+    html! { <b class={classes!("board-meter", is_urgent.then_some("urgent"))}><i style={format!("--filled:{percent}%")}></i><code style={format!("min-width:{label_chars}ch")}>{ label }</code></b> }
 }
 
 /// Formats a countdown with few enough digits to be read while it runs. Rounds up, so it shows zero only at the end.
