@@ -7,7 +7,7 @@ use text::{Text, text};
 
 use super::balancer::Policy;
 use super::caller::{Caller, MAX_INDIVIDUAL_RATE};
-use super::instance::{Instance, Phase};
+use super::instance::{Instance, KEY_COUNT, Phase};
 use super::{Application, ServiceSystem, callers};
 
 const MAX_INSTANCE_ROWS: usize = 10;
@@ -68,6 +68,10 @@ fn instance_status<P: ServiceSystem>(world: &World<P>, index: u16) -> (Status, T
     }
     let Some(instance) = instance_on(world, id) else { return (Status::Absent, text!("down")) };
     let is_unlisted = callers(world).next().is_some() && targets().all(|address| address != instance.address);
+    let is_failing = callers(world).any(|(id, caller)| {
+        let mut targets = caller.targets.iter().filter(|target| target.address == instance.address);
+        targets.any(|target| target.failing.last_second(local_time(world, id)) > 0)
+    });
     match instance.phase {
         Phase::Off => (Status::Absent, text!("off")),
         Phase::Starting => (Status::Pending, text!("starting")),
@@ -77,6 +81,7 @@ fn instance_status<P: ServiceSystem>(world: &World<P>, index: u16) -> (Status, T
         Phase::Serving if instance.remaining_warm_up(local_time(world, id)).0 > 0 => {
             (Status::Warning, text!("warming up"))
         }
+        Phase::Serving if is_failing => (Status::Critical, text!("calls failing")),
         Phase::Serving => serving_status(world, instance),
     }
 }
@@ -109,10 +114,7 @@ fn instance_section<P: ServiceSystem>(world: &World<P>) -> Section {
                 && caller.latest_attempt().is_some_and(|(address, _)| address.instance == index);
         }
         let total = histograms.get(usize::from(index)).map(|histogram| histogram.total()).unwrap_or_default();
-        let errors = match total.total() - total.succeeded {
-            0 => Cell::number(0),
-            errors => Cell::status(Status::Critical, errors),
-        };
+        let errors = Cell::number(total.total() - total.succeeded);
         let id = config.node(index);
         let cells =
             [Cell::node(id), Cell::Status(status, label), load_bar(instance_on(world, id)), Cell::number(rate), errors];
@@ -165,7 +167,10 @@ fn modulo_section<P: ServiceSystem>(world: &World<P>, caller: Option<&Caller>) -
         let cells = [Cell::code(format!("k{key}")), Cell::number(remainder), Cell::node(now), Cell::nodes(initially)];
         Some(TableRow::new(cells).highlighted_if(initially.is_some_and(|initially| initially != now)))
     };
-    let rows = (0..MODULO_KEYS).filter_map(row).collect();
+    // One key of each initial instance.
+    let initial_count = u64::from(config.initial_instances).max(1);
+    let key_of = |index| (0..KEY_COUNT).find(|key| mix(*key) % initial_count == index);
+    let rows = (0..initial_count.min(MODULO_KEYS)).filter_map(key_of).filter_map(row).collect();
     Section::table(text!("Key placement"), &["key", "remainder", "instance", "initially"], rows)
         .with_note(text!("hash mod {count}", count = targets.len()))
         .or_else(text!("no instances listed"))
@@ -173,7 +178,7 @@ fn modulo_section<P: ServiceSystem>(world: &World<P>, caller: Option<&Caller>) -
 
 fn caller_section<P: ServiceSystem>(world: &World<P>) -> Section {
     let row = |(id, caller): (NodeId, &Caller)| {
-        let failed = if caller.failed == 0 { Cell::number(0) } else { Cell::status(Status::Critical, caller.failed) };
+        let failed = Cell::number(caller.failed);
         let listed = Cell::number(caller.listed.len());
         TableRow::new([Cell::node(id), listed, Cell::number(caller.succeeded), Cell::number(caller.retries), failed])
     };

@@ -109,7 +109,7 @@ fn the_cap_comparison_measures_every_system() {
     assert_eq!(page.run_js("return document.querySelectorAll('.partition tbody tr').length"), 12);
     assert_accessible(&page, "one partition");
     page.screenshot("pair-4-partition");
-    page.wait_for_text("CP writes; reads can be stale (sequential consistency)");
+    page.wait_for_text("CP writes; sequential reads, can be stale");
     // The last cell with this class in the first row counts the lost writes of asynchronous replication.
     page.run_js("[...document.querySelectorAll('.partition tbody tr:first-child .bad-text a')].at(-1).click()");
     page.wait_until("the run opens", |page| page.has("main", "Cluster"));

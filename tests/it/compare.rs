@@ -100,9 +100,10 @@ fn no_store_is_both_available_and_linearizable_under_partition() {
         assert_eq!(row["against"].is_string(), row["linearizable"] == false, "{name}");
         // Clients send requests from the cut on, so a store that needs a failover misses some writes.
         let majority_writes = &row["larger_side"]["writes"];
-        assert_eq!(majority_writes["answered"] == majority_writes["asked"], mode == "ephemeral instances", "{name}");
+        assert!(majority_writes["answered"] != majority_writes["asked"] || mode == "ephemeral instances", "{name}");
+        assert_eq!(majority_writes["answered"] == 0, mode == "synchronous", "{name}");
         assert_eq!(row["failover_ms"].is_null(), mode == "synchronous", "{name}");
-        assert_eq!(row["copies"], if mode == "synchronous" { 1 } else { 2 }, "{name}");
+        assert_eq!(row["copies"] == 1, mode == "synchronous", "{name}: copies diverge if any write succeeds");
         assert!(row["agreed_after_ms"].is_number(), "{name}: copies agree again");
         let write = row["latency_ms"]["write"].as_f64();
         assert!(write.is_some_and(|took| took < 100.0), "{name} is ready before the cut: {write:?}");

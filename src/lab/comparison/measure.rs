@@ -25,6 +25,8 @@ use crate::comparison::staleness::read_staleness;
 const CONVERGENCE_POLL_INTERVAL: Span = Span::millis(10);
 /// An operation that does not complete during the partition is shown this long after its invocation.
 const PENDING_DISPLAY_DELAY: Span = Span::millis(500);
+/// A slower response counts as unavailable, so that clients with different timeouts are comparable.
+const AVAILABILITY_DEADLINE: Span = Span::seconds(1);
 /// The checker's work limit.
 const MAX_CONFIGURATIONS: u64 = 2_000_000;
 
@@ -84,8 +86,8 @@ pub fn measure_store(system: &'static dyn System, store: &StoreMode, seed: u64) 
 fn guarantee_text(guarantee: StoreGuarantee) -> Text {
     match guarantee {
         StoreGuarantee::Linearizable => text!("CP: linearizable"),
-        StoreGuarantee::LeaderReads => text!("CP writes; a deposed leader can serve stale reads"),
-        StoreGuarantee::Sequential => text!("CP writes; reads can be stale (sequential consistency)"),
+        StoreGuarantee::LeaderReads => text!("CP writes; reads can be briefly stale"),
+        StoreGuarantee::Sequential => text!("CP writes; sequential reads, can be stale"),
         StoreGuarantee::StaleReads => text!("CP writes; reads can be stale"),
         StoreGuarantee::Eventual => text!("AP: eventually consistent"),
         StoreGuarantee::LossyFailover => text!("A failover can lose acknowledged writes"),
@@ -128,7 +130,9 @@ fn availability(
             continue;
         }
         let is_ok = match operation.outcome {
-            Outcome::Ok { at, .. } => timed_history.times[at as usize].time < during.end,
+            Outcome::Ok { at, .. } => {
+                timed_history.times[at as usize].time < during.end.min(called.time + AVAILABILITY_DEADLINE)
+            }
             _ => false,
         };
         let is_read = &*operation.function == "get";

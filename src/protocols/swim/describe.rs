@@ -9,13 +9,12 @@ use describe::{
     Availability, ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric,
     MetricSource, ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
 };
-use sim::{NodeId, Settings, Span, Time, World};
-use text::{Text, text};
+use sim::{NodeId, Settings, World};
+use text::Text;
 
 use super::Swim;
 use super::agent::Lifecycle;
 use super::config::Config;
-use super::ghost::Failure;
 use super::input::{COMMANDS, Response};
 use super::message::Message;
 use super::peer::Status;
@@ -43,7 +42,7 @@ impl ClusterView for Swim {
 
 impl Panels for Swim {
     fn board(world: &World<Self>) -> Vec<Section> {
-        vec![board::member_section(world)]
+        vec![board::member_section(world), board::detection_section(world)]
     }
 
     fn tracks(world: &World<Self>) -> Vec<TrackValue> {
@@ -54,12 +53,10 @@ impl Panels for Swim {
         let ghost = world.ghost();
         let count =
             |label, count, is_main| Metric { label, source: MetricSource::Count(count), is_main, must_be_zero: false };
-        let failure = ghost.failure.map_or(text!("none"), |failure| detection_times(world, &failure));
         vec![
             count("False positives", ghost.false_positives, true),
             count("Suspicions", ghost.suspicions, false),
             count("Refutations", ghost.refutations, false),
-            Metric { label: "Last failure", source: MetricSource::Text(failure), is_main: false, must_be_zero: false },
         ]
     }
 
@@ -162,22 +159,3 @@ impl ModelCheckHints for Swim {
 }
 
 impl HistoryChecking for Swim {}
-
-/// Describes how long the detection of a failure took.
-fn detection_times(world: &World<Swim>, failure: &Failure) -> Text {
-    let name = world.roster().name(failure.node);
-    let after = |at: Time| Span(at.since(failure.at).0 / 10_000 * 10_000);
-    match (failure.suspected_at, failure.declared_dead_at.or(failure.last_informed_at), failure.last_informed_at) {
-        (_, Some(declared_dead), Some(informed_at)) => {
-            let suspected_at = failure.suspected_at.unwrap_or(declared_dead);
-            text!(
-                "{name}: suspected after {suspected}, declared dead after {dead}, last agent informed after {informed}",
-                suspected = after(suspected_at),
-                dead = after(declared_dead),
-                informed = after(informed_at)
-            )
-        }
-        (Some(suspected_at), ..) => text!("{name}: suspected after {suspected}", suspected = after(suspected_at)),
-        _ => text!("{name}: not detected"),
-    }
-}

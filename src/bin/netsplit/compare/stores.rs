@@ -106,7 +106,7 @@ fn stores_tables(results: &[Vec<StoreReport>], seeds: u64) -> String {
     let seeds = if seeds == 1 { "One seed".to_owned() } else { format!("Ranges over {seeds} seeds") };
     format!(
         "Five servers are split 3/2 for 50 s, with the leader in the minority. Two clients on each side read and write\n\
-         throughout, so the failover is included. {seeds}.\n\n{}\n{}{CAP_FOOTER}",
+         throughout, so the failover is included. A request is ok if it succeeds within 1 s. {seeds}.\n\n{}\n{}{CAP_FOOTER}",
         columns("", &availability),
         columns("", &consistency).trim_end()
     )

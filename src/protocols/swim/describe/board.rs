@@ -1,8 +1,8 @@
-//! The board: the member list, as the agents see it.
+//! The board: the member list, as the agents see it, and the detection times of the latest failure.
 
 use describe::board::{Cell, Section, Status, TableRow};
-use sim::{NodeId, World};
-use text::text;
+use sim::{NodeId, Span, Time, World};
+use text::{Text, text};
 
 use crate::Swim;
 use crate::peer::{Health, Status as SerfStatus};
@@ -73,7 +73,25 @@ pub fn member_section(world: &World<Swim>) -> Section {
         if is_deferred { &mut healthy } else { &mut rows }.push(row);
     }
     rows.append(&mut healthy);
-    Section::table(text!("Members"), &["member", "status", "seen by", "incarnation", "score"], rows)
+    Section::table(text!("Members"), &["member", "status", "seen by", "incarnation", "health score"], rows)
         .with_note(text!("{alive} of {all} alive", all = world.roster().len()))
         .truncated(MAX_ROWS)
+}
+
+/// The time from the latest crash or pause to each stage of its detection.
+pub fn detection_section(world: &World<Swim>) -> Section {
+    let title = text!("Last failure");
+    let Some(failure) = world.ghost().failure else {
+        return Section::table(title, &[], Vec::new()).or_else(text!("none"));
+    };
+    let row = |label: &'static str, at: Option<Time>| {
+        let delay = at.map(|at| Span(at.since(failure.at).0 / 10_000 * 10_000));
+        TableRow::new([Cell::text(label), delay.map_or(Cell::Empty, Cell::code)]).dimmed_if(at.is_none())
+    };
+    let rows = vec![
+        row("suspected after", failure.suspected_at),
+        row("declared dead after", failure.declared_dead_at),
+        row("last agent informed after", failure.last_informed_at),
+    ];
+    Section::table(title, &[], rows).with_note(Text::data(world.roster().name(failure.node)))
 }

@@ -158,19 +158,11 @@ pub fn tracks(world: &World<Swim>) -> Vec<TrackValue> {
         return Vec::new();
     }
     let member_value = |id: NodeId| {
-        let (mut all, mut suspected, mut dead) = (0, 0, 0);
-        for agent in running_members(world).filter(|agent| agent.me != id) {
-            all += 1;
-            match agent.peer(id).state.health {
-                Health::Suspect => suspected += 1,
-                Health::Dead => dead += 1,
-                _ => {}
-            }
-        }
-        let (label, certainty, status) = match (suspected, dead) {
-            (0, 0) => return None,
-            (_, dead) if 2 * dead > all => ("dead", Certainty::Settled, board::Status::Critical),
-            _ => ("suspected", Certainty::Uncertain, board::Status::Warning),
+        let status = Opinions::about(world, id).summary().0;
+        let (label, certainty) = match status {
+            board::Status::Critical => ("dead", Certainty::Settled),
+            board::Status::Warning => ("suspected", Certainty::Uncertain),
+            _ => return None,
         };
         let (subject, label) = (world.roster().name(id).to_owned(), Text::from(label));
         Some(TrackValue { subject, track: Text::default(), label, certainty, kind: TrackKind::Health(status) })
