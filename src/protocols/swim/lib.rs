@@ -112,9 +112,9 @@ impl ProtocolTypes for Swim {
         message.size()
     }
 
-    /// Only suspect and dead messages are not routine.
+    /// Only joins and suspect and dead messages are not routine.
     fn is_routine(message: &Message) -> bool {
-        !message.rumours.iter().any(message::Rumour::is_failure)
+        !message.body.is_join_request() && !message.rumours.iter().any(message::Rumour::is_failure)
     }
 
     fn timer_name(timer: &Timer) -> String {

@@ -151,6 +151,11 @@ impl Rumour {
 }
 
 impl Body {
+    /// Whether this is the push/pull of an agent that knows no other member.
+    pub fn is_join_request(&self) -> bool {
+        matches!(self, Body::PushPull(state) if !state.is_response && state.members.len() == 1)
+    }
+
     fn size(&self) -> u32 {
         match self {
             Body::Gossip => 2,
