@@ -5,7 +5,7 @@ use std::cell::Cell;
 use worker_api::frame::Position;
 use worker_api::{Request, View};
 
-use super::Driver;
+use super::{Driver, DriverEvent};
 
 #[derive(Default)]
 pub struct LessonPlayback {
@@ -15,6 +15,8 @@ pub struct LessonPlayback {
     is_active: Cell<bool>,
     /// Set while seeking to the start. The view at time 0 is not shown meanwhile.
     is_seeking: Cell<bool>,
+    /// An event that must follow the first view of the new run.
+    deferred: Cell<Option<DriverEvent>>,
 }
 
 impl Driver {
@@ -42,6 +44,20 @@ impl Driver {
         if let Some(start) = start.filter(|start| is_requested && *start > view.frame.at) {
             lesson.is_seeking.set(true);
             self.seek(start);
+        }
+    }
+
+    /// Emits an event once the UI has a view of the new run. That view clears the notices of the previous run.
+    pub(super) fn emit_after_first_view(&self, event: DriverEvent) {
+        self.lesson.deferred.set(Some(event));
+        self.emit_deferred();
+    }
+
+    pub(super) fn emit_deferred(&self) {
+        if !self.is_seeking_lesson_start()
+            && let Some(event) = self.lesson.deferred.take()
+        {
+            self.emit(event);
         }
     }
 

@@ -215,6 +215,7 @@ impl Driver {
         self.publisher.is_stale.set(false);
         if let Some(view) = self.view() {
             self.emit(DriverEvent::View { view, notice });
+            self.emit_deferred();
         }
     }
 }

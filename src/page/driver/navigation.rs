@@ -74,7 +74,7 @@ impl Driver {
         self.navigation.index.set(index);
         history::push_entry(index, &url);
         let was_edited = before.undo.is_some() || before.run.scenario.is_empty();
-        self.emit(DriverEvent::RunReplaced { was_edited });
+        self.emit_after_first_view(DriverEvent::RunReplaced { was_edited });
     }
 
     /// Handles Back, Forward and a URL that was typed in.

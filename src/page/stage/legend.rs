@@ -158,7 +158,10 @@ fn is_on_stage(frame: &Frame, line: LegendLine) -> bool {
             views().any(|view| view.is_voting() && view.tallies.first().is_some_and(|tally| granted_votes(tally) > 1))
         }
         LegendLine::Symbol("wait") => views().any(|view| view.vote_for.is_some() && !view.gauges.is_empty()),
-        LegendLine::Symbol("looking") => has_role(RoleStyle::Looking),
+        // A client that is connecting has the same outline, but is not electing anything.
+        LegendLine::Symbol("looking") => frame.nodes.iter().any(|node| {
+            node.kind == NodeKind::Server && node.health == Health::Up && node.view.role_style == RoleStyle::Looking
+        }),
         LegendLine::Symbol("old") => has_role(RoleStyle::UnconfirmedLeader),
         LegendLine::Symbol("joining") => views().any(|view| matches!(view.role_style, RoleStyle::Joining(_))),
         LegendLine::Symbol("observer") => has_role(RoleStyle::Observer),

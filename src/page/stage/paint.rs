@@ -5,7 +5,7 @@ use std::rc::Rc;
 use describe::{NodeGroup, NodeId, NodeKind, Shape};
 use itertools::Itertools;
 use web_sys::HtmlCanvasElement;
-use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, NodeFrame};
+use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, LinkState, NodeFrame};
 
 use super::brush::{Align, Brush};
 use super::canvas::{self, Canvas};
@@ -16,7 +16,7 @@ use crate::stage::draw::label::{
     Label, LabelLine, LabelOptions, build_label, draw_label, label_lines, underline_terms,
 };
 use crate::stage::draw::large_cluster::{MAX_MESSAGE_GLYPHS, draw_dot, draw_merged, merge_by_link};
-use crate::stage::draw::link::{LinkStyle, draw_broker_links, draw_impairments, draw_link};
+use crate::stage::draw::link::{LinkStyle, broker_links, draw_broker_links, draw_impairments, draw_link};
 use crate::stage::draw::lock::{draw_lock_state, lock_state_areas};
 use crate::stage::draw::matrix::draw_matrix;
 use crate::stage::draw::message::{draw_direction_arrows, draw_in_flight, draw_names, draw_queue_counts};
@@ -296,6 +296,12 @@ impl Layers<'_> {
         let (many, is_large) = (layout.has_many_servers(), layout.is_large_cluster());
         let mut highlighted: Vec<(&LinkFrame, f64, bool)> = Vec::new();
         let is_down = |id: NodeId| frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.health.is_down());
+        let mut connections = vec![0; frame.nodes.len()];
+        for id in frame.links.iter().filter(|link| link.state == LinkState::Open).flat_map(|link| [link.a, link.b]) {
+            connections[usize::from(id.0)] += 1;
+        }
+        let has_pool =
+            |id: NodeId| frame.nodes[usize::from(id.0)].kind == NodeKind::Client && connections[usize::from(id.0)] > 2;
         draw_broker_links(brush, layout, &frame.links);
         for link in &frame.links {
             let pair = (link.a, link.b);
@@ -312,6 +318,7 @@ impl Layers<'_> {
                 is_busy,
                 is_followed: followed == Some(pair),
                 is_endpoint_down: is_down(link.a) || is_down(link.b),
+                is_pooled: has_pool(link.a) || has_pool(link.b),
             };
             if many && !cut && !is_busy {
                 brush.with_alpha(0.45, || draw_link(brush, layout, link, &plain));
@@ -321,7 +328,8 @@ impl Layers<'_> {
         }
         for (link, strength, is_busy) in highlighted {
             let is_endpoint_down = is_down(link.a) || is_down(link.b);
-            let style = LinkStyle { is_highlighted: true, is_busy, is_followed: false, is_endpoint_down };
+            let style =
+                LinkStyle { is_highlighted: true, is_busy, is_followed: false, is_endpoint_down, is_pooled: false };
             brush.with_alpha(strength, || draw_link(brush, layout, link, &style));
         }
         if !is_large {
@@ -457,7 +465,8 @@ impl Layers<'_> {
             let label = label.as_ref()?;
             // A server's label goes outside its side's outline; a client's stays close to the client.
             let out = if placement.kind != NodeKind::Client && is_inside(id) { far } else { 0.0 };
-            let near = if placement.kind == NodeKind::Client { 9.0 } else { near };
+            let is_selected = self.options.selection.is_some_and(|selection| selection.has_node(id));
+            let near = if placement.kind == NodeKind::Client && !is_selected { 9.0 } else { near };
             let clear = |half: f64| half + near + (out - half - near).max(0.0) * partition_progress;
             let clearance = point(clear(placement.half_size.x), clear(placement.half_size.y));
             // The width is rounded up, so that a label does not move when it grows slightly.
@@ -497,7 +506,8 @@ impl Layers<'_> {
             |id: NodeId| layout.placement(id).is_some_and(|placement| placement.kind == NodeKind::Instance);
         let drawn =
             frame.links.iter().filter(|link| is_drawn(frame, link) && !is_instance(link.a) && !is_instance(link.b));
-        let mut lines = layout.link_segments(drawn.map(|link| (link.a, link.b)));
+        let mut lines =
+            layout.link_segments(drawn.map(|link| (link.a, link.b)).chain(broker_links(layout, &frame.links)));
         lines.extend(markers);
         traffic::traffic_lines(layout, frame).iter().for_each(|traffic| lines.extend(traffic.line.segments()));
         for side in &frame.node_groups {

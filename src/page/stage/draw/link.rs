@@ -10,6 +10,9 @@ use crate::stage::placement::pattern::LayoutPattern;
 use crate::stage::placement::polyline::Polyline;
 use crate::strings::format::duration;
 
+/// With more nodes, the faint lines of a partition's cut lanes would hide everything else.
+const MAX_NODES_WITH_GHOST_LINES: usize = 64;
+
 pub struct LinkStyle {
     /// Hovered or selected.
     pub is_highlighted: bool,
@@ -18,6 +21,8 @@ pub struct LinkStyle {
     /// The client used this link for the selected operation.
     pub is_followed: bool,
     pub is_endpoint_down: bool,
+    /// One of several open connections of a client. It is pale unless it is busy.
+    pub is_pooled: bool,
 }
 
 /// Returns the length of a cut lane's stub, in pixels.
@@ -74,7 +79,8 @@ fn draw_single_line(brush: &Brush, layout: &Layout, link: &LinkFrame, style: &Li
     let Some(axis) = layout.link_path(link.a, link.b) else { return };
     let open = matches!(link.state, LinkState::Open | LinkState::HalfOpen);
     let colour = match open || style.is_busy {
-        true if layout.pattern == LayoutPattern::Service && !style.is_busy => &brush.palette.line2,
+        true if style.is_busy => &brush.palette.ink2,
+        true if layout.pattern == LayoutPattern::Service || style.is_pooled => &brush.palette.line2,
         true => &brush.palette.ink3,
         false => &brush.palette.line,
     };
@@ -100,8 +106,7 @@ fn draw_lane(
     if lane.is_cut {
         let stub = stub_length(layout).min(path.length() * 0.4);
         let (end, direction) = path.locate(stub);
-        // In a large cluster, hundreds of these faint lines would hide everything else.
-        if !layout.is_large_cluster() || style.is_highlighted {
+        if layout.placements.len() <= MAX_NODES_WITH_GHOST_LINES || style.is_highlighted {
             brush.polyline(&path.slice(stub + 14.0 * scale, path.length() - 4.0), &palette.ghost, 1.0);
         }
         brush.polyline(&path.slice(0.0, stub), &palette.ink2, 1.5 * scale);
@@ -176,16 +181,17 @@ fn impairments(lane: &LinkDirection) -> String {
     if lane.is_cut { String::new() } else { notes.join(" ") }
 }
 
-/// Draws a faint line from each client to each broker. These links have no connection, so frames list them only if they have a fault.
-pub fn draw_broker_links(brush: &Brush, layout: &Layout, links: &[LinkFrame]) {
+/// Returns the links from clients to brokers that are not in `links`. They have no connection, so a frame lists them only
+/// if they have a fault.
+pub fn broker_links(layout: &Layout, links: &[LinkFrame]) -> Vec<(NodeId, NodeId)> {
     let of_kind =
         |kind: NodeKind| layout.placed().filter(move |(_, placement)| placement.kind == kind).map(|(id, _)| id);
-    for broker in of_kind(NodeKind::Broker) {
-        let is_unlisted =
-            |client: &NodeId| links.iter().all(|link| (link.a, link.b) != (broker.min(*client), broker.max(*client)));
-        for path in of_kind(NodeKind::Client).filter(is_unlisted).filter_map(|client| layout.link_path(client, broker))
-        {
-            brush.polyline(&path, &brush.palette.line2, 1.0);
-        }
+    let pairs = of_kind(NodeKind::Broker).flat_map(|a| of_kind(NodeKind::Client).map(move |b| (a.min(b), a.max(b))));
+    pairs.filter(|pair| links.iter().all(|link| (link.a, link.b) != *pair)).collect()
+}
+
+pub fn draw_broker_links(brush: &Brush, layout: &Layout, links: &[LinkFrame]) {
+    for path in broker_links(layout, links).into_iter().filter_map(|(a, b)| layout.link_path(a, b)) {
+        brush.polyline(&path, &brush.palette.line2, 1.0);
     }
 }

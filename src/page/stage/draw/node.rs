@@ -177,7 +177,8 @@ fn draw_running(brush: &Brush, layout: &Layout, placement: &NodePlacement, node:
     let size = match placement.kind {
         NodeKind::Server => 19.0 * scale.clamp(0.6, 1.3),
         NodeKind::Instance => instance_font_size(placement),
-        _ => 15.0 * scale.clamp(0.75, 1.2),
+        NodeKind::Client => (placement.half_size.y * 0.77).clamp(11.0, 18.0),
+        _ => 15.0 * scale.clamp(0.85, 1.2),
     };
     let at = point(placement.at.x, placement.at.y + size * 0.36 + drop);
     let is_dark = node.view.load.is_some_and(|load| load.queued > 0);

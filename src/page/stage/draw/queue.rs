@@ -39,7 +39,8 @@ pub fn draw_queue(
         Some(holder) => draw_holder(brush, point(at.x, y), holder, now, strings),
         None => brush.outlined_text(strings.lock_free, point(at.x, y), small, &palette.ink3, Align::Left),
     }
-    if is_only_queue {
+    // A store without a queue, and so without a next token, does not know whether clients are waiting.
+    if is_only_queue && (!queue.waiters.is_empty() || queue.next_token.is_some()) {
         y += 32.0;
         let waiting = if queue.waiters.is_empty() { strings.no_waiters } else { strings.wait_queue };
         brush.outlined_text(waiting, point(at.x, y), small, &palette.ink3, Align::Left);

@@ -4,12 +4,12 @@ use describe::{LockView, NodeId, NodeKind, Time};
 use worker_api::frame::NodeFrame;
 
 use super::queue;
-use crate::stage::brush::Brush;
+use crate::stage::brush::{Align, Brush};
 use crate::stage::placement::geometry::{Area, Point, point};
 use crate::stage::placement::labels::{Obstacles, overlap_cost};
 use crate::stage::placement::layout::{Layout, NodePlacement};
 use crate::stage::placement::pattern::LayoutPattern;
-use crate::strings::Strings;
+use crate::strings::{Strings, fill};
 
 /// About the width of the line with a lock's holder and remaining lease.
 const TABLE_WIDTH_PX: f64 = 216.0;
@@ -30,6 +30,12 @@ pub fn draw_side_tables(
     let Some(tables) = SideTables::of(layout, placement, node) else { return };
     for (queue, at) in tables.queues() {
         queue::draw_queue(brush, layout, at, queue, now, strings, tables.has_one_queue());
+        // The free space may be closer to another server, so name this one after the title.
+        if layout.has_several_servers() {
+            let title_width = brush.measure(&fill(strings.lock_of, &[&queue.resource]), brush.palette.sans(500, 13.0));
+            let (at, font) = (point(at.x + title_width + 6.0, at.y), brush.palette.sans(400, 12.0));
+            brush.outlined_text(&format!("· {}", node.name), at, font, &brush.palette.ink3, Align::Left);
+        }
     }
 }
 

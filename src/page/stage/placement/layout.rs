@@ -117,8 +117,9 @@ const DENSE_RADIUS_PX: f64 = 24.0;
 const COMPACT_TOP_PX: f64 = 132.0;
 const COMPACT_BOTTOM_PX: f64 = 112.0;
 const COMPACT_LEFT_PX: f64 = 62.0;
-/// On a projector and below this width, the column layout is compressed to leave space for the lock queues.
-const TIGHT_COLUMNS_WIDTH_PX: f64 = 800.0;
+/// A desktop stage is narrower than this next to the board.
+const TIGHT_WIDTH_PX: f64 = 800.0;
+/// Compresses the column layout on a tight stage and a projector, to leave space for the lock queues.
 const TIGHT_COLUMNS_SCALE: f64 = 0.84;
 
 impl Layout {
@@ -150,7 +151,7 @@ impl Layout {
             // Leave space at the edges for columns of clients.
             let edge = if has_many_clients { 95.0 } else { 73.0 };
             let (across, down) =
-                (width / 2.0 - edge, height / 2.0 - if screen == Screen::Desktop { 137.0 } else { 78.0 });
+                (width / 2.0 - edge, height / 2.0 - if screen == Screen::Desktop { 137.0 } else { 84.0 });
             let ry = across.min(down).max(40.0);
             (if screen == Screen::Desktop { across.max(40.0) } else { across.clamp(ry, ry * MAX_RING_ASPECT) }, ry)
         } else {
@@ -179,7 +180,15 @@ impl Layout {
                 Screen::Desktop => ((620.0 - height) * 0.06).clamp(0.0, 10.0) - 4.0,
                 _ => -4.0,
             };
-        let centre = point(width / 2.0, middle + sink);
+        let (centre_y, ry) = if screen == Screen::Desktop && !is_compact && width < TIGHT_WIDTH_PX && height >= 450.0 {
+            // The banner, legend and toolbar span the whole width, so the ring must fit between them.
+            let (top, bottom) = (70.0 + radius, height - 104.0 - radius);
+            let ry = ry.min((bottom - top) / (1.0 + low.max(0.0)));
+            ((middle + sink).min(bottom - ry * low.max(0.0)).max(top + ry), ry)
+        } else {
+            (middle + sink, ry)
+        };
+        let centre = point(width / 2.0, centre_y);
         let pattern = LayoutPattern::of(kinds);
         let mut layout = Layout {
             width,
@@ -243,6 +252,9 @@ impl Layout {
             NodePlacement { menu_side, ..placement }
         });
         self.placements = placements.collect();
+        if self.pattern == LayoutPattern::Columns && self.screen != Screen::Projector {
+            NodeKind::ALL.into_iter().for_each(|kind| self.avoid_overlays(kind));
+        }
         let clients = kinds.iter().filter(|kind| **kind == NodeKind::Client).count();
         let others = self.placements.iter().filter(|placement| placement.kind != NodeKind::Client);
         let nodes: Vec<Area> = others.map(NodePlacement::glyph).collect();
@@ -262,10 +274,35 @@ impl Layout {
         }
     }
 
+    /// Moves the nodes of one kind vertically, out from under the overlays. Several nodes move closer together, except for
+    /// resources, which have no space between them.
+    fn avoid_overlays(&mut self, kind: NodeKind) {
+        const GAP_PX: f64 = 4.0;
+        let (mut top, mut bottom, mut down, mut up) = (f64::MAX, f64::MIN, 0.0_f64, 0.0_f64);
+        for placement in self.placements.iter().filter(|placement| placement.kind == kind) {
+            let glyph = placement.glyph().grown(GAP_PX);
+            (top, bottom) = (top.min(placement.at.y), bottom.max(placement.at.y));
+            for overlay in self.overlays_and_banner().filter(|overlay| overlay.overlap(&glyph) > 0.0) {
+                if overlay.y == 0.0 {
+                    down = down.max(overlay.h - glyph.y);
+                } else {
+                    up = up.max(glyph.y + glyph.h - overlay.y);
+                }
+            }
+        }
+        let is_rigid = kind == NodeKind::Resource || bottom - top < 2.0 * (down + up) + 1.0;
+        for placement in self.placements.iter_mut().filter(|placement| placement.kind == kind) {
+            let fraction = (placement.at.y - top) / (bottom - top).max(1.0);
+            let by = if is_rigid { down - up } else { down - (down + up) * fraction };
+            placement.at.y += by;
+            placement.bubbles.y += by;
+        }
+    }
+
     /// Converts fractions of the stage to pixels. A compact desktop stage keeps nodes out of its corners.
     fn fraction_to_point(&self, fraction: Point) -> Point {
         let at = point(fraction.x * self.width, fraction.y * self.height);
-        let is_tight = self.screen == Screen::Projector || !self.is_compact && self.width < TIGHT_COLUMNS_WIDTH_PX;
+        let is_tight = self.screen == Screen::Projector || !self.is_compact && self.width < TIGHT_WIDTH_PX;
         if is_tight && self.pattern == LayoutPattern::Columns {
             return point(at.x * TIGHT_COLUMNS_SCALE, at.y);
         }

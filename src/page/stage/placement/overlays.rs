@@ -55,13 +55,13 @@ impl Layout {
         }
     }
 
-    /// Whether the toolbar's buttons have text. On a narrowing stage the text goes first, then the legend's columns.
+    /// Whether the toolbar's buttons have text. On a narrowing stage the legend's second column goes first, then the text.
     pub fn has_tool_labels(&self) -> bool {
-        self.width >= LEGEND_WIDTH_PX + TOOLBAR_WIDTH_PX
+        !self.is_compact && self.width >= LEGEND_WIDTH_PX / 2.0 + TOOLBAR_WIDTH_PX
     }
 
     pub fn legend_lines(&self) -> usize {
-        match self.width - ICON_TOOLBAR_WIDTH_PX {
+        match self.width - if self.has_tool_labels() { TOOLBAR_WIDTH_PX } else { ICON_TOOLBAR_WIDTH_PX } {
             available if available >= LEGEND_WIDTH_PX => 6,
             available if available >= LEGEND_WIDTH_PX / 2.0 => 3,
             _ => 0,

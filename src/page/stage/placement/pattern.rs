@@ -41,6 +41,12 @@ impl LayoutPattern {
                 let index = next_index[kind as usize];
                 next_index[kind as usize] += 1;
                 match self {
+                    // A ring of servers leaves space for one resource below it; several go to its right.
+                    LayoutPattern::Columns
+                        if kind == NodeKind::Resource && count(kind) > 1 && count(NodeKind::Server) > 1 =>
+                    {
+                        point(if compact { 0.87 } else { 0.8 }, column_position(kind, index, count(kind), compact).y)
+                    }
                     LayoutPattern::Columns => column_position(kind, index, count(kind), compact),
                     LayoutPattern::Fan => fan_position(kind, index, count(kind), compact),
                     LayoutPattern::Ring | LayoutPattern::Service => point(0.5, 0.5),
