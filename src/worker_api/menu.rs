@@ -90,7 +90,7 @@ impl ScenarioGroup {
 /// A broad topic that gathers scenarios across systems.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Subject {
-    Replication,
+    Replicas,
     LeaderElection,
     Partitions,
     Locks,
@@ -102,7 +102,7 @@ pub enum Subject {
 
 impl Subject {
     pub const ALL: [Subject; 8] = [
-        Subject::Replication,
+        Subject::Replicas,
         Subject::LeaderElection,
         Subject::Partitions,
         Subject::Locks,
@@ -115,7 +115,7 @@ impl Subject {
     /// Whether an English term from a scenario's `# Topics:` line belongs to this subject.
     pub fn includes(self, topic: &str) -> bool {
         let keywords: &[&str] = match self {
-            Subject::Replication => &[
+            Subject::Replicas => &[
                 " replication",
                 "replication lag",
                 "read replica",

@@ -134,7 +134,7 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, location: &str
     };
     let run = play(location, script).engine;
     let is_long = run.event_count() > LONG_RUN_EVENTS;
-    let mut session = Session::new(SYSTEMS);
+    let mut session = Session::without_look_ahead(SYSTEMS);
     let Reply::View(view) = session.handle(Request::Open { source }) else { panic!("{location}") };
     let mut timeline = view.timeline;
     if is_long {
@@ -162,7 +162,7 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, location: &str
     if !is_long && script != EVERY_FAULT {
         let nodes = run.frame().nodes.into_iter().filter(|node| is_new(&node.view.label));
         for question in [Question::MostNotable].into_iter().chain(nodes.map(|node| Question::Node(node.id))) {
-            let answer = why::explain(play(location, script), None, &question, &mut |_| true);
+            let answer = why::explain(play(location, script), None, &question, &mut |partial| partial.runs < 2);
             check(&Reply::Explanation(Box::new(answer.unwrap_or_else(|error| panic!("{location}: {error:?}")))));
         }
     }
@@ -251,6 +251,7 @@ fn each_crate_translates_exactly_its_own_messages() {
                 let texts = [card.title, card.caption].into_iter().chain(card.symptoms).chain(card.topics);
                 strings.extend(texts.map(|text| text.to_string()));
             }
+            strings.extend(system.scenarios().iter().map(|(_, script)| system::conclusion(script).to_string()));
             let lines = system.scenarios().iter().flat_map(|(_, script)| script.lines());
             strings.extend(lines.filter_map(|line| Some(line.strip_prefix("say \"")?.strip_suffix('"')?.to_owned())));
         }

@@ -56,12 +56,12 @@ fn every_scenario_has_a_group_and_a_conclusion() {
 }
 
 /// The first relevant event is the first command from the start position on. If the start-up is the subject, it is the
-/// first burst of activity.
+/// first burst of activity or milestone.
 #[test]
 fn the_first_relevant_event_comes_within_five_seconds() {
     let mut failures = Vec::new();
     for system in SYSTEMS {
-        let mut session = Session::new(SYSTEMS);
+        let mut session = Session::without_look_ahead(SYSTEMS);
         for (name, text) in system.scenarios() {
             let view = open(&mut session, system.name(), name);
             let (start, segments) = (view.run.lesson.expect("a scenario has a lesson").start, &view.timeline.pacing);
@@ -72,7 +72,10 @@ fn the_first_relevant_event_comes_within_five_seconds() {
             let starts_at_a_time = field.is_some_and(|field| field == "boot" || sim::Span::parse(field).is_some());
             let event = match first_command {
                 Some(time) if !starts_at_a_time => Some(time),
-                _ => first_burst.map(|(time, _)| time),
+                _ => {
+                    let first_mark = view.timeline.marks.iter().find(|mark| mark.at >= start).map(|mark| mark.at.time);
+                    first_burst.map(|(time, _)| time).into_iter().chain(first_mark).min()
+                }
             };
             let names_no_command = field.is_some_and(|words| {
                 !starts_at_a_time && !view.schedule.iter().any(|entry| entry.line.starts_with(words))

@@ -11,7 +11,7 @@ use engine::system::{RecordOptions, Settings, System};
 use lab::fuzz::{Fuzzer, StepKind};
 use lab::outage::HORIZON;
 use lab::session::Session;
-use sim::{Span, Time};
+use sim::{NodeId, Span, Time};
 use worker_api::frame::{Frame, Position};
 use worker_api::outage::{HealOutcome, WhatIf};
 use worker_api::{Reply, Request, RunSource};
@@ -159,17 +159,17 @@ fn in_fuzzed_runs_nothing_stuck_ends_by_itself_and_every_forecast_comes_true() {
 #[test]
 fn a_majority_is_never_called_stuck_while_it_elects_a_leader() {
     let mut run = Run::new("system zab\nuntil synced x4\npartition n4 n5 | n1 n2 n3\n");
-    let mut has_stuck_minority = false;
     while run.frame.stats.leader.is_none_or(|leader| leader.0 > 2) {
         assert!(run.frame.at.time < Time::ZERO + Span::seconds(30), "the majority elects a leader");
         run.frame = frame_of(run.session.handle(Request::Step { events: 1 }));
         let blocked = run.frame.waits.iter().filter(|wait| wait.blocked_reason.is_some()).map(|wait| wait.waiter.node);
         for waiter in run.frame.outages.iter().map(|outage| outage.waiter).chain(blocked) {
             assert!(waiter.is_some_and(|node| node.0 > 2), "{:?}", run.frame.outages);
-            has_stuck_minority = true;
         }
     }
-    assert!(has_stuck_minority);
+    let later = frame_of(run.session.handle(Request::Seek { to: Position::at(run.frame.at.time + Span::seconds(30)) }));
+    let blocked = later.waits.iter().filter(|wait| wait.blocked_reason.is_some());
+    assert_eq!(blocked.map(|wait| wait.waiter.node).collect::<Vec<_>>(), [Some(NodeId(3)), Some(NodeId(4))]);
 }
 
 #[test]

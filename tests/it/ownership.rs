@@ -120,14 +120,16 @@ fn an_uncommitted_lock_table_has_no_holder() {
 }
 
 #[test]
-fn only_clients_in_a_wait_cycle_are_blocked() {
+fn only_clients_in_a_wait_cycle_without_a_timeout_are_blocked() {
     let (mut session, view) = play_to_end("lock_queue", "deadlock");
-    let view = request_view(
-        &mut session,
-        Request::Seek {
-            to: mark_position(&view, r#"n1: deadlock: c2 waits for lock "printer", c1 waits for lock "scanner""#),
-        },
-    );
+    let to = mark_position(&view, r#"n1: deadlock: c2 waits for lock "printer", c1 waits for lock "scanner""#);
+    let waits = request_view(&mut session, Request::Seek { to }).frame.waits;
+    assert_eq!(waits.len(), 2, "{waits:?}");
+    assert!(waits.iter().all(|wait| wait.blocked_reason.is_none()), "both waits time out: {waits:?}");
+    let text = "system lock_queue\noption resources 2\nc1 lock printer\nuntil c1 is holding\nc2 lock scanner\n\
+                until c2 is holding\nc1 lock scanner wait 10min\nc2 lock printer wait 10min\nrun 1s\n";
+    let source = RunSource::Resume { text: text.to_owned(), at: Position::at(Time(1_000_000)) };
+    let view = request_view(&mut session, Request::Open { source });
     let waits = &view.frame.waits;
     assert_eq!(waits.len(), 2, "{waits:?}");
     let description = waits[0].blocked_reason.as_deref().expect("a wait cycle");

@@ -39,6 +39,7 @@ pub struct Session {
     open: Option<OpenRun>,
     /// The latest revision. It keeps increasing when another run is opened.
     revision: u32,
+    looks_ahead: bool,
 }
 
 struct OpenRun {
@@ -63,13 +64,19 @@ struct OpenRun {
     search: Option<ConditionSearch>,
     /// The scenario's lesson, and the schedule that it describes.
     lesson: Option<(Lesson, Schedule)>,
-    /// Valid for one revision and one number of executed schedule entries.
-    look_ahead: ((u32, usize), LookAhead),
+    /// Valid for one revision and one number of executed schedule entries; `None` if disabled.
+    look_ahead: Option<((u32, usize), LookAhead)>,
 }
 
 impl Session {
     pub fn new(systems: Systems) -> Session {
-        Session { systems, open: None, revision: 0 }
+        Session { systems, open: None, revision: 0, looks_ahead: true }
+    }
+
+    /// Returns a session whose views also contain the outages that end by themselves. Seeking through a run is much
+    /// cheaper that way.
+    pub fn without_look_ahead(systems: Systems) -> Session {
+        Session { looks_ahead: false, ..Session::new(systems) }
     }
 
     pub fn handle(&mut self, request: Request) -> Reply {
@@ -129,6 +136,9 @@ impl Session {
         }
         let open = self.open.as_mut().ok_or_else(|| Diagnostic::new("no run is open", "choose a scenario"))?;
         self.revision = open.revision;
+        if self.looks_ahead {
+            open.look_ahead.get_or_insert_default();
+        }
         Ok(Reply::View(Box::new(open.view())))
     }
 }

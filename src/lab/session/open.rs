@@ -62,7 +62,7 @@ impl OpenRun {
             sampler: None,
             search: None,
             lesson,
-            look_ahead: Default::default(),
+            look_ahead: None,
             scenario,
             script,
         };

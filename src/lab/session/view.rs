@@ -57,12 +57,14 @@ impl OpenRun {
 
     /// The current frame, with only those outages and blocked waits that do not end by themselves.
     pub(super) fn frame(&mut self) -> Frame {
-        let version = (self.revision, self.timeline.executed_entries());
-        if self.look_ahead.0 != version {
-            self.look_ahead = (version, LookAhead::default());
-        }
         let mut frame = self.timeline.engine().frame();
-        self.look_ahead.1.confirm(self.timeline.engine(), &mut frame);
+        if let Some((valid_for, look_ahead)) = &mut self.look_ahead {
+            let version = (self.revision, self.timeline.executed_entries());
+            if *valid_for != version {
+                (*valid_for, *look_ahead) = (version, LookAhead::default());
+            }
+            look_ahead.confirm(self.timeline.engine(), &mut frame);
+        }
         frame
     }
 
