@@ -341,7 +341,7 @@ pub static ZH: Strings = Strings {
     group_failures: "故障",
     group_operations: "运维",
     group_bugs: "历史 Bug 与预置 Bug",
-    topic_replication: "数据复制",
+    topic_replicas: "数据复制",
     topic_election: "Leader 选举",
     topic_partitions: "网络分区",
     topic_locks: "锁与分布式锁",

@@ -339,7 +339,7 @@ pub static EN: Strings = Strings {
     group_failures: "Failures",
     group_operations: "Operations",
     group_bugs: "Historical and seeded bugs",
-    topic_replication: "Replication",
+    topic_replicas: "Replicated data",
     topic_election: "Leader election",
     topic_partitions: "Network partitions",
     topic_locks: "Locks",

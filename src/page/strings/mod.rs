@@ -354,7 +354,7 @@ pub struct Strings {
     pub group_failures: &'static str,
     pub group_operations: &'static str,
     pub group_bugs: &'static str,
-    pub topic_replication: &'static str,
+    pub topic_replicas: &'static str,
     pub topic_election: &'static str,
     pub topic_partitions: &'static str,
     pub topic_locks: &'static str,

@@ -45,7 +45,7 @@ struct Topic {
 
 fn topic(subject: Subject, strings: &Strings) -> Topic {
     let (title, picture) = match subject {
-        Subject::Replication => (strings.topic_replication, "topic-replication"),
+        Subject::Replicas => (strings.topic_replicas, "topic-replicas"),
         Subject::LeaderElection => (strings.topic_election, "topic-election"),
         Subject::Partitions => (strings.topic_partitions, "topic-partitions"),
         Subject::Locks => (strings.topic_locks, "topic-locks"),

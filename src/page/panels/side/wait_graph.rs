@@ -212,6 +212,19 @@ fn ellipsize(text: &str, max_chars: usize) -> String {
     if count <= max_chars { text.to_string() } else { text.chars().take(max_chars - 1).chain(['…']).collect() }
 }
 
+/// Returns whether the chain of lock holders behind `wait` leads back to its waiter.
+fn is_on_lock_cycle(frame: &Frame, wait: &WaitsFor) -> bool {
+    // A lock wait has one awaited party, whose status says what it holds.
+    let holder = |wait: &WaitsFor| match wait.from.as_slice() {
+        [party] if !party.status.is_empty() => Some(party_name(frame, party)),
+        _ => None,
+    };
+    let next_holder =
+        |name: &String| frame.waits.iter().filter(|wait| party_name(frame, &wait.waiter) == *name).find_map(holder);
+    let waiter = party_name(frame, &wait.waiter);
+    std::iter::successors(holder(wait), next_holder).take(MAX_VERTICES).any(|name| name == waiter)
+}
+
 /// The wait-for graph of all blocked parties and those that wait for them.
 pub struct WaitGraph<'f> {
     pub waits: Vec<&'f WaitsFor>,
@@ -221,14 +234,14 @@ pub struct WaitGraph<'f> {
 impl<'f> WaitGraph<'f> {
     /// Returns `None` if there are too many parties to draw, or only one wait, for which a sentence is enough.
     pub fn of(frame: &'f Frame) -> Option<WaitGraph<'f>> {
-        let stuck: Vec<&WaitsFor> = frame.waits.iter().filter(|wait| wait.blocked_reason.is_some()).collect();
+        // A deadlock that a timeout will break has no blocked reason, but its cycle is drawn too.
+        let is_drawn = |wait: &&WaitsFor| wait.blocked_reason.is_some() || is_on_lock_cycle(frame, wait);
+        let stuck: Vec<&WaitsFor> = frame.waits.iter().filter(is_drawn).collect();
         let is_stuck =
             |party: &&Party| stuck.iter().any(|wait| party_name(frame, &wait.waiter) == party_name(frame, party));
         let waits_on_blocked = |wait: &&WaitsFor| {
             let blocked_count = wait.from.iter().filter(is_stuck).count();
-            wait.blocked_reason.is_none()
-                && blocked_count > 0
-                && wait.from.len() - blocked_count < wait.required as usize
+            !stuck.contains(wait) && blocked_count > 0 && wait.from.len() - blocked_count < wait.required as usize
         };
         let waits: Vec<&WaitsFor> = frame.waits.iter().filter(waits_on_blocked).chain(stuck.iter().copied()).collect();
         let graph = Graph::new(frame, &waits);
