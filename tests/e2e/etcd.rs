@@ -19,7 +19,7 @@ fn an_election_shows_votes_and_replication_progress() {
 fn a_rejoining_node_deposes_the_leader_without_pre_vote() {
     for (scenario, keeps_leader) in [("#etcd/guest_asks_first", true), ("#etcd/deposed_by_a_guest", false)] {
         let page = Page::open_at(Device::DESKTOP, scenario).with_timeout_secs(60);
-        page.wait_until("the run is open", |page| page.has("button", "r1, …"));
+        page.wait_until("the run is open", |page| page.has("button", "c1, …"));
         page.press("End");
         page.wait_until("the isolated node has rejoined", |page| page.clock() > 9.0);
         page.wait_until("a leader is elected", |page| node_with_status(page, "leading, term").is_some());
@@ -35,7 +35,7 @@ fn a_lease_outlives_its_leader_and_a_watch_is_compacted_away() {
         ("#etcd/watch_compacted", "is compacted"),
     ] {
         let page = Page::open_at(Device::DESKTOP, scenario).with_timeout_secs(60);
-        page.wait_until("the run is open", |page| page.has("button", "r1, …"));
+        page.wait_until("the run is open", |page| page.has("button", "c1, …"));
         page.press("End");
         page.wait_for_text(text);
         page.screenshot(if scenario.contains("lease") { "etcd-1-lease" } else { "etcd-2-watch" });
@@ -47,7 +47,7 @@ fn a_lease_outlives_its_leader_and_a_watch_is_compacted_away() {
 fn an_outage_is_repaired_with_force_new_cluster() {
     let script = "system etcd\nfire n1 election\nuntil elected\nrun 1s\ncrash n2 power\ncrash n3 power\nrun 3s";
     let page = Page::open_script(Device::DESKTOP, script).with_timeout_secs(60);
-    page.wait_until("the run is open", |page| page.has("button", "r1, …"));
+    page.wait_until("the run is open", |page| page.has("button", "c1, …"));
     page.click("button", "n1, …");
     page.click("button", "Crash");
     page.wait_until("n1 is down", |page| status_contains(page, "n1", "down"));
