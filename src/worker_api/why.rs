@@ -43,7 +43,7 @@ pub struct Explanation {
     pub fact: Text,
     /// How a failure ends if the run continues, provided that it ends soon.
     pub outlook: Option<Text>,
-    /// Whether `fact` is a failed check that would pass a little later.
+    /// Whether `fact` is a failed check or an outage that would end a little later.
     pub is_temporary: bool,
     /// The main causes among the decisive ones: a seeded bug, or else the latest faults and the options.
     pub causes: Vec<Cause>,

@@ -79,13 +79,19 @@ fn an_outage_is_explained_with_each_decisive_fault() {
 
 #[test]
 fn a_failed_expectation_is_explained_at_the_time_it_failed() {
-    let script = "system raft\nfire n1 election\nrun 1s\ncrash n1\nrun 10ms\nexpect leader\nrun 5s\ncrash n2\n";
+    let script = "system raft\noption voters 3\nfire n1 election\nrun 1s\nslow-disk n2 1s\nslow-disk n3 1s\n\
+                  c1 put x 1\nrun 500ms\nexpect c1 ok\nrun 5s\ncrash n2\n";
     let report = report("expectation", script, &[]);
-    assert_eq!(
-        report["cause"],
-        "`expect leader` fails (there is no leader). This is temporary, and happens because n1 crashes."
-    );
-    assert_starts_with(&report["outlook"], "With no further commands, `expect leader` would pass within ");
+    assert_starts_with(&report["cause"], "`expect c1 ok` fails (c1 put x 1 pending). This is temporary");
+    assert_eq!(report["outlook"], "With no further commands, `expect c1 ok` would pass within 1s");
+    assert_eq!(reruns_where(&report, "decides"), ["slow-disk n3 1s", "slow-disk n2 1s"]);
+}
+
+#[test]
+fn a_command_that_only_changes_the_timing_is_not_a_cause() {
+    let report = report("timing", "system raft\noption voters 1\nfire n1 election\nrun 100ms\n", &[]);
+    assert_eq!(report["cause"], "n1 is the leader.");
+    assert_eq!(reruns_where(&report, "timing_only"), ["fire n1 election"]);
 }
 
 #[test]
@@ -105,12 +111,13 @@ fn a_dead_instance_that_is_still_listed_is_explained() {
 }
 
 #[test]
-fn lost_calls_are_explained() {
-    let script = "system nacos\noption servers 1\noption clients 0\noption instances 3\noption callers 1\n\
-                  option sdk 1.x\nrun 22s\ncrash n1\nrun 40s\nrestart n1\nrun 10s\n";
+fn lost_calls_are_explained_by_the_fault_and_not_by_the_request_rate() {
+    let script = "system nacos\noption clients 0\noption instances 3\noption callers 1\noption rate 20\nrun 10s\n\
+                  crash i1 power\nrun 40s\n";
     let report = report("calls", script, &[]);
     assert_starts_with(&report["cause"], "Callers lost ");
-    assert!(reruns_where(&report, "decides").iter().any(|lines| lines == "crash n1"), "{report}");
+    assert_eq!(reruns_where(&report, "decides").first().map(String::as_str), Some("crash i1 power"));
+    assert!(!reruns_where(&report, "decides").iter().any(|lines| lines.contains("rate")), "{report}");
 }
 
 #[test]

@@ -39,6 +39,8 @@ pub enum Effect {
     None,
     /// The fact is different at the position in question, but the same from at most this much later on.
     Delays(Span),
+    /// The failures are at least halved, but some remain.
+    Reduces,
     Decides,
 }
 
@@ -116,9 +118,10 @@ impl Experiment {
         })
     }
 
-    /// Whether the fact is different without `causes`.
+    /// Whether the fact is different without `causes`. Fewer failures are not enough.
     pub fn changes_without(&self, causes: &[&Cause]) -> bool {
-        self.observe_without(causes).1.differs_from(&self.eventual)
+        let (_, observation) = self.observe_without(causes);
+        observation.differs_from(&self.eventual) && !observation.still_fails_like(&self.eventual)
     }
 
     /// Re-runs without `causes`. If the fact is different, continues that run to see whether it was only postponed.
@@ -126,6 +129,9 @@ impl Experiment {
         let (mut probe, observation) = self.observe_without(causes);
         if !observation.differs_from(&self.eventual) {
             return (Effect::None, observation);
+        }
+        if observation.still_fails_like(&self.eventual) {
+            return (Effect::Reduces, observation);
         }
         let mut same_since = None;
         // A fact that needs a seeded bug or a request does not come later without it.

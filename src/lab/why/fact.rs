@@ -78,7 +78,7 @@ pub struct Observation {
     pub key: String,
     /// The latency, if the fact is an operation.
     pub duration: Option<Span>,
-    /// The number of failures, if the fact counts them.
+    /// The number or share of failures, if the fact counts them.
     pub count: Option<u64>,
     /// Whether this is a violation of a liveness property, which may still end.
     pub is_reversible: bool,
@@ -114,10 +114,15 @@ impl Observation {
         Observation::new(key, description, conditional)
     }
 
+    /// Whether both observations count failures, and neither has none.
+    pub fn still_fails_like(&self, original: &Observation) -> bool {
+        self.count.min(original.count).is_some_and(|count| count > 0)
+    }
+
     /// Whether this is a different outcome than `original`. Failures count as different if they are at least halved.
     pub fn differs_from(&self, original: &Observation) -> bool {
         if let (Some(count), Some(original)) = (self.count, original.count) {
-            return 2 * count <= original;
+            return if original == 0 { count > 0 } else { 2 * count <= original };
         }
         let differ_noticeably = |one: Span, other: Span| {
             let (short, long) = (one.min(other), one.max(other));

@@ -123,7 +123,8 @@ impl<'a> Analysis<'a> {
         let explanation = Explanation {
             subject: experiment.now.subject.clone(),
             fact: experiment.now.description.clone(),
-            is_temporary: outlook.is_some() && matches!(experiment.fact, Fact::Unmet(_) | Fact::Property(_)),
+            is_temporary: outlook.is_some()
+                && matches!(experiment.fact, Fact::Unmet(_) | Fact::Property(_) | Fact::Service),
             outlook,
             blockers: blockers::blockers(&run, &experiment),
             ..Explanation::default()
@@ -139,10 +140,13 @@ impl<'a> Analysis<'a> {
         // depend on their faults.
         let mut undecided: Vec<&Cause> = Vec::new();
         for (index, candidate) in candidates.iter().enumerate() {
-            let has_no_effect = index >= MAX_CANDIDATES || self.test(&[candidate])? == Effect::None;
-            if has_no_effect && candidate.kind < CauseKind::Request {
+            let effect = if index < MAX_CANDIDATES { self.test(&[candidate])? } else { Effect::None };
+            if matches!(effect, Effect::None | Effect::Reduces) && candidate.kind < CauseKind::Request {
                 undecided.push(candidate);
             }
+        }
+        if self.decisive().flatten().any(|cause| cause.kind == CauseKind::SeededBug) {
+            return Ok(());
         }
         // Almost any large change can make another server win an election.
         let is_found = self.decisive().flatten().any(|cause| cause.kind < CauseKind::Request);
@@ -183,12 +187,12 @@ impl<'a> Analysis<'a> {
         let is_informative = match causes[0].kind {
             // Of course an operation is not invoked without the workload that invokes it.
             CauseKind::Request => observation.key != fact::NOT_INVOKED_KEY,
-            CauseKind::Default => effect == Effect::Decides,
+            CauseKind::Default => matches!(effect, Effect::Decides | Effect::Reduces),
             _ => true,
         };
         if is_informative {
             let (influence, outcome) = match effect {
-                Effect::Decides => (Influence::Decisive, observation.conditional),
+                Effect::Decides | Effect::Reduces => (Influence::Decisive, observation.conditional),
                 Effect::Delays(span) => (Influence::Timing, text!("the same would happen up to {span} later")),
                 Effect::None => (Influence::None, observation.conditional),
             };
@@ -213,7 +217,7 @@ impl<'a> Analysis<'a> {
                     set.insert(index, member);
                 }
             }
-            // The members are not "without effect" after all.
+            // This result replaces those of the members.
             let is_member = |without: &[Cause]| matches!(without, [cause] if set.contains(&cause));
             self.explanation.counterfactuals.retain(|counterfactual| !is_member(&counterfactual.without));
             self.test(&set)?;
@@ -227,15 +231,14 @@ impl<'a> Analysis<'a> {
         self.count_run().map(|()| changes)
     }
 
-    /// For a lasting failure that no seeded bug explains, tries the other value of each switch that is at its default.
+    /// For a lasting failure, tries the other value of each switch that is at its default.
     fn flip_switches(&mut self) -> Result<(), Cancelled> {
         let is_failure = match self.experiment.fact {
             Fact::Service => self.run.frame.cluster_outage().is_some(),
-            Fact::Unmet(_) | Fact::FailedCalls { .. } | Fact::LeaderLosses => !self.explanation.is_temporary,
-            _ => false,
+            Fact::Unmet(_) => !self.explanation.is_temporary,
+            _ => self.experiment.now.count.is_some_and(|count| count > 0),
         };
-        let has_bug = self.decisive().flatten().any(|cause| cause.kind == CauseKind::SeededBug);
-        if is_failure && !has_bug && self.experiment.timeline.steps() <= MAX_STEPS_FOR_SWITCHES {
+        if is_failure && self.experiment.timeline.steps() <= MAX_STEPS_FOR_SWITCHES {
             for switch in self.run.inputs.default_switches(&self.run.frame.nodes).iter().take(MAX_SWITCHES) {
                 self.test(&[switch])?;
             }

@@ -15,8 +15,6 @@ use super::{OriginalRun, services};
 const MIN_NOTABLE_WAIT: Span = Span::seconds(1);
 /// The leader flaps if it is lost at least this often, and more often than the script injects faults.
 const MIN_FLAPS: u64 = 3;
-/// A milestone this soon after a change of leader is a part of that change.
-const ELECTION_AFTERMATH: Span = Span::seconds(1);
 
 /// `liveness` names the liveness properties that the script expects to be violated at its end.
 pub fn fact_of(run: &OriginalRun, question: &Question, liveness: &[String]) -> Result<Fact, Diagnostic> {
@@ -99,10 +97,11 @@ fn failure(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
     if let Some(fact) = services::notable_fact(frame, None) {
         return Some(fact);
     }
-    if frame.cluster_outage().is_some() {
+    // Without a leader, `Fact::Service` is about the first outage of any kind.
+    if frame.cluster_outage().is_some() || frame.stats.leader.is_none() && !frame.outages.is_empty() {
         return Some(Fact::Service);
     }
-    let losses = leader_losses(engine);
+    let losses = relevant_leader_losses(run);
     if losses >= MIN_FLAPS
         && losses > run.candidates.iter().filter(|cause| cause.kind == CauseKind::Action).count() as u64
     {
@@ -119,20 +118,24 @@ fn failure(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
     })
 }
 
-/// In a run without a failure: the latest consequence of its faults, or else its latest result.
+/// Zero if nothing in the run depends on the leader.
+fn relevant_leader_losses(run: &OriginalRun) -> u64 {
+    run.frame.stats.leaderless.map_or(0, |_| leader_losses(run.engine.as_ref()))
+}
+
+/// In a run without a failure: its calls, a change of leader, another consequence of its faults, or its latest result.
 fn consequence(run: &OriginalRun) -> Option<Fact> {
-    let leaders = run.engine.timeline_data().leaders;
-    let leader_since = leaders.iter().rfind(|bar| !bar.is_unconfirmed).map(|bar| bar.from);
-    let leader_change = leader_since.filter(|_| leader_losses(run.engine.as_ref()) > 0);
-    let is_after_election = |at: Time| leader_change.is_none_or(|change| at > change + ELECTION_AFTERMATH);
-    match last_milestone_due_to_faults(run) {
-        Some((name, at)) if is_after_election(at) => {
-            let (_, title) = run.inputs.system.vocabulary().milestones.into_iter().find(|(other, _)| other == name)?;
-            Some(Fact::Milestone { name, title, at })
-        }
-        _ if leader_change.is_some() => Some(Fact::Service),
-        _ => latest_operation(run, |operation| operation.outcome == Outcome::Ok),
+    if run.frame.stats.calls.iter().any(|(_, count)| *count > 0) {
+        return Some(Fact::FailedCalls { after_retries: false });
     }
+    if relevant_leader_losses(run) > 0 {
+        return Some(Fact::Service);
+    }
+    let Some((name, at)) = last_milestone_due_to_faults(run) else {
+        return latest_operation(run, |operation| operation.outcome == Outcome::Ok);
+    };
+    let (_, title) = run.inputs.system.vocabulary().milestones.into_iter().find(|(other, _)| other == name)?;
+    Some(Fact::Milestone { name, title, at })
 }
 
 /// Among the milestones that the run reaches only with its faults and seeded bugs, the one that it reaches last.

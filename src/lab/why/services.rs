@@ -43,7 +43,7 @@ pub fn observe_calls(frame: &Frame, after_retries: bool) -> Observation {
     let (failed, total) = failed_calls(frame, after_retries);
     let (description, conditional) = match (failed, after_retries) {
         (0, true) => (Text::default(), text!("no call would be lost")),
-        (0, false) => (Text::default(), text!("every attempt would succeed")),
+        (0, false) => (text!("all {total} calls between services succeeded"), text!("every attempt would succeed")),
         (_, true) => {
             (text!("callers lost {failed} of {total} calls"), text!("callers would lose {failed} of {total} calls"))
         }
@@ -52,7 +52,9 @@ pub fn observe_calls(frame: &Frame, after_retries: bool) -> Observation {
             text!("{failed} of {total} attempts would fail"),
         ),
     };
-    Observation::counting(failed, description, conditional)
+    // Compare shares, so that the request rate is not taken for a cause.
+    let per_million = (failed * 1_000_000).div_ceil(total.max(1));
+    Observation::counting(per_million, description, conditional)
 }
 
 /// Why `instance` cannot answer `caller`, if it cannot.

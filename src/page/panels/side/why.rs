@@ -117,14 +117,17 @@ fn cause_sentence(strings: &Strings, answer: &Explanation) -> String {
     let is_seeded_bug = answer.causes.first().is_some_and(|cause| cause.kind == CauseKind::SeededBug);
     let causes: Vec<String> = answer.causes.iter().map(|cause| to_clause(&cause.description)).collect();
     let fact = answer.headline(strings.colon);
-    match causes.as_slice() {
-        [] => format!("{fact}{}", strings.full_stop.trim_end()),
-        [bug] if is_seeded_bug => fill(strings.because_of_bug, &[&fact, bug]),
-        causes if answer.is_temporary => {
-            fill(why_strings(strings).temporary_because, &[&fact, &causes.join(strings.and)])
-        }
-        causes => fill(strings.because, &[&fact, &causes.join(strings.and)]),
-    }
+    let Some((last, others)) = causes.split_last() else { return format!("{fact}{}", strings.full_stop.trim_end()) };
+    let causes = match others {
+        [] => last.clone(),
+        _ => format!("{}{}{last}", others.join(strings.list_separator), strings.and),
+    };
+    let template = match (is_seeded_bug, answer.is_temporary) {
+        (true, _) => strings.because_of_bug,
+        (false, true) => why_strings(strings).temporary_because,
+        (false, false) => strings.because,
+    };
+    fill(template, &[&fact, &causes])
 }
 
 /// Quotes a cause, such as `“The link between n1 and n2 is cut” at 6.000 s`.
