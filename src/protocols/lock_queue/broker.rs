@@ -198,25 +198,23 @@ impl Broker {
     /// A process that exits closes its connections, which the broker notices at once. It detects any other failure
     /// only by missed heartbeats, since TCP itself would take about 15 minutes.
     fn on_lost(&mut self, peer: NodeId, reason: DisconnectReason, ctx: &mut Ctx<'_>) {
-        let Some(Consumer { last_heard, unacked: unacked_count, .. }) =
-            self.consumer.take_if(|consumer| consumer.node == peer)
-        else {
+        let Some(Consumer { last_heard, unacked, .. }) = self.consumer.take_if(|consumer| consumer.node == peer) else {
             return;
         };
         self.cancel_consumer_timers(ctx);
-        let count = unacked_count.len() as u64;
-        let unacked_count = unacked_count.into_iter().map(|(number, _)| number).collect();
+        let count = unacked.len() as u64;
+        let unacked = unacked.into_iter().map(|(number, _)| number).collect();
         if reason == DisconnectReason::Closed {
             ctx.note(
                 "{0} lost its consumer {1} (unacknowledged messages: {2})",
                 [ctx.me().into(), peer.into(), count.into()],
             );
-            return self.requeue(unacked_count, true, ctx);
+            return self.requeue(unacked, true, ctx);
         }
         if count == 0 {
             return;
         }
-        let half_open = HalfOpenConnection { expires_at: last_heard + self.limits.heartbeat, unacked: unacked_count };
+        let half_open = HalfOpenConnection { expires_at: last_heard + self.limits.heartbeat, unacked };
         if reason == DisconnectReason::Reset {
             self.reset_connection = Some(half_open);
         } else {
@@ -247,9 +245,9 @@ impl Broker {
 
     /// Notices the oldest half-open connection and redelivers its messages.
     fn on_half_open_timeout(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(HalfOpenConnection { unacked: unacked_count, .. }) = self.half_open.pop_front() else { return };
+        let Some(HalfOpenConnection { unacked, .. }) = self.half_open.pop_front() else { return };
         self.note_heartbeats_missed(ctx);
-        self.requeue(unacked_count, true, ctx);
+        self.requeue(unacked, true, ctx);
         self.set_half_open_timer(ctx);
         self.deliver(ctx);
     }
@@ -286,10 +284,10 @@ impl Broker {
     }
 
     fn close_consumer(&mut self, counts_as_failure: bool, ctx: &mut Ctx<'_>) {
-        let Some(Consumer { node, unacked: unacked_count, .. }) = self.consumer.take() else { return };
+        let Some(Consumer { node, unacked, .. }) = self.consumer.take() else { return };
         self.cancel_consumer_timers(ctx);
         ctx.close(node, 0);
-        self.requeue(unacked_count.into_iter().map(|(number, _)| number).collect(), counts_as_failure, ctx);
+        self.requeue(unacked.into_iter().map(|(number, _)| number).collect(), counts_as_failure, ctx);
     }
 
     /// Returns messages to their places in the queue. Only a lost connection counts towards the delivery limit, beyond

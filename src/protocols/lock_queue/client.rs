@@ -243,8 +243,8 @@ impl Client {
                     "{0} no longer needs lock \"{1}\" and releases it",
                     [self.me.into(), Text::verbatim(resource).into()],
                 );
-                let send_command = LockCommand::Release { request, resource: resource.clone(), token };
-                ctx.send(self.endpoint, Message::Order(send_command));
+                let command = LockCommand::Release { request, resource: resource.clone(), token };
+                ctx.send(self.endpoint, Message::Order(command));
             }
             return;
         };
@@ -362,9 +362,9 @@ impl Client {
         else {
             return;
         };
-        let send_command =
+        let command =
             LockCommand::Renew { request: *request, resource: resource.clone(), token: *token, sent: ctx.monotonic() };
-        ctx.send(self.endpoint, Message::Order(send_command));
+        ctx.send(self.endpoint, Message::Order(command));
         let interval = Span(lease.0 / 3);
         ctx.set_timer(Timer::Renew(resource), interval);
     }

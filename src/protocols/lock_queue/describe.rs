@@ -3,7 +3,7 @@
 pub mod board;
 mod nodes;
 pub mod ownership;
-pub mod common;
+pub mod shared_views;
 pub mod messages;
 
 use checker_types::ModelKind;
@@ -94,7 +94,7 @@ impl Availability for LockQueue {
     const TTL_OPTION: &'static str = "lease";
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        common::waits(world)
+        shared_views::waits(world)
     }
 
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
@@ -103,7 +103,7 @@ impl Availability for LockQueue {
     }
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, common::timer_purpose)
+        deadlines(world, shared_views::timer_purpose)
     }
 }
 
@@ -169,11 +169,11 @@ impl Controls for LockQueue {
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("released.txt")];
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        common::node_actions(world, id)
+        shared_views::node_actions(world, id)
     }
 
     fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
-        common::failpoints(world, id)
+        shared_views::failpoints(world, id)
     }
 }
 

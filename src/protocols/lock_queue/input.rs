@@ -68,7 +68,7 @@ fn parse_resource(name: &str) -> Result<Word, Text> {
 
 fn parse_span(text: &str) -> Result<Span, Text> {
     Span::parse(text)
-        .filter(|parse_span| *parse_span > Span::ZERO)
+        .filter(|span| *span > Span::ZERO)
         .ok_or_else(|| text!("invalid duration `{text}`; expected a positive one such as `5s`"))
 }
 
@@ -116,11 +116,11 @@ impl fmt::Display for Input {
             Input::Lock { resource, wait, lease } => {
                 write!(f, "lock {resource}")?;
                 match wait {
-                    Some(WaitLimit::For(parse_span)) => write!(f, " wait {parse_span}")?,
+                    Some(WaitLimit::For(span)) => write!(f, " wait {span}")?,
                     Some(WaitLimit::Forever) => f.write_str(" wait forever")?,
                     None => {}
                 }
-                lease.map_or(Ok(()), |parse_span| write!(f, " lease {parse_span}"))
+                lease.map_or(Ok(()), |span| write!(f, " lease {span}"))
             }
             Input::Unlock { resource } => write!(f, "unlock {resource}"),
             Input::Cancel { resource } => write!(f, "cancel {resource}"),
@@ -133,9 +133,9 @@ impl fmt::Display for Input {
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Operation::Lock(parse_resource) => write!(f, "lock {parse_resource}"),
-            Operation::Unlock(parse_resource) => write!(f, "unlock {parse_resource}"),
-            Operation::Write(parse_resource, value) => write!(f, "write {parse_resource} {value}"),
+            Operation::Lock(resource) => write!(f, "lock {resource}"),
+            Operation::Unlock(resource) => write!(f, "unlock {resource}"),
+            Operation::Write(resource, value) => write!(f, "write {resource} {value}"),
         }
     }
 }
@@ -175,13 +175,13 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 ];
 
 pub fn workload(kind: &str, _client: NodeId, _ordinal: u64, bits: u64) -> Option<Input> {
-    let (parse_resource, work) = match kind {
+    let (resource, work) = match kind {
         "contended" => (RESOURCES[0], Span::millis(300)),
         "steady" => (RESOURCES[0], Span::millis(50)),
         "mixed" => (RESOURCES[(bits >> 63) as usize], Span::millis(20 + below(bits << 1, 481))),
         _ => return None,
     };
-    Some(Input::Use { resource: Word::from(parse_resource), work })
+    Some(Input::Use { resource: Word::from(resource), work })
 }
 
 #[cfg(test)]

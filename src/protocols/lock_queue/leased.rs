@@ -10,10 +10,10 @@ use super::{Config, Ghost, Timer};
 /// A system that leases locks to this crate's clients.
 pub trait LeasedLocks: Protocol {
     fn lock_config(config: &Self::Config) -> &Config;
-    fn lock_ghost(lock_ghost: &Self::Ghost) -> &Ghost;
+    fn lock_ghost(ghost: &Self::Ghost) -> &Ghost;
     fn client(node: &Self::Node) -> Option<&Client>;
     fn resource(node: &Self::Node) -> Option<&Resource>;
-    fn wrap_timer(wrap_timer: Timer) -> Self::Timer;
+    fn wrap_timer(timer: Timer) -> Self::Timer;
     /// Returns the server that currently decides grants and times leases, if any.
     fn lessor_node(world: &World<Self>) -> Option<NodeId>;
     /// Returns the authoritative table: the lessor's or, while there is none, the newest committed one.

@@ -133,19 +133,19 @@ impl Memory {
     }
 
     pub fn owner(&self, name: LockName) -> Option<ThreadId> {
-        self.locks.get(&name).and_then(|lock_mut| lock_mut.owner)
+        self.locks.get(&name).and_then(|lock| lock.owner)
     }
 
     /// Acquires the lock if it is free, regardless of waiters. A fair lock is never free while it has waiters.
     pub fn try_lock(&mut self, name: LockName, caller: ThreadId, rules: LockRules) -> LockResult {
-        let lock_mut = self.lock_mut(name);
-        if lock_mut.is_unrecoverable {
+        let lock = self.lock_mut(name);
+        if lock.is_unrecoverable {
             return LockResult::Failed(Errno::NotRecoverable);
         }
-        match lock_mut.owner {
+        match lock.owner {
             None => self.force_lock(name, caller),
             Some(owner) if owner == caller && rules.is_reentrant => {
-                lock_mut.depth += 1;
+                lock.depth += 1;
                 LockResult::Acquired { owner_died: false }
             }
             Some(_) => LockResult::Busy,
@@ -154,23 +154,23 @@ impl Memory {
 
     /// Makes `caller` the owner without checking that the lock is free.
     pub fn force_lock(&mut self, name: LockName, caller: ThreadId) -> LockResult {
-        let lock_mut = self.lock_mut(name);
-        lock_mut.owner = Some(caller);
-        lock_mut.depth = 1;
-        lock_mut.waiters.retain(|other| *other != caller);
-        if lock_mut.woken == Some(caller) {
-            lock_mut.woken = None;
+        let lock = self.lock_mut(name);
+        lock.owner = Some(caller);
+        lock.depth = 1;
+        lock.waiters.retain(|other| *other != caller);
+        if lock.woken == Some(caller) {
+            lock.woken = None;
         }
-        LockResult::Acquired { owner_died: lock_mut.is_inconsistent }
+        LockResult::Acquired { owner_died: lock.is_inconsistent }
     }
 
     pub fn enqueue(&mut self, name: LockName, caller: ThreadId) {
-        let lock_mut = self.lock_mut(name);
-        if lock_mut.woken == Some(caller) {
-            lock_mut.woken = None;
+        let lock = self.lock_mut(name);
+        if lock.woken == Some(caller) {
+            lock.woken = None;
         }
-        if !lock_mut.waiters.contains(&caller) {
-            lock_mut.waiters.push_back(caller);
+        if !lock.waiters.contains(&caller) {
+            lock.waiters.push_back(caller);
         }
     }
 
@@ -179,19 +179,19 @@ impl Memory {
     /// # Errors
     /// Returns EPERM if `caller` is not the owner.
     pub fn release(&mut self, name: LockName, caller: ThreadId, rules: LockRules) -> Result<Handoff, Errno> {
-        let lock_mut = self.lock_mut(name);
-        if lock_mut.owner.is_none() || lock_mut.owner != Some(caller) && !rules.unlock_by_anyone {
+        let lock = self.lock_mut(name);
+        if lock.owner.is_none() || lock.owner != Some(caller) && !rules.unlock_by_anyone {
             return Err(Errno::NotOwner);
         }
-        lock_mut.depth -= 1;
-        if lock_mut.depth > 0 {
+        lock.depth -= 1;
+        if lock.depth > 0 {
             return Ok(Handoff::NoWaiter);
         }
-        lock_mut.owner = None;
-        if lock_mut.is_inconsistent {
-            lock_mut.is_unrecoverable = true;
-            lock_mut.woken = None;
-            return Ok(Handoff::Unrecoverable(lock_mut.waiters.drain(..).collect()));
+        lock.owner = None;
+        if lock.is_inconsistent {
+            lock.is_unrecoverable = true;
+            lock.woken = None;
+            return Ok(Handoff::Unrecoverable(lock.waiters.drain(..).collect()));
         }
         Ok(self.hand_off(name, rules))
     }
@@ -200,29 +200,29 @@ impl Memory {
     /// machine's memory, so it is always granted the lock.
     fn hand_off(&mut self, name: LockName, rules: LockRules) -> Handoff {
         let home = self.home;
-        let lock_mut = self.lock_mut(name);
-        let Some(&first) = lock_mut.waiters.front() else { return Handoff::NoWaiter };
-        let next = if rules.serves_lifo { lock_mut.waiters.back().copied().unwrap_or(first) } else { first };
+        let lock = self.lock_mut(name);
+        let Some(&first) = lock.waiters.front() else { return Handoff::NoWaiter };
+        let next = if rules.serves_lifo { lock.waiters.back().copied().unwrap_or(first) } else { first };
         let is_remote = next.machine != home;
         let is_granted = rules.is_fair || is_remote;
         if is_granted {
             self.force_lock(name, next);
         } else {
-            lock_mut.woken = Some(next);
+            lock.woken = Some(next);
         }
         Handoff::To(NextWaiter { to: next, is_granted, first })
     }
 
     /// Removes a waiter from the queue. If it had been woken, the wakeup goes to the next waiter.
     pub fn cancel_wait(&mut self, name: LockName, caller: ThreadId, rules: LockRules) -> Handoff {
-        let lock_mut = self.lock_mut(name);
+        let lock = self.lock_mut(name);
         if rules.keeps_cancelled_waiters {
             return Handoff::NoWaiter;
         }
-        lock_mut.waiters.retain(|other| *other != caller);
-        if lock_mut.woken == Some(caller) {
-            lock_mut.woken = None;
-            if lock_mut.owner.is_none() && !rules.loses_wakeups {
+        lock.waiters.retain(|other| *other != caller);
+        if lock.woken == Some(caller) {
+            lock.woken = None;
+            if lock.owner.is_none() && !rules.loses_wakeups {
                 return self.hand_off(name, rules);
             }
         }
@@ -242,10 +242,10 @@ impl Memory {
                     LockRules { keeps_cancelled_waiters: false, loses_wakeups: false, ..rules },
                 ),
             ));
-            let lock_mut = self.lock_mut(name);
-            if lock_mut.owner == Some(caller) && rules.is_robust {
-                lock_mut.owner = None;
-                lock_mut.is_inconsistent = true;
+            let lock = self.lock_mut(name);
+            if lock.owner == Some(caller) && rules.is_robust {
+                lock.owner = None;
+                lock.is_inconsistent = true;
                 handoffs.push((name, self.hand_off(name, rules)));
             }
         }
@@ -257,11 +257,10 @@ impl Memory {
         let mut path: Vec<(ThreadId, LockName)> = Vec::new();
         let mut current = start;
         loop {
-            let awaited =
-                self.locks.iter().find(|(_, lock_mut)| lock_mut.owner.is_some() && lock_mut.waiters.contains(&current));
-            let (name, lock_mut) = awaited?;
+            let awaited = self.locks.iter().find(|(_, lock)| lock.owner.is_some() && lock.waiters.contains(&current));
+            let (name, lock) = awaited?;
             path.push((current, *name));
-            current = lock_mut.owner?;
+            current = lock.owner?;
             if current == start {
                 return Some(path);
             }

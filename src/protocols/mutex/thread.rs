@@ -101,9 +101,9 @@ impl Thread {
     }
 
     pub fn record_release(&mut self, lock: LockName) {
-        if let Some(record_acquire) = self.held_locks.get_mut(&lock) {
-            record_acquire.depth -= 1;
-            if record_acquire.depth == 0 {
+        if let Some(held) = self.held_locks.get_mut(&lock) {
+            held.depth -= 1;
+            if held.depth == 0 {
                 self.held_locks.remove(&lock);
             }
         }

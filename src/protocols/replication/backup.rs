@@ -32,7 +32,7 @@ pub struct Backup {
 impl Server {
     pub fn backup_mut(&mut self) -> Option<&mut Backup> {
         match &mut self.role {
-            ServerRole::Backup(backup_mut) => Some(backup_mut),
+            ServerRole::Backup(backup) => Some(backup),
             ServerRole::Primary(_) => None,
         }
     }
@@ -62,11 +62,11 @@ impl Server {
     /// Epochs are assigned round-robin, like Paxos ballots: of three servers, n1 owns 1, 4, 7 and n2 owns 2, 5, 8. Two
     /// servers therefore never use the same epoch, even if they have not heard of each other's promotion.
     pub fn on_promote(&mut self, ctx: &mut Ctx<'_>) {
-        let ServerRole::Backup(backup_mut) = &self.role else {
+        let ServerRole::Backup(backup) = &self.role else {
             ctx.note("{0} is already the primary", [self.me.into()]);
             return;
         };
-        if backup_mut.was_promoted || self.is_installing() {
+        if backup.was_promoted || self.is_installing() {
             ctx.note("{0} cannot be promoted during another promotion or a snapshot install", [self.me.into()]);
             return;
         }
@@ -74,7 +74,7 @@ impl Server {
         let highest_seen = self.promotion.number;
         let number = highest_seen + 1 + (own_number + servers - (highest_seen + 1) % servers) % servers;
         self.role =
-            ServerRole::Backup(Backup { was_promoted: true, has_joined: backup_mut.has_joined, ..Backup::default() });
+            ServerRole::Backup(Backup { was_promoted: true, has_joined: backup.has_joined, ..Backup::default() });
         self.persist_promotion(Promotion { number, primary: Some(self.me) }, ctx);
         self.reset_failure_timer(ctx);
     }
@@ -86,7 +86,7 @@ impl Server {
             ctx.note("{0} learns of epoch {1} and steps down", [self.me.into(), promotion.number.into()]);
             self.step_down(Reason::Superseded, ctx);
         }
-        let has_joined = self.backup_mut().is_some_and(|backup_mut| backup_mut.has_joined);
+        let has_joined = self.backup_mut().is_some_and(|backup| backup.has_joined);
         self.role = ServerRole::Backup(Backup { has_joined, ..Backup::default() });
         self.persist_promotion(promotion, ctx);
         self.reset_failure_timer(ctx);
@@ -100,9 +100,9 @@ impl Server {
             return;
         }
         self.discard_incoming_snapshot(ctx);
-        if let Some(backup_mut) = self.backup_mut() {
-            backup_mut.received_lead = true;
-            backup_mut.is_matched = false;
+        if let Some(backup) = self.backup_mut() {
+            backup.received_lead = true;
+            backup.is_matched = false;
         }
         self.send_join(ctx);
     }
@@ -114,8 +114,8 @@ impl Server {
         let current = self.promotion;
         if current == (Promotion { number: promotion, primary: Some(from) }) {
             ctx.set_timer(Timer::Failure, self.config.failure_timeout);
-            if let Some(backup_mut) = self.backup_mut() {
-                backup_mut.suspects_primary = false;
+            if let Some(backup) = self.backup_mut() {
+                backup.suspects_primary = false;
             }
             return true;
         }
@@ -135,11 +135,11 @@ impl Server {
     pub fn send_join(&mut self, ctx: &mut Ctx<'_>) {
         let Promotion { number: promotion, primary: Some(primary) } = self.promotion else { return };
         let is_persisted = self.unsynced_promotion.is_none() && !self.is_installing();
-        if !is_persisted || !self.backup_mut().is_some_and(|backup_mut| backup_mut.received_lead) {
+        if !is_persisted || !self.backup_mut().is_some_and(|backup| backup.received_lead) {
             return;
         }
-        let (runs, truncation_floor) = (self.journal.log().runs().to_vec(), self.truncation_floor());
-        ctx.send(primary, Message::Join { promotion, runs, floor: truncation_floor });
+        let (runs, floor) = (self.journal.log().runs().to_vec(), self.truncation_floor());
+        ctx.send(primary, Message::Join { promotion, runs, floor });
     }
 
     pub fn on_append(
@@ -154,7 +154,7 @@ impl Server {
         if !self.check_primary(from, promotion, ctx) {
             return;
         }
-        let is_matched = self.backup_mut().is_some_and(|backup_mut| backup_mut.is_matched);
+        let is_matched = self.backup_mut().is_some_and(|backup| backup.is_matched);
         let log = self.journal.log();
         let is_contiguous = if is_matched {
             log.last() == previous
@@ -183,9 +183,9 @@ impl Server {
 
     /// Truncates the log after `common_index`. The first `Append` after a `Join` marks the point of divergence.
     fn match_log(&mut self, common_index: u64, ctx: &mut Ctx<'_>) {
-        if let Some(backup_mut) = self.backup_mut() {
-            backup_mut.is_matched = true;
-            backup_mut.has_joined = true;
+        if let Some(backup) = self.backup_mut() {
+            backup.is_matched = true;
+            backup.has_joined = true;
         }
         let last = self.journal.log().last().index;
         if last <= common_index {
@@ -214,7 +214,7 @@ impl Server {
     pub fn send_ack(&mut self, ctx: &mut Ctx<'_>) {
         let (promotion, progress) = (self.promotion.number, self.progress());
         let Some(primary) = self.promotion.primary else { return };
-        if self.unsynced_promotion.is_none() && self.backup_mut().is_some_and(|backup_mut| backup_mut.is_matched) {
+        if self.unsynced_promotion.is_none() && self.backup_mut().is_some_and(|backup| backup.is_matched) {
             ctx.send(primary, Message::Ack { promotion, progress });
         }
     }
@@ -223,7 +223,7 @@ impl Server {
         if !self.check_primary(from, promotion, ctx) {
             return;
         }
-        if self.backup_mut().is_some_and(|backup_mut| backup_mut.is_matched) {
+        if self.backup_mut().is_some_and(|backup| backup.is_matched) {
             self.advance_commit_index(committed);
             self.apply_committed(ctx);
         }
@@ -236,9 +236,9 @@ impl Server {
     pub fn on_failure_timeout(&mut self, ctx: &mut Ctx<'_>) {
         let me = self.me;
         let Some(primary) = self.promotion.primary else { return };
-        let Some(backup_mut) = self.backup_mut() else { return };
-        if !backup_mut.suspects_primary {
-            backup_mut.suspects_primary = true;
+        let Some(backup) = self.backup_mut() else { return };
+        if !backup.suspects_primary {
+            backup.suspects_primary = true;
             ctx.mark_as(config::SUSPECTED, "primary {0} suspected", [primary.into()]);
             ctx.note(
                 "{0} gets no heartbeat from {1}, which may be crashed, partitioned or slow; failover is up to the \
@@ -254,9 +254,9 @@ impl Server {
             [self.me.into(), primary.into(), Text::from(reason).into()],
         );
         self.discard_incoming_snapshot(ctx);
-        if let Some(backup_mut) = self.backup_mut() {
-            backup_mut.is_matched = false;
-            backup_mut.received_lead = false;
+        if let Some(backup) = self.backup_mut() {
+            backup.is_matched = false;
+            backup.received_lead = false;
         }
     }
 }

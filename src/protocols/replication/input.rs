@@ -55,7 +55,7 @@ impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Input::Execute(op) => op.fmt(f),
-            Input::UseServer(parse_server) => write!(f, "use n{}", parse_server.0 + 1),
+            Input::UseServer(server) => write!(f, "use n{}", server.0 + 1),
             Input::Promote => f.write_str("promote"),
             Input::Demote => f.write_str("demote"),
             Input::Cancel => f.write_str("cancel"),

@@ -331,12 +331,12 @@ impl Server {
             self.install_snapshot(ctx);
             return;
         }
-        let compact_upto = self.snapshot.index().saturating_sub(self.config.keep_entries);
+        let upto = self.snapshot.index().saturating_sub(self.config.keep_entries);
         ctx.note(
             "{0} has a snapshot at {1} and compacts its log up to {2}",
-            [self.me.into(), self.snapshot.position().to_string().into(), compact_upto.into()],
+            [self.me.into(), self.snapshot.position().to_string().into(), upto.into()],
         );
-        self.journal.compact_upto(compact_upto, ctx);
+        self.journal.compact_upto(upto, ctx);
     }
 
     fn on_demote(&mut self, ctx: &mut Ctx<'_>) {

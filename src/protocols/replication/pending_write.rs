@@ -117,10 +117,10 @@ impl Server {
     }
 
     /// Stores the result of the entry just applied, if a client is waiting for it.
-    pub fn record_write_result(&mut self, reply_to_write: Response, ctx: &mut Ctx<'_>) {
+    pub fn record_write_result(&mut self, answer: Response, ctx: &mut Ctx<'_>) {
         let ServerRole::Primary(primary) = &mut self.role else { return };
         let Some(write) = primary.pending_writes.get_mut(&self.applied) else { return };
-        write.answer = Some(reply_to_write);
+        write.answer = Some(answer);
         self.reply_to_finished_writes(ctx);
     }
 
@@ -140,8 +140,7 @@ impl Server {
 
     fn reply_to_write(&mut self, index: u64, is_confirmed: bool, ctx: &mut Ctx<'_>) {
         let ServerRole::Primary(primary) = &mut self.role else { return };
-        let Some(PendingWrite { request, answer: Some(reply_to_write), is_cancelled }) =
-            primary.pending_writes.remove(&index)
+        let Some(PendingWrite { request, answer: Some(answer), is_cancelled }) = primary.pending_writes.remove(&index)
         else {
             return;
         };
@@ -149,11 +148,7 @@ impl Server {
         self.cancel_semi_sync_timer(index, ctx);
         ctx.output(Output::Acknowledged { position: at, is_confirmed });
         let needs_warning = is_cancelled && !is_confirmed;
-        let reply = if needs_warning {
-            Reply::DoneWithWarning { answer: reply_to_write, at }
-        } else {
-            Reply::Done { answer: reply_to_write, at }
-        };
+        let reply = if needs_warning { Reply::DoneWithWarning { answer, at } } else { Reply::Done { answer, at } };
         self.reply(&request, reply, ctx);
     }
 }

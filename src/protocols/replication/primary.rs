@@ -134,9 +134,9 @@ impl Server {
 
     pub fn send_lead(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         let promotion = self.promotion.number;
-        let Some(peer_state_mut) = self.peer_state_mut(peer) else { return };
-        *peer_state_mut =
-            PeerState { state: FollowerProgress::Handshaking, flushed: peer_state_mut.flushed, ..PeerState::default() };
+        let Some(peer_state) = self.peer_state_mut(peer) else { return };
+        *peer_state =
+            PeerState { state: FollowerProgress::Handshaking, flushed: peer_state.flushed, ..PeerState::default() };
         ctx.cancel_timer(Timer::Reconnect(peer));
         ctx.send(peer, Message::Lead { promotion });
     }
@@ -158,21 +158,21 @@ impl Server {
             );
             return None;
         }
-        let peer_state_mut = self.peer_state_mut(from)?;
-        peer_state_mut.missed_heartbeats = 0;
-        Some(peer_state_mut)
+        let peer_state = self.peer_state_mut(from)?;
+        peer_state.missed_heartbeats = 0;
+        Some(peer_state)
     }
 
     pub fn on_heartbeat_ack(&mut self, from: NodeId, promotion: u64, applied: u64, ctx: &mut Ctx<'_>) {
-        if let Some(peer_state_mut) = self.check_backup(from, promotion, ctx) {
-            peer_state_mut.applied = applied;
+        if let Some(peer_state) = self.check_backup(from, promotion, ctx) {
+            peer_state.applied = applied;
         }
     }
 
     /// Finds the point of divergence, and starts replicating from there or sends a snapshot.
     pub fn on_join(&mut self, from: NodeId, promotion: u64, runs: &[EpochRun], floor: u64, ctx: &mut Ctx<'_>) {
-        let Some(peer_state_mut) = self.check_backup(from, promotion, ctx) else { return };
-        if !peer_state_mut.may_join() {
+        let Some(peer_state) = self.check_backup(from, promotion, ctx) else { return };
+        if !peer_state.may_join() {
             ctx.note("{0} has already joined; its duplicate JOIN is ignored", [from.into()]);
             return;
         }
@@ -188,11 +188,11 @@ impl Server {
             [self.me.into(), from.into(), common_index.into(), backup_last_index.into()],
         );
         let target = self.journal.durable_index();
-        let Some(peer_state_mut) = self.peer_state_mut(from) else { return };
-        peer_state_mut.state = FollowerProgress::Replicating;
-        peer_state_mut.sent = common_index;
-        peer_state_mut.flushed = peer_state_mut.flushed.min(common_index);
-        peer_state_mut.catch_up_index = Some(target);
+        let Some(peer_state) = self.peer_state_mut(from) else { return };
+        peer_state.state = FollowerProgress::Replicating;
+        peer_state.sent = common_index;
+        peer_state.flushed = peer_state.flushed.min(common_index);
+        peer_state.catch_up_index = Some(target);
         // Sent even if empty: it tells the backup where to truncate.
         self.send_append(from, ctx);
         self.replicate_to(from, ctx);
@@ -204,10 +204,10 @@ impl Server {
     pub fn replicate_to(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         loop {
             let durable = self.journal.durable_index();
-            let Some(peer_state_mut) = self.peer_state_mut(peer) else { return };
-            if !peer_state_mut.is_replicating()
-                || peer_state_mut.sent >= durable
-                || peer_state_mut.sent >= peer_state_mut.flushed + MAX_INFLIGHT_ENTRIES
+            let Some(peer_state) = self.peer_state_mut(peer) else { return };
+            if !peer_state.is_replicating()
+                || peer_state.sent >= durable
+                || peer_state.sent >= peer_state.flushed + MAX_INFLIGHT_ENTRIES
             {
                 return;
             }
@@ -223,7 +223,7 @@ impl Server {
 
     fn send_append(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         let (promotion, committed, durable) = (self.promotion.number, self.committed, self.journal.durable_index());
-        let Some(sent) = self.peer_state_mut(peer).map(|peer_state_mut| peer_state_mut.sent) else { return };
+        let Some(sent) = self.peer_state_mut(peer).map(|peer_state| peer_state.sent) else { return };
         let log = self.journal.log();
         let previous = log.position_at(sent).unwrap_or_default();
         let entries: Vec<Entry> = log
@@ -233,17 +233,17 @@ impl Server {
             .map(|(_, entry)| entry.clone())
             .collect();
         let upto = sent + entries.len() as u64;
-        if let Some(peer_state_mut) = self.peer_state_mut(peer) {
-            peer_state_mut.sent = upto;
+        if let Some(peer_state) = self.peer_state_mut(peer) {
+            peer_state.sent = upto;
         }
         ctx.send(peer, Message::Append { promotion, previous, entries, committed });
     }
 
     pub fn on_ack(&mut self, from: NodeId, promotion: u64, progress: BackupProgress, ctx: &mut Ctx<'_>) {
-        let Some(peer_state_mut) = self.check_backup(from, promotion, ctx) else { return };
-        peer_state_mut.flushed = peer_state_mut.flushed.max(progress.flushed);
-        (peer_state_mut.written, peer_state_mut.applied) = (progress.written, progress.applied);
-        if peer_state_mut.catch_up_index.take_if(|target| *target <= progress.flushed).is_some() {
+        let Some(peer_state) = self.check_backup(from, promotion, ctx) else { return };
+        peer_state.flushed = peer_state.flushed.max(progress.flushed);
+        (peer_state.written, peer_state.applied) = (progress.written, progress.applied);
+        if peer_state.catch_up_index.take_if(|target| *target <= progress.flushed).is_some() {
             ctx.mark_as(config::BACKUP_JOINED, "backup {0} joined", [from.into()]);
         }
         self.replicate_to(from, ctx);
@@ -252,7 +252,7 @@ impl Server {
 
     /// Returns the last index that has as many replicas as the mode requires.
     fn replicated_index(&self, primary: &Primary) -> u64 {
-        let mut flushed: Vec<u64> = primary.backups.values().map(|peer_state_mut| peer_state_mut.flushed).collect();
+        let mut flushed: Vec<u64> = primary.backups.values().map(|peer_state| peer_state.flushed).collect();
         flushed.sort_unstable();
         let durable = self.journal.durable_index();
         match self.config.required_acks() {
@@ -263,7 +263,7 @@ impl Server {
 
     pub fn has_enough_backups(&self) -> bool {
         let ServerRole::Primary(primary) = &self.role else { return false };
-        let replicating = primary.backups.values().filter(|peer_state_mut| peer_state_mut.is_replicating()).count();
+        let replicating = primary.backups.values().filter(|peer_state| peer_state.is_replicating()).count();
         replicating >= usize::from(self.config.required_acks())
     }
 
@@ -298,13 +298,11 @@ impl Server {
         let max_missed = self.config.max_missed_heartbeats();
         let mut timed_out = Vec::new();
         let mut alive = Vec::new();
-        for (peer, peer_state_mut) in primary
-            .backups
-            .iter_mut()
-            .filter(|(_, peer_state_mut)| peer_state_mut.state != FollowerProgress::Disconnected)
+        for (peer, peer_state) in
+            primary.backups.iter_mut().filter(|(_, peer_state)| peer_state.state != FollowerProgress::Disconnected)
         {
-            peer_state_mut.missed_heartbeats += 1;
-            if peer_state_mut.missed_heartbeats > max_missed { timed_out.push(*peer) } else { alive.push(*peer) }
+            peer_state.missed_heartbeats += 1;
+            if peer_state.missed_heartbeats > max_missed { timed_out.push(*peer) } else { alive.push(*peer) }
         }
         ctx.set_timer(Timer::Heartbeat, self.config.heartbeat);
         ctx.broadcast(alive, Message::Heartbeat { promotion: self.promotion.number, committed: self.committed });
@@ -319,16 +317,16 @@ impl Server {
     pub fn on_backup_lost(&mut self, peer: NodeId, reason: &'static str, ctx: &mut Ctx<'_>) {
         let (heartbeat, limit) = (self.config.heartbeat, self.config.failure_timeout);
         let me = self.me;
-        let Some(peer_state_mut) = self.peer_state_mut(peer) else { return };
-        if peer_state_mut.is_replicating() {
+        let Some(peer_state) = self.peer_state_mut(peer) else { return };
+        if peer_state.is_replicating() {
             ctx.mark_as(config::BACKUP_LOST, "backup {0} lost", [peer.into()]);
             ctx.note(
                 "{0} drops its connection to {1} ({2}) and will reconnect",
                 [me.into(), peer.into(), Text::from(reason).into()],
             );
         }
-        let reconnect_attempts = peer_state_mut.reconnect_attempts.saturating_add(1);
-        *peer_state_mut = PeerState { flushed: peer_state_mut.flushed, reconnect_attempts, ..PeerState::default() };
+        let reconnect_attempts = peer_state.reconnect_attempts.saturating_add(1);
+        *peer_state = PeerState { flushed: peer_state.flushed, reconnect_attempts, ..PeerState::default() };
         let backoff = heartbeat.times(1 << u64::from(reconnect_attempts.min(4) - 1)).min(limit);
         ctx.set_timer(Timer::Reconnect(peer), backoff);
     }

@@ -36,8 +36,8 @@ impl Server {
                 );
                 self.reply(&request, Reply::SessionLost, ctx);
             }
-            session_coverage if request.op.is_read() => {
-                self.on_read(request, matches!(session_coverage, SessionCoverage::Applied), ctx)
+            coverage if request.op.is_read() => {
+                self.on_read(request, matches!(coverage, SessionCoverage::Applied), ctx)
             }
             _ => self.on_write(request, ctx),
         }

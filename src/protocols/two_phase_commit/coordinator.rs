@@ -102,15 +102,15 @@ impl GlobalTransaction {
     }
 
     pub fn branch_mut(&mut self, node: NodeId) -> Option<&mut Branch> {
-        self.branches.iter_mut().find(|branch_mut| branch_mut.node == node)
+        self.branches.iter_mut().find(|branch| branch.node == node)
     }
 
     pub fn readings(&self) -> Vec<Reading> {
-        self.branches.iter().flat_map(|branch_mut| branch_mut.readings.iter().copied()).collect()
+        self.branches.iter().flat_map(|branch| branch.readings.iter().copied()).collect()
     }
 
     fn is_unanimous(&self) -> bool {
-        self.branches.iter().all(|branch_mut| matches!(branch_mut.vote, Some(Ballot::Yes | Ballot::ReadOnly)))
+        self.branches.iter().all(|branch| matches!(branch.vote, Some(Ballot::Yes | Ballot::ReadOnly)))
     }
 }
 

@@ -8,7 +8,7 @@ use describe::{
     HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView,
     Panels, Requirement, Shape, TrackValue, Translation, WaitsFor, deadlines, scenarios,
 };
-use lock_queue::describe::{self as locks, common, messages as lock_messages, ownership};
+use lock_queue::describe::{self as locks, messages as lock_messages, ownership, shared_views};
 use sim::{NodeId, World};
 use text::Text;
 use zab::describe::{cluster, epoch, messages as zab_messages, requirements};
@@ -96,7 +96,7 @@ impl Availability for LockService {
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
-        let mut waits = common::waits(world);
+        let mut waits = shared_views::waits(world);
         waits.extend(cluster::server_waits(world, &|client| home_server(world, client), servers));
         waits
     }
@@ -108,7 +108,7 @@ impl Availability for LockService {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, |timer| match timer {
             Timer::Zab(timer) => requirements::timer_purpose(timer),
-            Timer::Lock(timer) => common::timer_purpose(timer),
+            Timer::Lock(timer) => shared_views::timer_purpose(timer),
         })
     }
 }
@@ -156,11 +156,11 @@ impl Controls for LockService {
         &[include_str!("released.txt"), lock_queue::LockQueue::LEGACY_SPELLINGS[0], zab::Zab::LEGACY_SPELLINGS[0]];
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
-        common::node_actions(world, id)
+        shared_views::node_actions(world, id)
     }
 
     fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
-        common::failpoints(world, id)
+        shared_views::failpoints(world, id)
     }
 }
 

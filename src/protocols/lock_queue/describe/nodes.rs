@@ -4,8 +4,8 @@ use describe::{NodeView, Row};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::common::{client_view, lessor_gauges, resource_view, table_rows};
 use super::ownership::queues;
+use super::shared_views::{client_view, lessor_gauges, resource_view, table_rows};
 use crate::broker::Broker;
 use crate::node::Node;
 use crate::server::Server;

@@ -13,8 +13,8 @@ use crate::properties::{locks, machines};
 use crate::thread::Thread;
 
 pub fn queues(machine: &Machine) -> Vec<LockView> {
-    let queue = |(thread_name, lock): (&LockName, &Lock)| LockView {
-        resource: thread_name.to_string(),
+    let queue = |(name, lock): (&LockName, &Lock)| LockView {
+        resource: name.to_string(),
         holders: lock.owner.map(|owner| holder(machine.config, owner)).into_iter().collect(),
         waiters: lock.waiters.iter().map(|owner| waiter(machine.config, *owner)).collect(),
         next_token: None,

@@ -23,25 +23,21 @@ fn action(label: &'static str, input: impl Into<String>) -> NodeAction {
 }
 
 fn client_actions(client: &Client) -> Vec<NodeAction> {
-    let mut node_actions =
+    let mut actions =
         vec![action("Transfer", "transfer a b 30"), action("Write", "write a 1 b 2"), action("Read", "read a b")];
     if client.pending.as_ref().is_some_and(PendingTransaction::is_open) {
-        node_actions.extend([
-            action("Prepare", "prepare"),
-            action("Commit", "commit"),
-            action("Roll back", "rollback"),
-        ]);
+        actions.extend([action("Prepare", "prepare"), action("Commit", "commit"), action("Roll back", "rollback")]);
     } else {
-        node_actions.push(action("Begin", "begin transfer a b 30"));
+        actions.push(action("Begin", "begin transfer a b 30"));
     }
-    node_actions
+    actions
 }
 
 fn server_actions(server: &Server, is_dedicated: bool) -> Vec<NodeAction> {
     let is_undecided = server.coordinated.values().any(GlobalTransaction::is_undecided);
     let disabled_reason = (!is_undecided).then(|| text!("it is not coordinating an undecided transaction"));
-    let mut node_actions = if is_dedicated { Vec::new() } else { vec![action("Vote no", "vote no")] };
-    node_actions.push(NodeAction { disabled_reason, ..action("Abort", "give up") });
+    let mut actions = if is_dedicated { Vec::new() } else { vec![action("Vote no", "vote no")] };
+    actions.push(NodeAction { disabled_reason, ..action("Abort", "give up") });
     let prepared = server.coordinated.iter().find(|(_, global)| global.phase == Phase::Prepared);
     let in_doubt = server.active.iter().find(|(_, active)| active.state == BranchState::Prepared);
     // Offered only for a prepared transaction. The fuzzer uses the actions of the initial state, so it never makes a
@@ -49,9 +45,9 @@ fn server_actions(server: &Server, is_dedicated: bool) -> Vec<NodeAction> {
     let (commit, rollback, tx) = match (prepared, in_doubt) {
         (Some((tx, _)), _) => ("Commit", "Roll back", tx),
         (None, Some((tx, _))) => ("Force commit", "Force rollback", tx),
-        (None, None) => return node_actions,
+        (None, None) => return actions,
     };
-    node_actions.push(action(commit, format!("commit prepared {tx}")));
-    node_actions.push(action(rollback, format!("rollback prepared {tx}")));
-    node_actions
+    actions.push(action(commit, format!("commit prepared {tx}")));
+    actions.push(action(rollback, format!("rollback prepared {tx}")));
+    actions
 }

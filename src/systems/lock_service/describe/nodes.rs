@@ -1,8 +1,8 @@
 //! Node views for the stage and the inspector.
 
 use describe::{NodeView, Row};
-use lock_queue::describe::common::{client_view, lessor_gauges, resource_view, table_rows};
 use lock_queue::describe::ownership::queues;
+use lock_queue::describe::shared_views::{client_view, lessor_gauges, resource_view, table_rows};
 use lock_queue::leased::LeasedLocks;
 use sim::{NodeId, World};
 use text::{Text, text};
