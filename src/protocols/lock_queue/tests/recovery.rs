@@ -49,10 +49,11 @@ fn release_all(engine: &mut dyn Engine) {
     continue_with(engine, &format!("run 5s\n{}", round.concat()).repeat(20));
 }
 
+/// Locks repeatedly, because a single attempt can fail legitimately: `heal` does not end the `loss` option, and if the
+/// ACCEPT is lost, the offer expires and the server ends the request.
 fn can_lock(engine: &mut dyn Engine, client: &str) -> bool {
     let before = engine.milestone_counts().count(HELD);
     let is_held = (0..60).any(|_| {
-        // With packet loss, an offer can expire before its acceptance arrives, and the client must lock again.
         continue_with(engine, &format!("{client} lock printer wait forever lease 10s\nrun 2s"));
         engine.milestone_counts().count(HELD) > before
     });
