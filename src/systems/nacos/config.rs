@@ -284,10 +284,10 @@ impl Config {
 
     /// The node on which the instance with this address runs.
     pub fn node_of_address(&self, address: &str) -> Option<NodeId> {
-        match (Address::parse(address), address.strip_prefix('c').and_then(|number| number.parse::<u16>().ok())) {
-            (Some(address), _) => Some(self.services.node(address.instance)),
-            (None, Some(client)) => Some(NodeId(self.raft.server_count() + client.checked_sub(1)?)),
-            (None, None) => None,
+        match Address::parse(address) {
+            Some(address) => Some(self.services.node(address.instance)),
+            None if address.starts_with('c') => crate::Nacos::roster(self).find(address),
+            None => None,
         }
     }
 }

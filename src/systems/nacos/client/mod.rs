@@ -13,7 +13,7 @@ pub mod subscriptions;
 
 use raft::message::CLIENT_CHANNEL;
 use services::{Application, ServiceHost};
-use sim::{Completion, Event, NodeId, OperationId, Time};
+use sim::{Completion, Event, NodeId, OperationId, Protocol, Time};
 use text::Text;
 
 use self::calls::{ApiRequest, Call};
@@ -239,9 +239,9 @@ impl Client {
         NodeId((server.0 + 1) % self.config.raft.server_count())
     }
 
-    /// The address under which a scripted client registers itself.
+    /// The address under which a script registers this client: its node name.
     fn address(&self, ctx: &Ctx<'_>) -> String {
-        format!("c{}", ctx.me().0 - self.config.raft.server_count() + 1)
+        crate::Nacos::roster(&self.config).name(ctx.me()).to_owned()
     }
 
     /// Starts the periodic 1.x heartbeats and lock renewals, unless they are running.
