@@ -51,6 +51,7 @@ impl Node {
     fn start_election(&mut self, ctx: &mut Context<'_, Bully>) {
         self.role = Role::Candidate { is_answered: false };
         ctx.mark("starts election");
+        ctx.note("{0} starts an election", [ctx.me().into()]);
         ctx.broadcast((ctx.me().0 + 1..self.servers).map(NodeId), Message::Election);
         ctx.set_timer(Timer::Timeout, self.timeout);
     }
@@ -80,6 +81,7 @@ impl Node {
                 self.role = Role::Follower { leader: from };
                 if role != self.role {
                     ctx.mark_as("follows", "follows {0}", [from.into()]);
+                    ctx.note("{0} accepts {1} as the leader", [ctx.me().into(), from.into()]);
                 }
                 ctx.cancel_timer(Timer::Heartbeat);
                 ctx.set_timer(Timer::Timeout, self.timeout);
@@ -141,6 +143,7 @@ impl SimpleNode for Node {
             Event::Timer(Timer::Timeout) if self.role == (Role::Candidate { is_answered: false }) => {
                 self.role = Role::Leader;
                 ctx.mark("elected");
+                ctx.note("{0} gets no answer from a higher server and becomes the leader", [ctx.me().into()]);
                 self.announce(Message::Coordinator, ctx);
             }
             Event::Timer(Timer::Timeout) => self.start_election(ctx),
