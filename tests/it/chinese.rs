@@ -45,6 +45,13 @@ fn is_prose(data: &str, script_words: &BTreeSet<&str>) -> bool {
     words.any(|word| is_english(word) && !script_words.contains(word) && !TERMS.contains(&word))
 }
 
+/// The words of a script's commands, which may appear as data in every language.
+pub fn script_words(script: &str) -> BTreeSet<&str> {
+    let commands =
+        script.lines().filter(|line| !["#", "say ", "expect ", "until "].iter().any(|prefix| line.starts_with(prefix)));
+    commands.flat_map(|line| line.split(|char: char| !char.is_alphanumeric())).collect()
+}
+
 fn without_digits(text: &str) -> String {
     text.replace(|char: char| char.is_ascii_digit(), "")
 }
@@ -53,18 +60,18 @@ fn without_digits(text: &str) -> String {
 const TERMS: &[&str] = &["min", "nil", "ppm", "web", "zxid"];
 
 /// Collects the texts that the page would show in English to a Chinese reader, each with the place where it was first seen.
-struct Audit {
+pub struct Audit {
     catalog: Catalog,
     seen: BTreeSet<Text>,
     untranslated: BTreeMap<String, String>,
 }
 
 impl Audit {
-    fn new(systems: &[&str]) -> Audit {
+    pub fn new(systems: &[&str]) -> Audit {
         Audit { catalog: catalog(systems), seen: BTreeSet::new(), untranslated: BTreeMap::new() }
     }
 
-    fn check(&mut self, value: &impl Serialize, location: &str, script_words: &BTreeSet<&str>) {
+    pub fn check(&mut self, value: &impl Serialize, location: &str, script_words: &BTreeSet<&str>) {
         let texts = Rc::new(RefCell::new(Vec::new()));
         let collected = Rc::clone(&texts);
         let collect = move |text: &Text| {
@@ -88,7 +95,7 @@ impl Audit {
         }
     }
 
-    fn findings(self) -> Vec<String> {
+    pub fn findings(self) -> Vec<String> {
         self.untranslated.into_iter().map(|(finding, location)| format!("{finding}    ({location})")).collect()
     }
 }
@@ -115,7 +122,7 @@ run 1s
 /// Longer runs are repetitive, so only the first mark of each kind is checked and "Why?" is skipped.
 const LONG_RUN_EVENTS: u64 = 20_000;
 
-fn play(location: &str, text: &str) -> Playback {
+pub fn play(location: &str, text: &str) -> Playback {
     let script = Script::parse(text).unwrap_or_else(|error| panic!("{location}: {error:?}"));
     catalogue::play(&script, RecordOptions::default()).unwrap_or_else(|error| panic!("{location}: {error:?}"))
 }
@@ -125,9 +132,7 @@ fn play(location: &str, text: &str) -> Playback {
 /// Forecasts and "Why?" re-run the simulation, so they are requested once per kind of outage and node state in `explained`.
 fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, location: &str, script: &str, source: RunSource) {
     let mut is_new = |situation: &Text| explained.insert(without_digits(situation));
-    let commands =
-        script.lines().filter(|line| !["#", "say ", "expect ", "until "].iter().any(|prefix| line.starts_with(prefix)));
-    let script_words = commands.flat_map(|line| line.split(|char: char| !char.is_alphanumeric())).collect();
+    let script_words = script_words(script);
     let mut check = |reply: &Reply| {
         assert!(!matches!(reply, Reply::Error(_)), "{location}: {reply:?}");
         audit.check(reply, location, &script_words);
@@ -160,9 +165,13 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, location: &str
     }
     check(&session.handle(Request::History));
     if !is_long && script != EVERY_FAULT {
+        // By default, finished answers are audited only by the golden tests of "Why?".
+        let max_runs = crate::search_size(2, 1_000);
         let nodes = run.frame().nodes.into_iter().filter(|node| is_new(&node.view.label));
         for question in [Question::MostNotable].into_iter().chain(nodes.map(|node| Question::Node(node.id))) {
-            let answer = why::explain(play(location, script), None, &question, &mut |partial| partial.runs < 2);
+            let answer = why::explain(play(location, script), None, &question, &mut |partial| {
+                u64::from(partial.runs) < max_runs
+            });
             check(&Reply::Explanation(Box::new(answer.unwrap_or_else(|error| panic!("{location}: {error:?}")))));
         }
     }

@@ -1,11 +1,16 @@
 //! Golden tests of `netsplit why`. Each system has a file in tests/why with questions and their expected causes.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use catalogue::SYSTEMS;
 use serde_json::Value;
+use sim::{OperationId, Span, Time};
+use worker_api::frame::Position;
+use worker_api::why::{Explanation, Influence, Question};
 
+use crate::chinese::{Audit, play, script_words};
 use crate::command_line::{json, netsplit, write_script};
 
 const PROMPT: &str = "$ netsplit why ";
@@ -15,28 +20,66 @@ fn golden_path(system: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/why").join(format!("{system}.txt"))
 }
 
-/// Returns the answer's first line, which is the cause, and its counterfactual lines.
-fn answer(question: &str) -> String {
-    let args: Vec<&str> = ["why"].into_iter().chain(question.split(' ')).collect();
-    let output = netsplit(&args);
-    assert!(output.status.success(), "{question}: {}", String::from_utf8_lossy(&output.stderr));
-    let text = String::from_utf8(output.stdout).expect("text");
-    let cause = text.lines().next().unwrap_or_default();
-    let decides = text.lines().skip_while(|line| !line.starts_with("  If ")).take_while(|line| !line.is_empty());
-    decides.fold(format!("{cause}\n"), |answer, line| format!("{answer}{line}\n"))
+/// Answers the arguments of `netsplit why` in this process, so that the translation of the answer can be audited.
+fn explain(args: &[&str], audit: &mut Audit) -> Explanation {
+    let (system, scenario) = args[0].split_once('/').expect("a scenario");
+    let script = engine::system::scenario(catalogue::find(system).expect("a system"), scenario).expect("a scenario");
+    let playback = play(args[0], script);
+    let nodes = playback.engine.frame().nodes;
+    let node = |name: &str| nodes.iter().find(|node| node.name == name).expect("a node").id;
+    let (mut at, mut question) = (None, Question::MostNotable);
+    for flag in args[1..].chunks(2) {
+        match (flag[0], flag[1], flag[1].split_once('@')) {
+            ("--at", time, _) => {
+                at = Some(Position { time: Time::ZERO + Span::parse(time).expect("a time"), seq: u32::MAX });
+            }
+            ("--node", name, _) => question = Question::Node(node(name)),
+            ("--invariant" | "--claim", name, _) => question = Question::Property(name.to_owned()),
+            ("--operation", client, None) => question = Question::LastOperation(node(client)),
+            ("--operation", _, Some((client, number))) => {
+                let number = number.parse().expect("a number");
+                question = Question::Operation(OperationId { client: node(client), number });
+            }
+            _ => panic!("{args:?}: unknown flag"),
+        }
+    }
+    let explanation =
+        lab::why::explain(playback, at, &question, &mut |_| true).unwrap_or_else(|error| panic!("{args:?}: {error:?}"));
+    audit.check(&explanation, args[0], &script_words(script));
+    explanation
+}
+
+/// Returns the summary and the decisive counterfactuals, or else those about timing. The first question with each flag
+/// also goes to the command line, which must print the same lines.
+fn answer(question: &str, audit: &mut Audit, seen_flags: &mut BTreeSet<String>) -> String {
+    let args: Vec<&str> = question.split(' ').collect();
+    let explanation = explain(&args, audit);
+    let strongest = explanation.counterfactuals.first().map(|first| first.influence);
+    let shown = explanation.counterfactuals_with(strongest.unwrap_or(Influence::Timing).min(Influence::Timing));
+    let lines: Vec<String> =
+        [explanation.summary()].into_iter().chain(shown.map(|rerun| format!("  {}", rerun.description))).collect();
+    let known = seen_flags.len();
+    seen_flags.extend(args.iter().filter(|arg| arg.starts_with("--")).map(ToString::to_string));
+    if seen_flags.len() > known {
+        let printed = String::from_utf8(netsplit(&[&["why"], &args[..]].concat()).stdout).expect("text");
+        assert!(lines.iter().all(|line| printed.lines().any(|other| other == line)), "{question}:\n{printed}");
+    }
+    lines.join("\n") + "\n"
 }
 
 #[test]
-fn answers_match_the_golden_files() {
+fn answers_match_the_golden_files_and_are_translated() {
     let update = std::env::var_os("UPDATE_EXPECT").is_some();
-    let mut failures = Vec::new();
+    let (mut failures, mut seen_flags) = (Vec::new(), BTreeSet::new());
     for system in SYSTEMS {
         let path = golden_path(system.name());
         let text = fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
         let questions: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix(PROMPT)).collect();
         assert!(questions.len() >= MIN_QUESTIONS, "{} has {} questions", system.name(), questions.len());
-        let answers: Vec<String> =
-            questions.iter().map(|question| format!("{PROMPT}{question}\n{}", answer(question))).collect();
+        let mut audit = Audit::new(&[system.name()]);
+        let entry = |question: &&str| format!("{PROMPT}{question}\n{}", answer(question, &mut audit, &mut seen_flags));
+        let answers: Vec<String> = questions.iter().map(entry).collect();
+        failures.extend(audit.findings());
         let now = answers.join("\n");
         if now != text && update {
             fs::write(&path, &now).expect("it can be written");
