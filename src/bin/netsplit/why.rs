@@ -102,7 +102,7 @@ fn as_text(explanation: &Explanation) -> String {
         }
     };
     section(
-        "Unmet requirements",
+        "State at that time",
         blockers
             .iter()
             .map(|requirement| format!("{}, since {}", requirement.description, Span(requirement.since.0)))
