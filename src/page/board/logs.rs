@@ -42,8 +42,8 @@ fn log_row(
 ) -> Html {
     let strings = context.strings;
     let Some(frame) = context.frame.nodes.get(usize::from(node.0)) else { return Html::default() };
-    // A note stands for the entries that have no cell: compacted ones, or all those of a log that lags far behind.
-    let note = match log.cells.last() {
+    // A summary stands for the entries that have no cell: compacted ones, or all those of a log that lags far behind.
+    let summary = match log.cells.last() {
         Some(last) if end(log) <= first => Some((fill(strings.log_ends, &[&last.label]), COLUMNS / 2)),
         _ if log.snapshot.is_empty() => None,
         None if log.offset <= first => Some((fill(strings.log_snapshot, &[&log.snapshot]), COLUMNS / 2)),
@@ -59,8 +59,8 @@ fn log_row(
                 { for positions.iter().map(|(label, value)| html! { <span class="position">{ label.as_str() }{ " " }<code>{ value }</code></span> }) }
             </div>
             <ol>
-                if let Some((note, columns)) = note {
-                    <li style={format!("grid-column:1/span {columns}")}><span class="cell snapshot" title={note.clone()}>{ note.clone() }</span></li>
+                if let Some((summary, columns)) = summary {
+                    <li style={format!("grid-column:1/span {columns}")}><span class="cell snapshot" title={summary.clone()}>{ summary.clone() }</span></li>
                 }
                 { for cells.map(|(cell, position)| html! {
                     <li style={format!("grid-column:{}", position - first + 1)}>{ log_cell(strings, cell, lost) }</li>
