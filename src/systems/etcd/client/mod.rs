@@ -10,7 +10,7 @@ pub mod watch;
 use machines::key_value::Word;
 use raft::Call;
 use services::{Application, ServiceHost};
-use sim::{Completion, Event, NodeId, OperationId};
+use sim::{Completion, Event, NodeId, OperationId, Protocol};
 use text::Text;
 
 use self::balancer::{Balancer, State};
@@ -127,9 +127,9 @@ impl Client {
                 self.start_command(call, require_leader, operation, ctx);
             }
             Input::Register { key, value } if value.is_empty() => {
-                let number = ctx.me().0 + 1 - self.config.raft.server_count();
+                let name = crate::Etcd::roster(&self.config).name(ctx.me()).to_owned();
                 let purpose = Purpose::Command(ctx.invoke(Operation::Register(key.clone())));
-                self.register(format!("{key}c{number}").into(), format!("c{number}").into(), purpose, ctx);
+                self.register(format!("{key}{name}").into(), name.into(), purpose, ctx);
             }
             Input::Register { key, value } => self.register(key, value, Purpose::Registration, ctx),
             Input::Watch { keys, from, require_leader } => self.watch(keys, from, require_leader),

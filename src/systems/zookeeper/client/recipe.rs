@@ -4,7 +4,7 @@
 use std::fmt;
 
 use machines::key_value::Word;
-use sim::{Completion, OperationId};
+use sim::{Completion, OperationId, Protocol};
 use zab::Zxid;
 
 use super::Client;
@@ -102,7 +102,7 @@ impl Client {
     }
 
     fn member_name(&self, ctx: &Ctx<'_>) -> String {
-        format!("c{}", ctx.me().0 - self.config.zab.server_count() + 1)
+        crate::ZooKeeper::roster(&self.config).name(ctx.me()).to_owned()
     }
 
     pub(super) fn acquire(&mut self, kind: RecipeKind, name: Word, ctx: &mut Ctx<'_>) {
