@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
-use etcd::store::{Compare, KeyValue, Request, ResponseBody, StoreError, Target};
+use etcd::store::{Compare, CompareTarget, KeyValue, Request, ResponseBody, StoreError};
 use serde_json::Value;
 use sim::rng::Rng;
 
@@ -148,7 +148,7 @@ impl Server {
                     }
                 });
                 let answers = answers.collect();
-                ResponseBody::Txn { succeeded: answer["succeeded"].as_bool().unwrap_or(false), answers }
+                ResponseBody::Txn { succeeded: answer["succeeded"].as_bool().unwrap_or(false), responses: answers }
             }
             _ => ResponseBody::Done,
         };
@@ -160,9 +160,9 @@ impl Server {
         let mut text = String::new();
         for Compare { target, key, number } in when {
             let target = match target {
-                Target::Create => "create",
-                Target::Mod => "mod",
-                Target::Version => "ver",
+                CompareTarget::Create => "create",
+                CompareTarget::Mod => "mod",
+                CompareTarget::Version => "ver",
             };
             let _ = writeln!(text, "{target}(\"{key}\") = \"{number}\"");
         }
