@@ -71,6 +71,7 @@ fn a_reload_keeps_the_run_theme_and_language() {
     page.reload();
     page.wait_until("n3 is down still", |page| is_down(page, "宕机"));
     assert_eq!(page.find("timer", "…").text().lines().next(), before.lines().next());
+    assert_eq!(page.run_js("return document.documentElement.lang"), "zh-Hans");
     assert_eq!(page.run_js("return document.documentElement.dataset.theme"), "dark");
     page.go("index.html");
     page.wait_until("another visit begins with the opening", |page| page.has("button", "n5…"));

@@ -6,7 +6,7 @@ lab::system_tests!(lock_queue::LockQueue);
 
 #[test]
 fn every_client_can_lock_again_after_faults() {
-    recovery::fuzz_and_recover(SYSTEM, &[("lease", "3s")], 1..101);
+    recovery::fuzz_and_recover(SYSTEM, &[("lease", "3s")], 1..151);
 }
 
 /// The fuzzer samples near the defaults, at which the broker's limits are rarely reached.
@@ -20,5 +20,5 @@ fn every_client_can_lock_again_with_tight_broker_limits() {
         ("delivery_limit", "1"),
         ("loss", "20"),
     ];
-    recovery::fuzz_and_recover(SYSTEM, &options, 101..201);
+    recovery::fuzz_and_recover(SYSTEM, &options, 151..301);
 }

@@ -32,7 +32,7 @@ fn the_cluster_serves_requests_again_after_faults() {
     let mut committed = 0;
     // With packet loss or a shorter timeout, a request can time out even after healing.
     let options = [("loss", "0"), ("request_timeout", "1s")];
-    fuzz_with_commands(SYSTEM, &options, COMMANDS, 1..301, |seed, engine| {
+    fuzz_with_commands(SYSTEM, &options, COMMANDS, 1..1001, |seed, engine| {
         committed += engine.milestone_counts().count("write committed");
         let primary = restore_primary(engine).unwrap_or_else(|| panic!("seed {seed}: no primary with current backups"));
         // The first writes may still meet a dead connection or a lost session.

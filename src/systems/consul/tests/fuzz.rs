@@ -27,5 +27,5 @@ fn properties_hold_with_locks_watches_and_health_checks_together() {
 
 #[test]
 fn properties_hold_with_instances_and_callers() {
-    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..11);
+    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..21);
 }

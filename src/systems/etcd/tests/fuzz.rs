@@ -24,10 +24,10 @@ fn properties_hold_with_elections_watches_and_maintenance() {
         "c2 alarm disarm",
         "c3 defrag",
     ];
-    fuzz_with_commands(SYSTEM, &[("clients", "3")], &commands, 1..31, |_, _| {});
+    fuzz_with_commands(SYSTEM, &[("clients", "3")], &commands, 1..61, |_, _| {});
 }
 
 #[test]
 fn properties_hold_with_instances_and_callers() {
-    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..11);
+    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..21);
 }

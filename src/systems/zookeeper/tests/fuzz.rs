@@ -43,5 +43,5 @@ fn properties_hold_with_all_recipes_and_watch_types() {
 
 #[test]
 fn properties_hold_with_instances_and_callers() {
-    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..11);
+    fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..21);
 }
