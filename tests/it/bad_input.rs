@@ -1,10 +1,14 @@
 //! Feeds ten thousand mutated scripts and links to the parsers, and plays those that parse. Nothing may panic.
 
 use catalogue::SYSTEMS;
+use engine::play::play_with_limit;
 use engine::script::Script;
 use engine::system::RecordOptions;
 use sim::random::{below, fold};
 use worker_api::share;
+
+/// A mutation can turn a short wait into one that runs for millions of events.
+const MAX_EVENTS: u64 = 200_000;
 
 fn mutate(text: &str, seed: u64) -> String {
     let mut chars: Vec<char> = text.chars().collect();
@@ -91,7 +95,8 @@ fn mutated_scripts_that_parse_play_without_panic() {
         if text.contains("9999") || text.contains("1e9") {
             continue;
         }
-        if catalogue::play(&script, RecordOptions::default()).is_ok() {
+        let Ok((system, settings)) = catalogue::settings(&script) else { continue };
+        if play_with_limit(&script, system, settings, RecordOptions::default(), MAX_EVENTS).is_ok() {
             played += 1;
         }
     }

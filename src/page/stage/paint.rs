@@ -16,7 +16,7 @@ use crate::stage::draw::label::{
     Label, LabelLine, LabelOptions, build_label, draw_label, label_lines, underline_terms,
 };
 use crate::stage::draw::large_cluster::{MAX_MESSAGE_GLYPHS, draw_dot, draw_merged, merge_by_link};
-use crate::stage::draw::link::{LinkStyle, broker_links, draw_broker_links, draw_impairments, draw_link};
+use crate::stage::draw::link::{LinkStyle, broker_links, draw_broker_links, draw_impairments, draw_link, stub_length};
 use crate::stage::draw::lock::{draw_lock_state, lock_state_areas};
 use crate::stage::draw::matrix::draw_matrix;
 use crate::stage::draw::message::{draw_direction_arrows, draw_in_flight, draw_names, draw_queue_counts};
@@ -599,8 +599,17 @@ impl Layers<'_> {
         let nodes = self.layout.placements.iter().map(|placement| self.layout.padded_area(placement));
         let pairs = self.layout.nodes(self.frame);
         let beside = pairs.flat_map(|(node, placement)| attachment_areas(self.layout, placement, node));
+        // Stalled messages and their counts gather at the start of a cut lane.
+        let cut = self
+            .frame
+            .links
+            .iter()
+            .filter(|link| !self.layout.is_large_cluster() && link.a_to_b.is_cut && is_drawn(self.frame, link));
+        let lanes = cut.flat_map(|link| [self.layout.lane(link.a, link.b), self.layout.lane(link.b, link.a)]).flatten();
+        let stubs = lanes.map(|lane| Area::around(lane.locate(stub_length(self.layout)).0, 10.0, 10.0));
         nodes
             .chain(beside)
+            .chain(stubs)
             .chain(self.layout.overlays_and_banner())
             .chain(label_boxes.iter().map(|(_, area)| *area))
             .collect()

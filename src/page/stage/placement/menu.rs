@@ -48,6 +48,9 @@ const MIN_RADIUS_FRACTION: f64 = 0.45;
 const OWN_LINK_COST: f64 = 40.0;
 /// The cost of leaving a node's outward side. Users expect the menu in its usual position.
 const OTHER_SIDE_COST: f64 = 600.0;
+/// The cost of reaching into the banner, where a notice can cover the menu. A top node may have no other place that
+/// leaves its links visible.
+const BANNER_COST: f64 = 1_000.0;
 /// The cost of shifting the menu by its own height.
 const VERTICAL_SHIFT_COST: f64 = 400.0;
 /// The candidate offsets from the selection's centre, as fractions of the menu's height.
@@ -62,9 +65,11 @@ impl MenuLayout {
             VERTICAL_SHIFTS.map(|shift| {
                 let height = rows as f64 * pitch;
                 let top = anchor.centre.y + (shift - 0.5) * height;
-                let top = clamp_top(layout, top, height);
+                let top = top.min(layout.height - TOOLBAR_HEIGHT_PX - height).max(EDGE_PX);
                 let menu = MenuLayout { anchor, top, rows, pitch };
+                let is_in_banner = layout.banner_area().is_some_and(|banner| menu.area(0).overlap(&banner) > 0.0);
                 let covers: f64 = menu.areas().map(|area| overlap_cost(&area, &avoid, &[])).sum();
+                let covers = covers + if is_in_banner { BANNER_COST } else { 0.0 };
                 (covers + crossing_cost(&menu, &own) + anchor.penalty + shift.abs() * VERTICAL_SHIFT_COST, menu)
             })
         });

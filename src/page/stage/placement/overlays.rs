@@ -7,7 +7,7 @@ const LEGEND_WIDTH_PX: f64 = 366.0;
 const TOOLBAR_WIDTH_PX: f64 = 356.0;
 const ICON_TOOLBAR_WIDTH_PX: f64 = 236.0;
 /// The Undo button is above the toolbar's right end. Without labels it is an icon in the toolbar's row.
-const UNDO_WIDTH_PX: f64 = 112.0;
+const UNDO_WIDTH_PX: f64 = 104.0;
 
 impl Layout {
     /// Returns the area for hints, narration and notices, next to the clock. A phone shows them in the caption instead.
@@ -57,7 +57,8 @@ impl Layout {
 
     /// Whether the toolbar's buttons have text. On a narrowing stage the legend's second column goes first, then the text.
     pub fn has_tool_labels(&self) -> bool {
-        !self.is_compact && self.width >= LEGEND_WIDTH_PX / 2.0 + TOOLBAR_WIDTH_PX
+        // With text, Undo moves above the toolbar, for which a stage that is both narrow and short has no space.
+        self.width >= LEGEND_WIDTH_PX + TOOLBAR_WIDTH_PX || !self.is_compact && self.height >= 450.0
     }
 
     pub fn legend_lines(&self) -> usize {
