@@ -3,6 +3,8 @@
 //! `cargo xtask test` runs them here instead. This binary reuses the engines that `catalogue` compiled, whereas each
 //! separate binary compiles one again.
 
+#![allow(clippy::duplicate_mod, reason = "lock_queue and lock_service share their recovery test")]
+
 #[path = "../../src/systems/consul/tests/scenarios.rs"]
 mod consul;
 #[path = "../../src/systems/etcd/tests/scenarios.rs"]
