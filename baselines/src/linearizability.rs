@@ -4,8 +4,8 @@
 use checkers::generator::{HistoryGenerator, corrupt};
 use checkers::history::{History, HistoryEntry, Phase};
 use checkers::models::{self, Assumptions, ConsistencyModel, ModelKind};
+use checkers::report::Verdict;
 use checkers::value::Value;
-use checkers::verdict::Verdict;
 use stateright::semantics::register::{Register, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 
