@@ -70,9 +70,14 @@ fn simulated_crates_deny_the_determinism_lints_and_use_only_deterministic_crates
 }
 
 #[test]
-fn only_the_catalogue_depends_on_systems() {
+fn only_the_catalogue_and_the_front_ends_depend_on_systems() {
     let algorithms = algorithms();
-    for (name, package) in packages().iter().filter(|(name, _)| *name != "catalogue" && !algorithms.contains(name)) {
+    let may_depend = |name: &String| {
+        name == "catalogue"
+            || algorithms.contains(name)
+            || name.strip_suffix("_api").is_some_and(|system| algorithms.iter().any(|known| known == system))
+    };
+    for (name, package) in packages().iter().filter(|(name, _)| !may_depend(name)) {
         let found = package.dependencies.iter().find(|dependency| algorithms.contains(dependency));
         assert_eq!(found, None, "{name} must not depend on a system");
     }

@@ -1,0 +1,1 @@
+//! Runs a simulated cluster in wall-clock time, for real clients.
