@@ -22,6 +22,7 @@ pub const PRODUCT: Product = Product {
         ("Kill a lock holder and its agent", kill_holder),
     ],
     parallel_clusters: 8,
+    can_be_served: false,
 };
 
 /// Agents 0 to 2 are servers, and these are client agents.

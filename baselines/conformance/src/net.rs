@@ -41,8 +41,8 @@ pub fn exchange(port: u16, request: &str, timeout: Duration) -> Result<String> {
 
 /// Returns the status code and the body. HTTP/1.0 rules out a chunked response.
 pub fn http(port: u16, method: &str, path: &str, body: &str, timeout: Duration) -> Result<(u16, String)> {
-    let length = body.len();
-    let request = format!("{method} {path} HTTP/1.0\r\nHost: {SERVER_IP}\r\nContent-Length: {length}\r\n\r\n{body}");
+    let (host, length) = (format!("{SERVER_IP}:{port}"), body.len());
+    let request = format!("{method} {path} HTTP/1.0\r\nHost: {host}\r\nContent-Length: {length}\r\n\r\n{body}");
     let response = exchange(port, &request, timeout)?;
     let (head, body) = response.split_once("\r\n\r\n").ok_or("incomplete HTTP response")?;
     Ok((head.split(' ').nth(1).ok_or("no HTTP status")?.parse()?, body.to_owned()))

@@ -102,6 +102,15 @@ impl Process {
         }
     }
 
+    pub fn has_exited(&self) -> bool {
+        children().get_mut(&self.pid).is_none_or(|child| !matches!(child.try_wait(), Ok(None)))
+    }
+
+    /// Waits for the exit. Returns the output, as an error unless the exit code was 0.
+    pub fn finish(&self) -> Result<String> {
+        if self.wait()? { Ok(self.output()) } else { Err(self.output().into()) }
+    }
+
     /// Sends SIGKILL.
     pub fn kill(&self) {
         if let Some(mut child) = children().remove(&self.pid) {

@@ -6,11 +6,12 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::{env, fs};
 
-use crate::cluster::{Peers, Run, STATUS_TIMEOUT, pids, roles};
+use crate::cluster::{Peers, Run, STATUS_TIMEOUT, Servers, Target, roles};
 use crate::net::{SERVER_IP, between, exchange, free_ports};
 use crate::probes::{Probes, Sample, wait_for};
 use crate::process::{Process, program, version_output};
 use crate::relay::Relays;
+use crate::served::Served;
 use crate::{Product, Result};
 
 pub const PRODUCT: Product = Product {
@@ -24,22 +25,27 @@ pub const PRODUCT: Product = Product {
         ("Kill a session holder", kill_holder),
     ],
     parallel_clusters: 4,
+    can_be_served: true,
 };
 
 /// An idle client pings every third of its session timeout of 10 s.
 const PING_PERIOD: f64 = 3.4;
 
 /// A small JVM that starts quickly, with ZooKeeper on its class path.
-fn java() -> Command {
-    let class_path = env::var_os("NETSPLIT_ZOOKEEPER_CLASSPATH");
+pub fn java() -> Command {
+    java_with("NETSPLIT_ZOOKEEPER_CLASSPATH", "/usr/share/java/zookeeper.jar")
+}
+
+/// The same JVM with the class path in `variable`, or else `default`.
+pub fn java_with(variable: &str, default: &str) -> Command {
     let mut command = program("java", "NETSPLIT_JAVA");
     command.args(["-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]);
     command.args(["-Djava.net.preferIPv4Stack=true", "-cp"]);
-    command.arg(class_path.unwrap_or_else(|| "/usr/share/java/zookeeper.jar".into()));
+    command.arg(env::var_os(variable).unwrap_or_else(|| default.into()));
     command
 }
 
-fn version() -> Result<String> {
+pub fn version() -> Result<String> {
     let hint = "Install ZooKeeper and a JDK with `apt-get install zookeeper default-jdk-headless`, or set \
                 NETSPLIT_ZOOKEEPER_CLASSPATH and NETSPLIT_JAVA";
     // Running Client.java from source needs the compiler.
@@ -51,53 +57,71 @@ fn version() -> Result<String> {
     Ok(version.ok_or("ZooKeeper printed no version")?.to_owned())
 }
 
+/// Starts three servers with the timeouts of zoo_sample.cfg, and returns their client ports.
+fn start_servers(run: &Run, peers: Peers) -> Result<(Servers, [u16; 3])> {
+    if run.target == Target::Served {
+        let served = Served::start(run, "zookeeper", &[])?;
+        let ports = served.ports;
+        return Ok((Servers::Served(served), ports));
+    }
+    let (quorum_ports, election_ports) = (free_ports::<3>()?, free_ports::<3>()?);
+    let (mut members, mut relays, client_ports) = (Vec::new(), Relays::default(), free_ports::<3>()?);
+    let servers = [0, 1, 2].map(|id| format!("server.{id}=m{id}:{}:{}\n", quorum_ports[id], election_ports[id]));
+    for member in 0..3 {
+        if peers == Peers::Relayed {
+            relays.forward_tcp(member, quorum_ports[member])?;
+            relays.forward_election(member, election_ports[member])?;
+        }
+        let folder = data_folder(run, member);
+        fs::create_dir(&folder)?;
+        fs::write(folder.join("myid"), member.to_string())?;
+        // A server listens on the address of its own name, and reaches the relays through the other names.
+        let hosts = [0, 1, 2].map(|id| format!("{} m{id}\n", if id == member { SERVER_IP } else { peers.ip() }));
+        fs::write(folder.join("hosts"), hosts.concat() + &format!("{SERVER_IP} localhost\n"))?;
+        let config = format!(
+            "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={}\nclientPortAddress={SERVER_IP}\nclientPort={}\n\
+             admin.enableServer=false\n4lw.commands.whitelist=srvr\n{}",
+            folder.display(),
+            client_ports[member],
+            servers.concat()
+        );
+        fs::write(folder.join("zoo.cfg"), config)?;
+        members.push(spawn_server(run, member)?);
+    }
+    Ok((Servers::Real { members, relays }, client_ports))
+}
+
+fn data_folder(run: &Run, member: usize) -> PathBuf {
+    run.folder.join(format!("m{member}"))
+}
+
+fn spawn_server(run: &Run, member: usize) -> Result<Process> {
+    let (mut command, folder) = (java(), data_folder(run, member));
+    command.arg(format!("-Djdk.net.hosts.file={}", folder.join("hosts").display()));
+    command.args(["-Dzookeeper.jmx.log4j.disable=true", "org.apache.zookeeper.server.quorum.QuorumPeerMain"]);
+    run.spawn(&format!("m{member}"), command.arg(folder.join("zoo.cfg")))
+}
+
 struct Cluster<'a> {
     run: &'a Run,
-    members: Vec<Process>,
+    servers: Servers,
     client_ports: [u16; 3],
-    relays: Relays,
 }
 
 impl<'a> Cluster<'a> {
-    /// Starts three servers with the timeouts of zoo_sample.cfg.
     fn start(run: &'a Run, peers: Peers) -> Result<Self> {
-        let (quorum_ports, election_ports) = (free_ports::<3>()?, free_ports::<3>()?);
-        let mut cluster = Cluster { run, members: Vec::new(), client_ports: free_ports()?, relays: Relays::default() };
-        let servers = [0, 1, 2].map(|id| format!("server.{id}=m{id}:{}:{}\n", quorum_ports[id], election_ports[id]));
-        for member in 0..3 {
-            if peers == Peers::Relayed {
-                cluster.relays.forward_tcp(member, quorum_ports[member])?;
-                cluster.relays.forward_election(member, election_ports[member])?;
-            }
-            let folder = cluster.folder(member);
-            fs::create_dir(&folder)?;
-            fs::write(folder.join("myid"), member.to_string())?;
-            // A server listens on the address of its own name, and reaches the relays through the other names.
-            let hosts = [0, 1, 2].map(|id| format!("{} m{id}\n", if id == member { SERVER_IP } else { peers.ip() }));
-            fs::write(folder.join("hosts"), hosts.concat() + &format!("{SERVER_IP} localhost\n"))?;
-            let config = format!(
-                "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={}\nclientPortAddress={SERVER_IP}\nclientPort={}\n\
-                 admin.enableServer=false\n4lw.commands.whitelist=srvr\n{}",
-                folder.display(),
-                cluster.client_ports[member],
-                servers.concat()
-            );
-            fs::write(folder.join("zoo.cfg"), config)?;
-            cluster.members.push(cluster.spawn_server(member)?);
-        }
+        let (servers, client_ports) = start_servers(run, peers)?;
+        let cluster = Cluster { run, servers, client_ports };
         wait_for("all servers", || (0..3).all(|member| cluster.is_serving(member) == Some(true)))?;
         Ok(cluster)
     }
 
-    fn folder(&self, member: usize) -> PathBuf {
-        self.run.folder.join(format!("m{member}"))
-    }
-
-    fn spawn_server(&self, member: usize) -> Result<Process> {
-        let mut command = java();
-        command.arg(format!("-Djdk.net.hosts.file={}", self.folder(member).join("hosts").display()));
-        command.args(["-Dzookeeper.jmx.log4j.disable=true", "org.apache.zookeeper.server.quorum.QuorumPeerMain"]);
-        self.run.spawn(&format!("m{member}"), command.arg(self.folder(member).join("zoo.cfg")))
+    /// Restarts a killed server. Returns the new process of a real one, which runs until it is dropped.
+    fn restart(&self, member: usize) -> Result<Option<Process>> {
+        match &self.servers {
+            Servers::Real { .. } => spawn_server(self.run, member).map(Some),
+            Servers::Served(served) => served.inject("restart", member).map(|()| None),
+        }
     }
 
     fn status(&self, member: usize) -> Option<String> {
@@ -164,7 +188,7 @@ fn kill_leader(run: &Run) -> Result<Vec<Sample>> {
     client.prepare(0, "create /x")?;
     client.prepare(0, "ephemeral /held")?;
     run.settle(PING_PERIOD);
-    cluster.members[leader].kill();
+    cluster.servers.kill(leader)?;
     Probes::default()
         .event("New leader", 15.0, || cluster.is_leader(follower) || cluster.is_leader(other))
         .event("Client of the leader reconnects", 15.0, || client.has_reconnected(0))
@@ -181,13 +205,13 @@ fn pause_leader(run: &Run) -> Result<Vec<Sample>> {
     client.prepare(2, "create /x")?;
     client.prepare(2, "ephemeral /held")?;
     run.settle(PING_PERIOD);
-    cluster.members[leader].pause()?;
+    cluster.servers.pause(leader)?;
     Probes::default()
         .event("New leader", 25.0, || cluster.is_leader(follower) || cluster.is_leader(other))
         .request("Set by the leader's client, at 0.1 s", 0.1, || client.request(0, "set /x"))
         .request("Set by a follower's client, at 0.1 s", 0.1, || client.request(1, "set /x"))
         .request("Get by a follower's client, at 0.1 s", 0.1, || client.request(2, "get /x"))
-        .action(15.0, || cluster.members[leader].resume())
+        .action(15.0, || cluster.servers.resume(leader))
         .state("Get of that client's ephemeral, at 25 s", 25.0, || client.request(2, "get /held"))
         .run()
 }
@@ -198,13 +222,13 @@ fn cut_off_follower(run: &Run) -> Result<Vec<Sample>> {
     let client = cluster.client(&[leader, follower, follower])?;
     client.prepare(0, "create /x")?;
     run.settle(PING_PERIOD);
-    cluster.relays.cut(follower, pids(&cluster.members))?;
+    cluster.servers.cut_off(follower)?;
     Probes::default()
         .event("Follower stops serving", 20.0, || cluster.is_serving(follower) == Some(false))
         .request("Set there, at 0.1 s", 0.1, || client.request(1, "set /x"))
         .request("Create at the leader, at 1 s", 1.0, || client.request(0, "create /y"))
         .request("Get of that znode there, at 2 s", 2.0, || client.request(2, "get /y"))
-        .action(14.0, || cluster.relays.check_no_bypass())
+        .action(14.0, || cluster.servers.check_no_bypass())
         .run()
 }
 
@@ -215,8 +239,8 @@ fn lose_quorum(run: &Run) -> Result<Vec<Sample>> {
     client.prepare(0, "create /x")?;
     client.prepare(0, "ephemeral /held")?;
     run.settle(PING_PERIOD);
-    cluster.members[follower].kill();
-    cluster.members[other].kill();
+    cluster.servers.kill(follower)?;
+    cluster.servers.kill(other)?;
     let restarted = OnceLock::new();
     Probes::default()
         .event("Leader stops serving", 15.0, || cluster.is_serving(leader) == Some(false))
@@ -224,7 +248,7 @@ fn lose_quorum(run: &Run) -> Result<Vec<Sample>> {
         .request("Get, at 5 s", 5.0, || client.request(1, "get /x"))
         .request("Create, at 5 s", 5.0, || client.request(2, "create /y"))
         .action(20.0, || {
-            let servers = [cluster.spawn_server(follower)?, cluster.spawn_server(other)?];
+            let servers = [cluster.restart(follower)?, cluster.restart(other)?];
             restarted.get_or_init(|| servers);
             Ok(())
         })

@@ -1,0 +1,31 @@
+"""A pytest plugin that points python-etcd3's tests at the cluster. Neither the tests nor the client are edited."""
+
+import contextlib
+import os
+
+import etcd3
+import pytest
+
+import control
+
+# Tests that name no endpoint would use localhost:2379.
+host, port = control.ENDPOINTS[0].split(":")
+etcd3.client.__defaults__ = (host, int(port), *etcd3.client.__defaults__[2:])
+os.environ["ETCDCTL_ENDPOINTS"] = control.ENDPOINTS[0]
+
+
+@contextlib.contextmanager
+def without_quorum():
+    control.do("pause n2", "pause n3")
+    try:
+        yield
+    finally:
+        control.do("resume n2", "resume n3")
+
+
+@pytest.fixture(autouse=True)
+def adapt(request, monkeypatch):
+    # The original sends SIGSTOP to processes that it finds by name.
+    monkeypatch.setattr(request.module, "_out_quorum", without_quorum)
+    # The tests open certificates by relative paths.
+    monkeypatch.chdir(request.config.rootpath)
