@@ -29,6 +29,11 @@ impl TraceReader {
         TraceReader { replay, last_read: after, buffered: Default::default() }
     }
 
+    /// The replay, which must be given the entries that are appended to its timeline.
+    pub fn replay_mut(&mut self) -> &mut Replay {
+        &mut self.replay
+    }
+
     pub fn last_read(&self) -> u32 {
         self.last_read
     }
