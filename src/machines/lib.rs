@@ -6,6 +6,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod bank;
+mod bytes;
 pub mod cas_register;
 pub mod fence;
 pub mod key_value;
@@ -20,6 +21,8 @@ use std::fmt::{Debug, Display};
 use std::hash::Hash;
 
 use text::{Inspect, Text};
+
+pub use bytes::Bytes;
 
 /// A replicated state machine: the same operations in the same order give the same responses and the same state.
 pub trait Machine: Clone + Default + Eq + Hash + Debug + Inspect + Send + Sync + 'static {
@@ -42,6 +45,11 @@ pub trait Machine: Clone + Default + Eq + Hash + Debug + Inspect + Send + Sync +
     }
     /// Returns a hash that is equal for equal states on every platform.
     fn digest(&self) -> u64;
+    /// The digest that a replica reports after every operation. A machine whose replicas are not compared that often
+    /// returns a constant, which saves a pass over its state.
+    fn digest_after_operation(&self) -> u64 {
+        self.digest()
+    }
     /// Serializes the state for a snapshot.
     fn encode(&self) -> Vec<u8>;
     /// Restores a snapshot. Corrupt bytes give some other state, which the digest reveals.
