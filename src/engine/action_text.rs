@@ -7,11 +7,6 @@ use crate::command::{Command, LinkSelector, MessageSelector, NodeSelector};
 use crate::erased::NameTable;
 use crate::lexer::Lexer;
 
-/// Like [`describe_line_in`], for a cluster without zones.
-pub fn describe_line(line: &str) -> Text {
-    describe_line_in(line, &Topology::default())
-}
-
 /// Describes a script line as a sentence. Returns the line itself if it is not a fault command.
 pub fn describe_line_in(line: &str, topology: &Topology) -> Text {
     let command = Command::parse(&mut Lexer::new(line));
@@ -230,7 +225,7 @@ mod tests {
             ("lose all -> n7 85%", "The link from any node to n7 drops 85% of packets"),
             ("c1 put x 1", "c1 put x 1"),
         ] {
-            assert_eq!(describe_line(line), expected);
+            assert_eq!(describe_line_in(line, &Topology::default()), expected);
         }
     }
 

@@ -262,6 +262,23 @@ impl ClientHistory {
         self.ok_count
     }
 
+    /// The times of the call and the return of each successful operation of a client, in the order of the calls.
+    pub fn successes(&self, client: NodeId) -> Vec<(sim::Time, sim::Time)> {
+        let mut calls: Vec<(u64, sim::Time, Option<sim::Time>)> = Vec::new();
+        for (_, event) in self.events.iter().filter(|(_, event)| event.operation.client == client) {
+            match event.kind {
+                EventKind::Call(_) => calls.push((event.operation.number, event.at.time, None)),
+                EventKind::Return(_) => {
+                    if let Some((.., returned)) = calls.iter_mut().rfind(|call| call.0 == event.operation.number) {
+                        *returned = Some(event.at.time);
+                    }
+                }
+                EventKind::Fail | EventKind::Indeterminate => {}
+            }
+        }
+        calls.into_iter().filter_map(|(_, called, returned)| Some((called, returned?))).collect()
+    }
+
     /// The number of calls and returns. The verdict changes only if this does.
     pub fn event_count(&self) -> u64 {
         self.events.len()

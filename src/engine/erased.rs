@@ -130,12 +130,37 @@ pub struct RecordingObserver<'a, P: Protocol> {
 
 impl<P: Describe> Observer<P> for RecordingObserver<'_, P> {
     fn reads_notes(&self) -> bool {
-        true
+        !self.recorder.ignores_notes() && self.recorder.delivered_kinds.is_none()
     }
 
     fn observe(&mut self, entry: TraceEntry<'_, P>) {
+        if let Some(delivered_kinds) = &mut self.recorder.delivered_kinds {
+            match entry.event {
+                TraceEvent::Delivered { body, .. } => {
+                    delivered_kinds[usize::from(P::message_kind(body))] = true;
+                    return;
+                }
+                TraceEvent::Sent { .. }
+                | TraceEvent::Unsent { .. }
+                | TraceEvent::Dropped { .. }
+                | TraceEvent::TimerFired { .. }
+                | TraceEvent::Wrote { .. }
+                | TraceEvent::SyncRequested { .. }
+                | TraceEvent::Durable { .. }
+                | TraceEvent::Output { .. } => return,
+                _ => {}
+            }
+        }
         self.recorder.background.classify(&entry);
         let TraceEntry { number, cause, time, node, event } = entry;
+        if let TraceEvent::Output { output } = event
+            && P::is_external(output)
+            && let Some(live) = &mut self.recorder.live
+        {
+            live.outputs.push((node, Box::new(output.clone())));
+        }
+        // A live run checks no history.
+        let is_checked = self.recorder.live.is_none();
         let mut emit = |event: ErasedEvent| self.recorder.observe(&ErasedEntry { number, cause, time, node, event });
         match event {
             TraceEvent::Booted => emit(ErasedEvent::Booted),
@@ -161,10 +186,12 @@ impl<P: Describe> Observer<P> for RecordingObserver<'_, P> {
             }
             TraceEvent::Input { input } => emit(ErasedEvent::Input { input }),
             TraceEvent::Invoked { operation, body } => {
-                let (process, request, checker_op) =
-                    (P::process_name(body), requote(body.to_string()), P::checker_op(body, None));
+                let (process, request) = (P::process_name(body), requote(body.to_string()));
+                let checker_op = if is_checked { P::checker_op(body, None) } else { None };
                 emit(ErasedEvent::Invoked { operation, process, request, checker_op });
-                self.pending.insert(operation, body.clone());
+                if is_checked {
+                    self.pending.insert(operation, body.clone());
+                }
             }
             TraceEvent::Completed { operation, completion } => {
                 let request = self.pending.remove(&operation);

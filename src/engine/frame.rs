@@ -198,7 +198,7 @@ fn link_direction<P: Describe>(world: &World<P>, from: NodeId, to: NodeId) -> Li
     }
 }
 
-fn in_flight_messages<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<InFlightMessage> {
+pub(super) fn in_flight_messages<P: Describe>(world: &World<P>, ids: &[NodeId]) -> Vec<InFlightMessage> {
     let mut messages = Vec::new();
     for &from in ids {
         for &to in ids {

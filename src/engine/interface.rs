@@ -4,12 +4,13 @@ use checkers::models::Checker;
 use describe::{Guarantee, Requirement, WaitsFor};
 use sim::{Expectation, NoEffect, Span, Time, Topology};
 use text::{Diagnostic, Text};
-use worker_api::frame::{Frame, Position, Violation};
+use worker_api::frame::{Frame, InFlightMessage, Position, Violation};
 use worker_api::outage::Outage;
 use worker_api::{FaultBar, LeaderBar, Mark, ResourceArrival, Sentence, TraceLine, TrackInterval};
 
 use crate::client_history::ClientHistory;
 use crate::command::Command;
+use crate::live::LiveRunning;
 use crate::pacing::Pacing;
 use crate::recorder::OutcomeCounts;
 use crate::script::Condition;
@@ -19,7 +20,7 @@ use crate::trace::TraceSegment;
 ///
 /// The methods of all supertraits can be called on a `dyn Engine` without importing them.
 pub trait Engine:
-    Stepping + CommandExecution + ConditionEvaluation + PropertyChecking + Viewing + Tracing + Send
+    Stepping + CommandExecution + ConditionEvaluation + PropertyChecking + Viewing + Tracing + LiveRunning + Send
 {
     /// Returns an independent copy of the run. Most of the state is shared until it changes.
     fn fork(&self) -> Box<dyn Engine>;
@@ -96,6 +97,8 @@ pub trait PropertyChecking {
 pub trait Viewing {
     /// The visible state at the current position.
     fn frame(&self) -> Frame;
+    /// The messages of [`Viewing::frame`].
+    fn in_flight_messages(&self) -> Vec<InFlightMessage>;
     fn timeline_data(&self) -> TimelineData;
     /// The number of timeline marks so far.
     fn mark_count(&self) -> u64;
@@ -132,6 +135,11 @@ pub trait Tracing {
     fn segment(&self) -> &TraceSegment;
     /// Discards the compact trace at a checkpoint. Earlier entries are recomputed on demand.
     fn begin_segment(&mut self);
+    /// Stops recording the trace, the notes and [`Stepping::last_activity`], for a headless run of which only the client
+    /// history, the milestones and the properties are read. The run itself is unchanged.
+    fn skip_trace(&mut self);
+    /// The kinds of the messages that were delivered since `skip_trace`, in ascending order.
+    fn delivered_kinds(&self) -> Vec<u8>;
     /// Starts collecting the formatted trace for `take_trace`.
     fn enable_trace(&mut self);
     fn take_trace(&mut self) -> Vec<TraceLine>;

@@ -18,6 +18,7 @@ mod frame;
 mod interface;
 mod legacy_spellings;
 pub mod lexer;
+mod live;
 pub mod model_check;
 mod node_actions;
 mod outage;
@@ -37,4 +38,6 @@ pub use interface::{
     CommandExecution, ConditionEvaluation, Engine, MilestoneCounts, PropertyChecking, PropertyReport, PropertyStatus,
     Stepping, TimelineData, Tracing, Viewing,
 };
+pub use live::{LiveChanges, LiveRunning};
 pub use recorder::OutcomeCounts;
+pub use run::properties::consistency_property;

@@ -42,9 +42,11 @@ pub struct UnmetCondition {
 }
 
 /// `settle` ends after this long without activity.
-const SETTLE_TIME: Span = Span::seconds(1);
+pub const SETTLE_TIME: Span = Span::seconds(1);
 /// A script fails after this many events, so that playing always terminates.
 pub const MAX_EVENTS: u64 = if cfg!(target_family = "wasm") { 1_500_000 } else { 5_000_000 };
+/// The same limit for the recording of a live session, which may have run for days.
+const MAX_RECORDING_EVENTS: u64 = if cfg!(target_family = "wasm") { MAX_EVENTS } else { 100_000_000 };
 
 impl Playback {
     /// Whether every expectation held and no property was violated unexpectedly.
@@ -77,7 +79,8 @@ pub fn play_with(
     settings: Settings,
     options: RecordOptions,
 ) -> Result<Playback, Diagnostic> {
-    play_with_limit(script, system, settings, options, MAX_EVENTS)
+    let max_events = if settings.external_clients() > 0 { MAX_RECORDING_EVENTS } else { MAX_EVENTS };
+    play_with_limit(script, system, settings, options, max_events)
 }
 
 /// Like [`play_with`], with a custom limit on the number of events.
@@ -106,7 +109,7 @@ pub fn play_with_limit(
         reported: Vec::new(),
         first_unmet: None,
     };
-    player.validate_script(script)?;
+    validate_statements(&*player.engine, script)?;
     player.engine.enable_transcript(false, false);
     for (line, statement) in &script.statements {
         player.check_reachable(script, *line, statement)?;
@@ -136,6 +139,26 @@ pub fn play_with_limit(
     })
 }
 
+/// Checks that a script's statements name only things that exist in the run.
+///
+/// # Errors
+/// The first invalid line.
+pub fn validate_statements(engine: &dyn Engine, script: &Script) -> Result<(), Diagnostic> {
+    for (line, statement) in &script.statements {
+        let checked = match statement {
+            Statement::Command(command) => engine.validate_command(command),
+            Statement::Until { condition, .. } | Statement::Expect(condition) => engine.validate_condition(condition),
+            Statement::Run(_) | Statement::At(_) | Statement::Settle { .. } | Statement::Show { .. } => Ok(()),
+        };
+        checked.map_err(|error| {
+            let raw = source_line(script, *line);
+            let column = quoted_column(raw, &error.message).unwrap_or_else(|| column(script, *line));
+            hint_one_command_per_line(raw, error).at(*line, column)
+        })?;
+    }
+    Ok(())
+}
+
 struct Player {
     max_events: u64,
     engine: Box<dyn Engine>,
@@ -154,24 +177,6 @@ struct Player {
 }
 
 impl Player {
-    fn validate_script(&self, script: &Script) -> Result<(), Diagnostic> {
-        for (line, statement) in &script.statements {
-            let checked = match statement {
-                Statement::Command(command) => self.engine.validate_command(command),
-                Statement::Until { condition, .. } | Statement::Expect(condition) => {
-                    self.engine.validate_condition(condition)
-                }
-                Statement::Run(_) | Statement::At(_) | Statement::Settle { .. } | Statement::Show { .. } => Ok(()),
-            };
-            checked.map_err(|error| {
-                let raw = source_line(script, *line);
-                let column = quoted_column(raw, &error.message).unwrap_or_else(|| column(script, *line));
-                hint_one_command_per_line(raw, error).at(*line, column)
-            })?;
-        }
-        Ok(())
-    }
-
     /// Rejects waiting for a time in the past, or for a condition that can never hold.
     fn check_reachable(&self, script: &Script, line: u32, statement: &Statement) -> Result<(), Diagnostic> {
         let now = self.engine.position().time;

@@ -65,7 +65,7 @@ pub use property_checks::PropertyChecks;
 pub use protocol::{
     BootInfo, Expectation, Milestone, Observation, Property, PropertyResult, Protocol, ProtocolTypes, Route, StateValue,
 };
-pub use settings::{InvalidSetting, NETWORK_OPTIONS, OptionRange, OptionSpec, SeededBug, Settings};
+pub use settings::{EXTERNAL_CLIENTS, InvalidSetting, NETWORK_OPTIONS, OptionRange, OptionSpec, SeededBug, Settings};
 pub use time::{Span, Time};
 pub use topology::{Topology, TopologyPreset, Zone};
 pub use trace::{NoteArg, Observer, TraceEntry, TraceEvent};

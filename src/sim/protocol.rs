@@ -156,6 +156,12 @@ pub trait Protocol: ProtocolTypes {
     /// The name and description of each workload.
     const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
 
+    /// Whether an output is addressed to a real client, on whose behalf the node relays requests. A live run passes such
+    /// outputs on; every other run treats them like any output. See [`EXTERNAL_CLIENTS`](crate::EXTERNAL_CLIENTS).
+    fn is_external(_output: &Self::Output) -> bool {
+        false
+    }
+
     /// Updates the ghost state. Called for every trace event.
     fn observe(_ghost: &mut Self::Ghost, _observation: Observation<'_, Self>) {}
 }

@@ -78,6 +78,10 @@ pub struct SeededBug {
     pub scenario: &'static str,
 }
 
+/// The name of the option that sets the number of relay nodes, through which real clients reach a live cluster. They are
+/// the last nodes of the roster.
+pub const EXTERNAL_CLIENTS: &str = "external_clients";
+
 /// The network and disk options that every system has.
 pub const NETWORK_OPTIONS: &[OptionSpec] = &[
     OptionSpec {
@@ -233,6 +237,11 @@ impl Settings {
     /// Returns the value of a duration option.
     pub fn span(&self, name: &str) -> Span {
         Span::parse(self.text(name)).unwrap_or_default()
+    }
+
+    /// Returns the value of [`EXTERNAL_CLIENTS`], or 0 in a system without that option.
+    pub fn external_clients(&self) -> usize {
+        self.values.get(EXTERNAL_CLIENTS).and_then(|value| value.parse().ok()).unwrap_or(0)
     }
 
     pub fn is(&self, name: &str, value: &str) -> bool {

@@ -30,6 +30,7 @@ pub struct World<P: Protocol> {
     pub(super) network: Network<P>,
     pub(super) queue: EventQueue<P>,
     pub(super) ghost: Arc<P::Ghost>,
+    updates_ghost: bool,
     /// Whether the event queue is frozen.
     pub(super) held: bool,
     pub(super) failpoints: Vec<Failpoint>,
@@ -70,6 +71,7 @@ impl<P: Protocol> World<P> {
             roster: Arc::new(roster),
             queue: EventQueue::default(),
             ghost: Arc::default(),
+            updates_ghost: true,
             held: false,
             failpoints: Vec::new(),
             trace_len: 0,
@@ -123,6 +125,11 @@ impl<P: Protocol> World<P> {
 
     pub fn ghost(&self) -> &P::Ghost {
         &self.ghost
+    }
+
+    /// Whether the ghost state is kept up to date. It is not in a live run.
+    pub fn has_ghost(&self) -> bool {
+        self.updates_ghost
     }
 
     /// Whether the event queue is frozen.
@@ -187,6 +194,12 @@ impl<P: Protocol> World<P> {
         self.queue.disable();
     }
 
+    /// Resets the ghost state and stops updating it, for a run that has no end and checks no properties.
+    pub fn disable_ghost(&mut self) {
+        self.ghost = Arc::default();
+        self.updates_ghost = false;
+    }
+
     /// Applies an action and reports the resulting trace entries to `observer`.
     ///
     /// # Errors
@@ -230,8 +243,9 @@ impl<P: Protocol> World<P> {
 
     /// Passes an event to the ghost state and the observer. Returns its trace entry's number.
     pub(super) fn record(&mut self, node: NodeId, event: TraceEvent<'_, P>, observer: &mut dyn Observer<P>) -> u32 {
-        self.trace_len += 1;
-        if size_of::<P::Ghost>() > 0 {
+        // Only a live run gets long enough to wrap, and it keeps no trace.
+        self.trace_len = self.trace_len.wrapping_add(1);
+        if size_of::<P::Ghost>() > 0 && self.updates_ghost {
             P::observe(Arc::make_mut(&mut self.ghost), Observation { now: self.now, node, event: &event });
         }
         let number = self.trace_len;

@@ -32,6 +32,7 @@ use self::trace_log::TraceLog;
 use self::tracks::{MetricTimers, Tracks};
 use crate::client_history::ClientHistory;
 use crate::erased::NameTable;
+use crate::live::LiveChanges;
 use crate::pacing::Pacing;
 use crate::system::RecordOptions;
 use crate::trace_text::labelled;
@@ -62,8 +63,12 @@ pub struct Recorder {
     pub client_history: ClientHistory,
     pub properties: PropertyLog,
     pub trace: TraceLog,
+    /// Present if the trace is skipped: whether a message of each kind has been delivered.
+    pub delivered_kinds: Option<Vec<bool>>,
     /// Present while a script player collects a transcript.
     pub transcript: Option<Box<Transcript>>,
+    /// Present in a live run.
+    pub live: Option<LiveChanges>,
 }
 
 /// The effects of the current step that need the world's state to be recorded. The run processes them after the step.
@@ -132,8 +137,25 @@ impl Recorder {
             client_history: ClientHistory::default(),
             properties: PropertyLog::new(P::PROPERTIES.len()),
             trace: TraceLog::new(options),
+            delivered_kinds: None,
             transcript: None,
+            live: None,
         }
+    }
+
+    /// Whether a live run can skip notes, which only the trace hash would read.
+    pub fn ignores_notes(&self) -> bool {
+        self.live.is_some() && self.trace.hash.is_none()
+    }
+
+    /// Discards the logs that grow in a headless run, except the trace.
+    pub fn discard_history(&mut self) {
+        self.timeline.marks = ChunkedLog::default();
+        self.timeline.faults.ended = ChunkedLog::default();
+        self.timeline.pacing = Pacing::default();
+        self.notes = Notes::default();
+        self.operations.ok_times = ChunkedLog::default();
+        self.client_history = ClientHistory::default();
     }
 
     pub fn node_name(&self, id: NodeId) -> &str {

@@ -23,6 +23,9 @@ impl Recorder {
         self.trace.push(entry, at, &self.names, is_background);
         self.changes.are_tracks_stale |= !is_traffic(&entry.event);
         self.changes.is_leader_stale |= may_change_leader(&entry.event);
+        if let Some(live) = &mut self.live {
+            live.observe(node, &entry.event);
+        }
         match &entry.event {
             ErasedEvent::Sent { packet_id, to, body } => self.record_send(time, node, *to, *packet_id, *body),
             ErasedEvent::Delivered { body, .. } => {

@@ -35,7 +35,7 @@ impl<P: Describe> CommandExecution for Run<P> {
                 self.recorder.operations.counted_since = Some(since);
             }
         }
-        self.after_step(Some(&command.to_string()));
+        self.after_step(self.recorder.has_viewer.then(|| command.to_string()).as_deref());
         outcome
     }
 }

@@ -2,6 +2,7 @@
 
 mod commands;
 mod conditions;
+mod live;
 pub mod properties;
 mod selectors;
 mod tracing;

@@ -18,6 +18,15 @@ impl<P: Describe> Tracing for Run<P> {
         self.recorder.trace.segment = TraceSegment::starting_at(u64::from(self.world.trace_len()) + 1);
     }
 
+    fn skip_trace(&mut self) {
+        self.recorder.delivered_kinds.get_or_insert_with(|| vec![false; P::MESSAGES.len()]);
+    }
+
+    fn delivered_kinds(&self) -> Vec<u8> {
+        let kinds = self.recorder.delivered_kinds.iter().flatten().zip(0..=u8::MAX);
+        kinds.filter_map(|(is_delivered, kind)| is_delivered.then_some(kind)).collect()
+    }
+
     fn enable_trace(&mut self) {
         self.recorder.trace.lines.get_or_insert_default();
     }

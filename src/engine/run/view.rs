@@ -2,7 +2,7 @@
 
 use describe::{Describe, Epoch, Requirement, RoleStyle, WaitsFor};
 use sim::{ChunkedLog, NodeId, Span, Time, Topology};
-use worker_api::frame::Frame;
+use worker_api::frame::{Frame, InFlightMessage};
 use worker_api::outage::Outage;
 use worker_api::{ResourceArrival, Sentence};
 
@@ -18,6 +18,10 @@ const MAX_TIMELINE_ITEMS: u64 = 1_000;
 impl<P: Describe> Viewing for Run<P> {
     fn frame(&self) -> Frame {
         frame::build_frame(self)
+    }
+
+    fn in_flight_messages(&self) -> Vec<InFlightMessage> {
+        frame::in_flight_messages(&self.world, &self.world.roster().ids().collect::<Vec<_>>())
     }
 
     fn timeline_data(&self) -> TimelineData {

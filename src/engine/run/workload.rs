@@ -21,8 +21,11 @@ pub(super) struct Workload {
 
 impl Workload {
     /// The time and number of the next tick. Ticks that passed during a `hold` are skipped.
+    #[inline]
     fn next(&self, now: Time) -> Option<(Time, u64)> {
-        let tick = self.next_tick.max(now.0.div_ceil(self.every.0));
+        // This runs for every event, and the division is slow.
+        let is_late = self.next_tick.saturating_mul(self.every.0) < now.0;
+        let tick = if is_late { now.0.div_ceil(self.every.0) } else { self.next_tick };
         let at = Time(tick.saturating_mul(self.every.0));
         self.until.is_none_or(|until| at <= until).then_some((at, tick))
     }

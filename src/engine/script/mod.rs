@@ -7,7 +7,7 @@ mod condition;
 mod tests;
 mod zones;
 
-use sim::{Span, Time};
+use sim::{EXTERNAL_CLIENTS, Span, Time};
 use text::text;
 use worker_api::frame::Position;
 use worker_api::{Diagnostic, MAX_SCRIPT_BYTES, normalize_line_ends};
@@ -35,6 +35,8 @@ pub struct Script {
     pub playhead: Option<Position>,
     pub selection: Option<String>,
     pub digest: Vec<u16>,
+    /// In a recording of a live session: the hash of its trace.
+    pub trace_hash: Option<u64>,
     /// Everything above `---`, with normalized line ends.
     pub source: String,
     /// Everything below `---`.
@@ -91,9 +93,33 @@ const DEFAULT_TIMEOUT: Span = Span::seconds(60);
 
 /// The first words of all lines that are not commands.
 pub const KEYWORDS: &[&str] = &[
-    "system", "seed", "option", "zone", "rtt", "flaw", "run", "at", "until", "settle", "expect", "show", "playhead",
-    "select", "digest",
+    "system",
+    "seed",
+    "option",
+    "zone",
+    "rtt",
+    "flaw",
+    "run",
+    "at",
+    "until",
+    "settle",
+    "expect",
+    "show",
+    "playhead",
+    "select",
+    "digest",
+    "trace-hash",
 ];
+
+/// The size limit of a recorded live session. Other scripts are limited to [`MAX_SCRIPT_BYTES`].
+pub const MAX_RECORDING_BYTES: usize = 128 << 20;
+
+/// Whether a script, given by its start, is the recording of a live session: its setup has external clients.
+pub fn is_recording(start: &[u8]) -> bool {
+    const SETUP_BYTES: usize = 8 << 10;
+    let mut lines = start[..start.len().min(SETUP_BYTES)].split(|byte| *byte == b'\n');
+    lines.any(|line| line.strip_prefix(b"option ").is_some_and(|rest| rest.starts_with(EXTERNAL_CLIENTS.as_bytes())))
+}
 
 /// The number of digests in a link. Verifying each one costs a seek.
 pub const MAX_DIGESTS: usize = 16;
@@ -104,9 +130,10 @@ impl Script {
     /// # Errors
     /// The first syntax error, with line, column and a hint.
     pub fn parse(text: &str) -> Result<Script, Diagnostic> {
-        if text.len() > MAX_SCRIPT_BYTES {
+        let limit = if is_recording(text.as_bytes()) { MAX_RECORDING_BYTES } else { MAX_SCRIPT_BYTES };
+        if text.len() > limit {
             return Err(Diagnostic {
-                message: text!("the script is larger than 1 MiB"),
+                message: text!("the script is larger than {size} MiB", size = limit >> 20),
                 hint: text!("split it into several scripts"),
                 ..Diagnostic::default()
             });
@@ -195,6 +222,11 @@ impl Script {
                     );
                 }
             }
+            "trace-hash" => {
+                let word = line.word("a trace hash")?;
+                let invalid = |_| line.error_at(word, "invalid trace hash", example("trace-hash 8f3a61c09d2b47e5"));
+                self.trace_hash = Some(u64::from_str_radix(word.text, 16).map_err(invalid)?);
+            }
             "run" => self.statements.push((number, Statement::Run(line.span("a duration, such as 200ms")?))),
             "at" => self.statements.push((number, Statement::At(parse_position(&mut line)?))),
             "settle" => {
@@ -227,7 +259,11 @@ pub fn hint_one_command_per_line(raw: &str, error: Diagnostic) -> Diagnostic {
     if is_split { Diagnostic { hint: text!("write one command per line"), ..error } } else { error }
 }
 
-fn parse_position(line: &mut Lexer<'_>) -> Result<Position, Diagnostic> {
+/// Parses `2.5s` or `2.5s #3`.
+///
+/// # Errors
+/// The syntax error, with its column.
+pub fn parse_position(line: &mut Lexer<'_>) -> Result<Position, Diagnostic> {
     let time = Time::ZERO + line.span("a time, such as 2.5s")?;
     let seq = match line.peek() {
         Some(word) if word.text.starts_with('#') => {
