@@ -97,6 +97,7 @@ fn stat(stat: &zookeeper_client::Stat) -> Stat {
         ephemeral_owner: None,
         data_length: stat.data_length as u32,
         num_children: stat.num_children as u32,
+        aversion: Default::default(),
     }
 }
 
@@ -104,19 +105,20 @@ fn stat(stat: &zookeeper_client::Stat) -> Stat {
 async fn send(client: &Client, request: &Request) -> Result<Response, String> {
     let version = |version: &Option<u32>| version.map(|version| version as i32);
     let answer = match request {
-        Request::Create { path, data, mode, is_sequential } => {
+        Request::Create { path, data, mode, is_sequential, .. } => {
             let options = client_mode(*mode, *is_sequential).with_acls(Acls::anyone_all());
-            let created = client.create(path, data.as_bytes(), &options).await;
+            let created = client.create(path, &data.to_bytes().unwrap_or_default(), &options).await;
             created.map(|(_, number)| {
                 Response::Created(if *is_sequential { format!("{path}{number}").into() } else { path.clone() })
             })
         }
         Request::Delete { path, version: at } => client.delete(path, version(at)).await.map(|()| Response::Done),
-        Request::Set { path, data, version: at } => {
-            client.set_data(path, data.as_bytes(), version(at)).await.map(|found| Response::Stat(stat(&found)))
-        }
+        Request::Set { path, data, version: at } => client
+            .set_data(path, &data.to_bytes().unwrap_or_default(), version(at))
+            .await
+            .map(|found| Response::Stat(stat(&found))),
         Request::Get { path, .. } => client.get_data(path).await.map(|(data, found)| {
-            let data = String::from_utf8_lossy(&data).into_owned().into();
+            let data = (&*String::from_utf8_lossy(&data)).into();
             Response::Data { data, stat: stat(&found) }
         }),
         Request::Exists { path, .. } => client
@@ -134,9 +136,11 @@ async fn send(client: &Client, request: &Request) -> Result<Response, String> {
                 match request {
                     Request::Create { path, data, .. } => {
                         let options = CreateMode::Persistent.with_acls(Acls::anyone_all());
-                        writer.add_create(path, data.as_bytes(), &options)
+                        writer.add_create(path, &data.to_bytes().unwrap_or_default(), &options)
                     }
-                    Request::Set { path, data, version: at } => writer.add_set_data(path, data.as_bytes(), version(at)),
+                    Request::Set { path, data, version: at } => {
+                        writer.add_set_data(path, &data.to_bytes().unwrap_or_default(), version(at))
+                    }
                     Request::Delete { path, version: at } => writer.add_delete(path, version(at)),
                     Request::Check { path, version } => writer.add_check_version(path, *version as i32),
                     _ => continue,

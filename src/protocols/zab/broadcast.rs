@@ -151,7 +151,12 @@ impl<M: Machine> Server<M> {
         let error = if let Command::Error(reason) = txn.command { Some(reason) } else { None };
         let Some(response) = self.apply_txn(index) else { return };
         self.committed = zxid;
-        ctx.output(Output::Delivered { zxid, txn: digest, digest: self.machine.digest(), response: response.clone() });
+        ctx.output(Output::Delivered {
+            zxid,
+            txn: digest,
+            digest: self.machine.digest_after_operation(),
+            response: response.clone(),
+        });
         let reply = match error {
             Some(reason) => Reply::Refused { error: reason, at: zxid },
             None => Reply::Done { response, at: zxid },

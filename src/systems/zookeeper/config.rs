@@ -3,7 +3,15 @@
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices};
 use zab::Zab;
 
+use super::ZooKeeper;
+use super::omissible::Omissible;
 use super::tree::Rules;
+
+/// With external clients, servers take a snapshot this often and purge their logs, so that memory stays bounded.
+const LIVE_SNAP_COUNT: u64 = 2_000;
+const LIVE_SNAP_RETAIN_COUNT: u64 = 3;
+/// More than all external clients can have in flight. A `sync` could overtake a write that waits beyond the limit.
+const LIVE_OUTSTANDING_LIMIT: u64 = 100_000;
 
 const OWN_OPTIONS: &[OptionSpec] = &[
     OptionSpec::number("servers", "3", 1, 7, "Number of voting servers"),
@@ -79,7 +87,16 @@ const OWN_OPTIONS: &[OptionSpec] = &[
     },
 ];
 
-pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, services::config::OPTIONS];
+/// The fuzzer samples only the options before these.
+const LIVE_OPTIONS: &[OptionSpec] = &[OptionSpec::number(
+    sim::EXTERNAL_CLIENTS,
+    "0",
+    0,
+    128,
+    "Number of external clients: the connections that netsplit serve accepts at once",
+)];
+
+pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, services::config::OPTIONS, LIVE_OPTIONS];
 
 const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
@@ -225,6 +242,13 @@ pub struct Bugs {
     pub pings_overtake: bool,
 }
 
+/// The relays, which are the last nodes of the roster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct ExternalClients {
+    pub first: u16,
+    pub count: u16,
+}
+
 /// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
@@ -243,10 +267,11 @@ pub struct Config {
     pub rules: Rules,
     pub services: services::Config,
     pub bugs: Bugs,
+    pub external_clients: Omissible<ExternalClients>,
 }
 
 impl Config {
-    /// The roster lists servers first, then clients, the resource, and the nodes of the service.
+    /// The roster lists servers first, then clients, the resource, the nodes of the service, and external clients.
     pub fn new(settings: &Settings) -> Config {
         let zab_settings = settings.for_child(
             Zab::OPTIONS,
@@ -266,7 +291,7 @@ impl Config {
         let keep_alive = settings.is("tcp_keep_alive", "on").then(|| settings.span("keepalive_time"));
         let zab = zab::Config { keep_alive, ..zab::Config::new(&zab_settings) };
         let clients = settings.number("clients") as u16;
-        Config {
+        let mut config = Config {
             services: services::Config::new(settings, zab.server_count() + clients + u16::from(clients > 0)),
             zab,
             clients,
@@ -281,6 +306,7 @@ impl Config {
                 sequence_from_child_count: has_bug("counts_children"),
                 skips_multi_rollback: has_bug("keeps_halves"),
                 skips_pzxid_on_close: has_bug("closes_quietly"),
+                has_system_znodes: Omissible(false),
             },
             bugs: Bugs {
                 no_fencing: has_bug("no_fencing"),
@@ -292,7 +318,22 @@ impl Config {
                 keeps_unsent_requests: has_bug("keeps_unsent_requests"),
                 pings_overtake: has_bug("pings_overtake"),
             },
+            external_clients: Omissible::default(),
+        };
+        let count = settings.number(sim::EXTERNAL_CLIENTS) as u16;
+        if count > 0 {
+            config.external_clients.0 = ExternalClients { first: ZooKeeper::roster(&config).len() as u16, count };
+            config.rules.has_system_znodes.0 = true;
+            config.zab.snap_count = LIVE_SNAP_COUNT;
+            config.zab.snap_retain_count = Some(LIVE_SNAP_RETAIN_COUNT);
+            config.zab.outstanding_limit = LIVE_OUTSTANDING_LIMIT;
         }
+        config
+    }
+
+    pub fn is_external(&self, id: NodeId) -> bool {
+        let ExternalClients { first, count } = self.external_clients.0;
+        (first..first + count).contains(&id.0)
     }
 
     /// The session timeout that a server grants: between 2 and 20 ticks (`ZooKeeperServer.processConnectRequest`).

@@ -6,12 +6,13 @@ mod locks;
 mod messages;
 mod nodes;
 
+use checker_types::ModelKind;
 use describe::board::Section;
 use describe::{
     AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
-    HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Requirement,
-    Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, lock_tracks,
-    scenarios,
+    Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines,
+    lock_tracks, scenarios,
 };
 use machines::Machine;
 use sim::{NodeId, Settings, World, concat_slices};
@@ -19,7 +20,7 @@ use text::{Text, text};
 use zab::describe::{acked_writes, cluster, epoch, requirements};
 
 use super::client::recipe::{Phase, RecipeKind};
-use super::properties::{clients, leader};
+use super::properties::{clients, leader, relays};
 use super::server::Server;
 use super::{Message, Node, Operation, Outcome, Timer, ZooKeeper, input};
 
@@ -143,6 +144,12 @@ impl Availability for ZooKeeper {
                     RecipeKind::Lock | RecipeKind::ReadLock | RecipeKind::Group => text!("lock {name}"),
                 };
                 waits.push(WaitsFor::new(id, target, locks::blocker(world, path, id)));
+            }
+        }
+        for (id, relay) in relays(world) {
+            if let Some((pending, handshake)) = relay.pending.front().zip(relay.handshake) {
+                let target = text!("a reply to `{request}`", request = Text::verbatim(&pending.call));
+                waits.push(WaitsFor::new(id, target, [handshake.server]));
             }
         }
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
@@ -287,6 +294,12 @@ impl FuzzHints for ZooKeeper {
 impl ModelCheckHints for ZooKeeper {}
 
 impl HistoryChecking for ZooKeeper {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::KeyValue);
+
+    fn guarantee(world: &World<Self>) -> Option<Guarantee> {
+        history::guarantee(world.config())
+    }
+
     fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
         history::checker_op(operation, response)
     }
@@ -296,7 +309,16 @@ impl HistoryChecking for ZooKeeper {
 fn home_server(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
     match world.node(client) {
         Some(Node::Client(state)) => cluster::reachable_server(world, client, state.connection.server),
+        Some(Node::Relay(relay)) => cluster::reachable_server(world, client, relay.handshake?.server),
         _ => None,
+    }
+}
+
+/// Cuts off a text of an external client after `max_chars` characters.
+fn shorten(text: String, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text,
     }
 }
 

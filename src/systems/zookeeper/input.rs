@@ -9,7 +9,8 @@ use text::{Text, text};
 use zab::{Call, Change, parse_server};
 
 use super::client::recipe::RecipeKind;
-use super::tree::{CreateMode, DataTree, Request, validate_path};
+use super::relay::Command;
+use super::tree::{CreateMode, Data, DataTree, Request, validate_path};
 
 /// A script command for a client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -18,7 +19,7 @@ pub enum Input {
     /// Sets the znode, or creates it.
     Put {
         path: Word,
-        data: Word,
+        data: Data,
     },
     /// Caches a znode's children or data.
     Cache {
@@ -39,6 +40,8 @@ pub enum Input {
     Stop,
     /// A command for a caller or an instance.
     Service(services::Input),
+    /// A command for an external client.
+    Relay(Command),
 }
 
 const OTHER_COMMANDS: &str = "`put x 1`, `register web`, `lookup web`, `lock printer`, `unlock printer`, \
@@ -62,6 +65,11 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 delete /x", "Delete a znode; -v makes it conditional on the version"),
     ("c1 check -v 0 /x", "Fail unless the version matches (for use in a multi)"),
     ("c1 multi create /x 1, delete /y", "Apply several operations atomically"),
+    ("c1 multiRead get /x, ls /y", "Read several znodes from one state"),
+    ("c1 getAllChildrenNumber /x", "Count the descendants of a znode"),
+    ("c1 getEphemerals /x", "List the session's ephemeral znodes whose paths have this prefix"),
+    ("c1 getAcl /x", "Read the ACL of a znode"),
+    ("c1 setAcl --acl world:anyone:r /x", "Replace the ACL of a znode; ACLs are stored but not enforced"),
     ("c1 addWatch /x", "Add a persistent recursive watch"),
     ("c1 addWatch -m PERSISTENT /x", "Add a persistent watch on one znode"),
     ("c1 sync", "Wait until the client's server has caught up with the leader"),
@@ -106,6 +114,9 @@ impl Input {
         if let Some(input) = services::Input::parse(text) {
             return input.map(Input::Service);
         }
+        if let Some(command) = Command::parse(text) {
+            return command.map(Input::Relay);
+        }
         let words: Vec<&str> = text.split_whitespace().collect();
         let path = |path: &str| validate_path(path, false).map(|()| Word::from(path));
         let acquire = |kind, name: &str| {
@@ -113,12 +124,12 @@ impl Input {
         };
         Ok(match words[..] {
             // Commands that other stores and registries share.
-            ["put", key, data] => Input::Put { path: path(&absolute_path(key))?, data: data.into() },
+            ["put", key, data] => Input::Put { path: path(&absolute_path(key))?, data: Data::parse(data)? },
             ["get", key] if !key.starts_with('/') => {
                 call_input(Request::Get { path: path(&absolute_path(key))?, watch: false })
             }
             ["register", name] => acquire(RecipeKind::Group, name)?,
-            ["lookup", name] => call_input(Request::Children { path: path(&absolute_path(name))?, watch: false }),
+            ["lookup", name] => call_input(Request::children(path(&absolute_path(name))?, false)),
             ["unlock", name] => Input::Release(recipe_name(name)),
             ["lock", name] => acquire(RecipeKind::Lock, name)?,
             ["share", name] => acquire(RecipeKind::ReadLock, name)?,
@@ -165,6 +176,7 @@ impl fmt::Display for Input {
             Input::Stop => f.write_str("stop"),
             Input::Use(server) => write!(f, "use n{}", server.0 + 1),
             Input::Service(input) => input.fmt(f),
+            Input::Relay(command) => command.fmt(f),
         }
     }
 }
@@ -188,11 +200,12 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 /// Returns a client's `ordinal`-th command, sampled with the random `bits`, or `None` if `kind` is unknown.
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
     let node: Word = ["/x", "/y", "/z"][below(bits, 3) as usize].into();
-    let value: Word = format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)).into();
+    let word: Word = format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)).into();
+    let value = Data::Text(word.clone());
     let client_path = format!("/{}", char::from(b'a' + (client.0 % 26) as u8));
     Some(match kind {
         "writes" => match ordinal % 4 {
-            1 => call_input(Request::create(&node, &value, CreateMode::Persistent)),
+            1 => call_input(Request::create(&node, value, CreateMode::Persistent)),
             0 => call_input(Request::Delete { path: node, version: None }),
             _ => call_input(Request::Set { path: node, data: value, version: None }),
         },
@@ -200,7 +213,7 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         "mixed" if bits & 4 == 0 => call_input(Request::Get { path: node, watch: false }),
         "mixed" | "puts" => Input::Put { path: node, data: value },
         "watchers" => match ordinal % 4 {
-            1 => call_input(Request::create("/x", &value, CreateMode::Persistent)),
+            1 => call_input(Request::create("/x", value, CreateMode::Persistent)),
             0 => call_input(Request::Set { path: "/x".into(), data: value, version: None }),
             _ => call_input(Request::Get { path: "/x".into(), watch: true }),
         },
@@ -222,10 +235,10 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         "locks" => match ordinal % 6 {
             1 => Input::Acquire(RecipeKind::Lock, "printer".into()),
             0 => Input::Release("printer".into()),
-            _ => Input::Write { lock: "printer".into(), value },
+            _ => Input::Write { lock: "printer".into(), value: word },
         },
         "voters" if ordinal.is_multiple_of(4) => Input::Call(Call::Reconfig(Change::random(bits))),
-        "voters" => call_input(Request::create(&node, &value, CreateMode::Persistent)),
+        "voters" => call_input(Request::create(&node, value, CreateMode::Persistent)),
         "members" if ordinal % 2 == 1 => Input::Acquire(RecipeKind::Group, "web".into()),
         "members" => Input::Release("web".into()),
         "numbered" => match ordinal % 5 {
@@ -234,13 +247,8 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
                 let path = format!("/n/i-{:010}", ordinal / 5).into();
                 call_input(Request::Delete { path, version: None })
             }
-            0 => call_input(Request::Children { path: "/n".into(), watch: true }),
-            _ => call_input(Request::Create {
-                path: "/n/i-".into(),
-                data: value,
-                mode: CreateMode::Persistent,
-                is_sequential: true,
-            }),
+            0 => call_input(Request::children("/n".into(), true)),
+            _ => call_input(Request::create_sequential("/n/i-", value, CreateMode::Persistent)),
         },
         "together" if ordinal == 1 => call_input(Request::create(&client_path, "", CreateMode::Persistent)),
         "together" => {
@@ -254,15 +262,12 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
         "registry" => match ordinal % 4 {
             1 => Input::Acquire(RecipeKind::Group, "web".into()),
             0 => Input::Close,
-            _ => call_input(Request::Children { path: "/web".into(), watch: true }),
+            _ => call_input(Request::children("/web".into(), true)),
         },
         "movers" => match ordinal % 5 {
             1 => Input::Use(NodeId(below(bits, 3) as u16)),
             0 => Input::Close,
-            _ => {
-                let path = format!("{client_path}-").into();
-                call_input(Request::Create { path, data: value, mode: CreateMode::Ephemeral, is_sequential: true })
-            }
+            _ => call_input(Request::create_sequential(&format!("{client_path}-"), value, CreateMode::Ephemeral)),
         },
         _ => return None,
     })
@@ -285,6 +290,15 @@ mod tests {
             "stat /x",
             "delete /x",
             "multi create /x 1, check -v 0 /y, delete /z",
+            "create --stat --acl digest:u:h=:rw --acl ip:10.0.0.1:cdrwa /x $'\\x00\\xff'",
+            "set --null /x",
+            "multiRead get /x, ls -w --stat /y",
+            "setAcl -v 1 --acl world:anyone:r /x",
+            "getEphemerals /x/",
+            "connect n2 id 7 timeout 10s session 3 zxid 1:4 read-only",
+            "request 1 set /a␣b -s",
+            "request -8 setWatches 1:4 data /a recursive /b",
+            "request 2 checkWatches any /a",
             "lock printer",
             "meet 3 start",
             "follow /web",
@@ -317,6 +331,11 @@ mod tests {
             "create -e -t 5 /x",
             "create -t 0 /x",
             "lock a//b",
+            "multiRead delete /x",
+            "setAcl --acl world:anyone:x /x",
+            "connect n1 timeout",
+            "request get /x",
+            "request 1 setWatches 1:4 data",
         ] {
             assert!(Input::parse(invalid).is_err(), "{invalid}");
         }

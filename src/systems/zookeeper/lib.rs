@@ -2,7 +2,8 @@
 //! election and service discovery are client-side recipes.
 //!
 //! [`ZooKeeper`] is the system. Each of its nodes is a [`server::Server`] (Zab over the [`tree::DataTree`]), a
-//! [`client::Client`] (the Java client with Curator), or the [`resource::Resource`] that a lock protects.
+//! [`client::Client`] (the Java client with Curator), the [`resource::Resource`] that a lock protects, or the
+//! [`relay::Relay`] of a real client.
 //!
 //! # Invariants
 //!
@@ -34,6 +35,8 @@ mod input;
 pub mod properties;
 mod message;
 mod node;
+pub mod omissible;
+pub mod relay;
 pub mod resource;
 pub mod server;
 #[cfg(test)]
@@ -58,7 +61,7 @@ pub use ghost::{Ghost, Output};
 pub use input::Input;
 pub use message::Message;
 pub use node::Node;
-use tree::{DataTree, Response};
+use tree::{Data, DataTree, Request, Response};
 
 /// Zab with the data tree as its state machine.
 type TreeZab = Zab<DataTree>;
@@ -75,6 +78,8 @@ pub enum Role {
     Resource,
     /// A client that also runs a service instance, a caller or a scaler.
     Service(services::Role),
+    /// An external client.
+    Relay,
 }
 
 /// The timers of all roles.
@@ -111,7 +116,7 @@ pub enum Operation {
     /// Sets the znode, or creates it.
     Put {
         path: Word,
-        data: Word,
+        data: Data,
     },
     /// Starts a recipe: acquires a lock, joins a group, and so on.
     Acquire(client::recipe::RecipeKind, Word),
@@ -121,6 +126,8 @@ pub enum Operation {
         value: Word,
     },
     Service(services::Operation),
+    /// An external client's request, or one part of its multi.
+    Relayed(Request),
 }
 
 /// The result of a successful [`Operation`].
@@ -142,6 +149,7 @@ impl fmt::Display for Operation {
             Operation::Release(name) => write!(f, "leave {name}"),
             Operation::Write { lock, value } => write!(f, "write {lock} {value}"),
             Operation::Service(operation) => operation.fmt(f),
+            Operation::Relayed(request) => request.fmt(f),
         }
     }
 }
@@ -313,6 +321,9 @@ impl Protocol for ZooKeeper {
             roster.add(NodeKind::Resource, Role::Resource);
         }
         services::add_to_roster(&mut roster, &config.services, Role::Service);
+        for _ in 0..config.external_clients.0.count {
+            roster.add(NodeKind::Client, Role::Relay);
+        }
         roster
     }
 
@@ -346,6 +357,10 @@ impl Protocol for ZooKeeper {
 
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
         input::workload(kind, client, ordinal, bits)
+    }
+
+    fn is_external(output: &Output) -> bool {
+        matches!(output, Output::External { .. })
     }
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {

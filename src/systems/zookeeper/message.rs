@@ -72,6 +72,10 @@ pub enum Message {
         number: u64,
         is_accepted: bool,
     },
+    /// Precedes the reply to a `checkWatches` or `removeWatches` that found no watch.
+    NoWatcher {
+        xid: u64,
+    },
 }
 
 const ZAB_MESSAGES: &[&str] = <TreeZab as ProtocolTypes>::MESSAGES;
@@ -115,7 +119,7 @@ impl Message {
             Message::Resume { .. } => 0,
             Message::Resumed { .. } => 1,
             Message::SetWatches { .. } => 2,
-            Message::Event { .. } => 4,
+            Message::Event { .. } | Message::NoWatcher { .. } => 4,
             Message::Ping => 5,
             Message::Pong { .. } => 6,
             Message::Touch { .. } => 7,

@@ -1,9 +1,10 @@
-//! Dispatches events to a server, a client or the resource.
+//! Dispatches events to a server, a client, a relay or the resource.
 
 use services::{Application, ServiceSystem};
 use sim::Event;
 
 use super::client::Client;
+use super::relay::Relay;
 use super::resource::Resource;
 use super::server::{Replica, Server};
 use super::tree::DataTree;
@@ -15,6 +16,7 @@ pub enum Node {
     Server(Box<Server>),
     Client(Box<Client>),
     Resource(Box<Resource>),
+    Relay(Box<Relay>),
 }
 
 impl Node {
@@ -24,6 +26,7 @@ impl Node {
             Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
             Role::Client => Node::Client(Box::new(Client::boot(config, ctx))),
             Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
+            Role::Relay => Node::Relay(Box::new(Relay::boot(config, ctx))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
                 client.start_application(role, ctx);
@@ -37,6 +40,7 @@ impl Node {
             Node::Server(server) => server.step(event, ctx),
             Node::Client(client) => client.step(event, ctx),
             Node::Resource(resource) => resource.step(event, ctx),
+            Node::Relay(relay) => relay.step(event, ctx),
         }
     }
 

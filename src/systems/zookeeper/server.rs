@@ -2,6 +2,7 @@
 //! deadlines.
 
 mod read_only;
+mod reads;
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -13,11 +14,13 @@ use zab::message::{CLIENT_CHANNEL, Write};
 use zab::{Call, Zab, Zxid};
 
 pub use self::read_only::ReadOnlyMode;
+use self::reads::{ServedRead, update_watches};
 use super::client::registry;
 use super::message::Message;
+use super::omissible::Omissible;
 use super::tracker::SessionTracker;
 use super::tree::{Change, DataTree, EventType, Request, Response, Txn};
-use super::watches::{WatchManager, WatchMode};
+use super::watches::WatchManager;
 use super::{Config, Ctx, Input, Output, Timer, TreeZab, ZooKeeper, config};
 
 /// A Zab server with the data tree as its state machine.
@@ -35,7 +38,7 @@ pub struct Server {
     pub watches: WatchManager,
     /// For each connected client, its session and whether it sent anything since the last report to the leader.
     clients: LiteMap<NodeId, (u64, bool)>,
-    /// Pending reads that set a watch when they are answered, by client and xid.
+    /// Pending reads that change the watches when they are answered, by client and xid.
     pending_watches: Vec<(NodeId, u64, Request)>,
     /// Unanswered pings, each with the xid of the request that it waits behind.
     pings: Vec<(NodeId, Option<u64>)>,
@@ -43,6 +46,9 @@ pub struct Server {
     pub is_leader: bool,
     pub read_only: ReadOnlyMode,
     last_container_check: Time,
+    /// External clients that await the leader's revalidation, in order, each with its session unless it has
+    /// disconnected.
+    revalidating: Omissible<VecDeque<(NodeId, Option<u64>)>>,
 }
 
 impl Server {
@@ -63,6 +69,7 @@ impl Server {
             is_leader: false,
             read_only: ReadOnlyMode::default(),
             last_container_check: Time::ZERO,
+            revalidating: Omissible::default(),
         }
     }
 
@@ -109,6 +116,9 @@ impl Server {
         self.clients.remove(&client);
         self.pending_watches.retain(|(other, ..)| *other != client);
         self.pings.retain(|(other, _)| *other != client);
+        for (_, session) in self.revalidating.0.iter_mut().filter(|(other, _)| *other == client) {
+            *session = None;
+        }
     }
 
     fn close_connection(&mut self, client: NodeId, ctx: &mut Ctx<'_>) {
@@ -149,11 +159,12 @@ impl Server {
             Message::Resume { session, last_zxid_seen } => self.on_resume(from, session, last_zxid_seen, ctx),
             Message::SetWatches { last_zxid_seen, watches } => {
                 for (path, mode) in watches {
-                    let (tree, last_zxid_seen) = (&self.zab.machine, last_zxid_seen.to_u64());
-                    if self.config.bugs.restores_watches_without_firing {
-                        self.watches.add(from, path, mode);
-                    } else if let Some(event_type) = self.watches.restore(from, &path, mode, last_zxid_seen, tree) {
-                        ctx.send(from, Message::Event { path, event_type, zxid: self.zab.applied.zxid });
+                    let missed = mode.missed_event(self.zab.machine.get(&path), last_zxid_seen);
+                    match missed.filter(|_| !self.config.bugs.restores_watches_without_firing) {
+                        Some(event_type) => {
+                            ctx.send(from, Message::Event { path, event_type, zxid: self.zab.applied.zxid });
+                        }
+                        None => self.watches.add(from, path, mode),
                     }
                 }
             }
@@ -177,6 +188,12 @@ impl Server {
                 self.close_connection(client, ctx)
             }
             Message::SessionMoved { .. } => {}
+            Message::Revalidated { client, timeout } if self.config.is_external(client) => {
+                if let Some((_, Some(session))) = self.revalidating.0.pop_front_if(|(other, _)| *other == client) {
+                    self.clients.insert(client, (session, true));
+                    self.on_revalidated(client, timeout, ctx);
+                }
+            }
             Message::Revalidated { client, timeout } => self.on_revalidated(client, timeout, ctx),
             // This server is no longer the leader. The client will try another server.
             Message::Touch { .. } | Message::Revalidate { .. } => {}
@@ -207,7 +224,7 @@ impl Server {
         if let Request::CreateSession { timeout } = &mut txn.request {
             *timeout = self.config.negotiated_timeout(*timeout);
         }
-        if txn.request.watched_path().is_some() {
+        if txn.request.involves_watches() {
             self.pending_watches.push((client, xid, txn.request.clone()));
         }
     }
@@ -223,6 +240,12 @@ impl Server {
             );
             ctx.mark_as(config::CLIENT_AHEAD, "rejected {0}, which has seen a higher zxid", [client.into()]);
             self.close_connection(client, ctx);
+        } else if let Some(leader) =
+            self.zab.known_leader().filter(|_| !self.is_leader && self.config.is_external(client))
+        {
+            // A real client may know only this server, so it must get the leader's answer even if its session is gone.
+            self.revalidating.0.push_back((client, Some(session)));
+            ctx.send(leader, Message::Revalidate { session, client });
         } else {
             self.clients.insert(client, (session, true));
             if self.is_leader {
@@ -249,7 +272,7 @@ impl Server {
     }
 
     fn step_zab(&mut self, ctx: &mut Ctx<'_>, step: impl FnOnce(&mut Replica, &mut zab::server::Ctx<'_, DataTree>)) {
-        let Server { zab, watches, clients, pending_watches, .. } = self;
+        let Server { config, zab, watches, clients, pending_watches, .. } = self;
         let (pending_changes, mut opened_session) = (RefCell::new(VecDeque::new()), None);
         ctx.embed::<TreeZab>(
             |ctx| {
@@ -263,11 +286,9 @@ impl Server {
                         // The watch is registered before the next transaction is applied.
                         let index =
                             pending_watches.iter().position(|(other, number, _)| (*other, *number) == (client, xid));
-                        if let Some((_, _, request)) = index.map(|index| pending_watches.remove(index))
-                            && let Some((path, mode)) =
-                                request.watched_path().zip(WatchMode::set_by(&request, &response))
-                        {
-                            watches.add(client, path.clone(), mode);
+                        if let Some((_, _, request)) = index.map(|index| pending_watches.remove(index)) {
+                            let read = ServedRead { client, xid, request: &request, response: &response };
+                            update_watches(&read, watches, config, ctx);
                         }
                         return;
                     }
@@ -311,6 +332,9 @@ impl Server {
         let ended = self.clients.iter().filter(|(_, (session, _))| !tree.sessions.contains_key(session));
         for client in ended.map(|(client, _)| *client).collect::<Vec<NodeId>>() {
             self.close_connection(client, ctx);
+        }
+        if !self.zab.is_serving() {
+            self.revalidating.0.clear();
         }
         self.update_read_only(ctx);
         let is_leader = self.zab.known_leader() == Some(ctx.me());

@@ -1,9 +1,13 @@
 //! A server's watches (`WatchManager`). One-time watches are removed when they fire.
 
+use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
+
 use machines::key_value::Word;
 use sim::NodeId;
+use zab::Zxid;
 
-use super::tree::{Change, DataTree, EventType, Request, Response};
+use super::tree::{Change, EventType, ROOT, Request, Response, Znode, parent};
 
 /// The type of a watch, which determines the events that fire it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
@@ -37,6 +41,18 @@ impl WatchMode {
         }
     }
 
+    /// Returns the event that a watch on `node` has missed after `last_zxid_seen` (`DataTree.setWatches`).
+    pub fn missed_event(self, node: Option<&Znode>, last_zxid_seen: Zxid) -> Option<EventType> {
+        let is_new = |zxid| zxid > last_zxid_seen.to_u64();
+        match (self, node) {
+            (WatchMode::Persistent | WatchMode::Recursive, _) | (WatchMode::Exist, None) => None,
+            (WatchMode::Exist, Some(_)) => Some(EventType::NodeCreated),
+            (_, None) => Some(EventType::NodeDeleted),
+            (WatchMode::Data, Some(node)) => is_new(node.mzxid).then_some(EventType::NodeDataChanged),
+            (WatchMode::Children, Some(node)) => is_new(node.pzxid).then_some(EventType::NodeChildrenChanged),
+        }
+    }
+
     /// Whether a watch on `path` fires for an event on `event_path`.
     pub fn covers(self, path: &str, event_path: &str, event_type: EventType) -> bool {
         match self {
@@ -53,65 +69,116 @@ impl WatchMode {
     }
 }
 
+/// The watches that a client checks or removes (`Watcher.WatcherType`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
+pub enum WatcherType {
+    Children,
+    Data,
+    Any,
+    Persistent,
+    Recursive,
+}
+
+impl WatcherType {
+    pub fn includes(self, mode: WatchMode) -> bool {
+        match self {
+            WatcherType::Children => mode == WatchMode::Children,
+            WatcherType::Data => matches!(mode, WatchMode::Data | WatchMode::Exist),
+            WatcherType::Any => true,
+            WatcherType::Persistent => mode == WatchMode::Persistent,
+            WatcherType::Recursive => mode == WatchMode::Recursive,
+        }
+    }
+}
+
 /// One watch of one client.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub struct Watcher {
-    pub client: NodeId,
-    pub path: Word,
-    pub mode: WatchMode,
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Watcher {
+    /// Clients are notified in the order in which they set their watches.
+    number: u64,
+    client: NodeId,
+    mode: WatchMode,
 }
 
 /// The watches of a server's connected clients, without duplicates.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub struct WatchManager(pub Vec<Watcher>);
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct WatchManager {
+    /// No list is empty.
+    by_path: BTreeMap<Word, Vec<Watcher>>,
+    last_number: u64,
+}
 
 impl WatchManager {
     pub fn add(&mut self, client: NodeId, path: Word, mode: WatchMode) {
-        let watcher = Watcher { client, path, mode };
-        if !self.0.contains(&watcher) {
-            self.0.push(watcher);
+        let watchers = self.by_path.entry(path).or_default();
+        if !watchers.iter().any(|watcher| (watcher.client, watcher.mode) == (client, mode)) {
+            self.last_number += 1;
+            watchers.push(Watcher { number: self.last_number, client, mode });
         }
     }
 
+    /// All watches, sorted by path.
+    pub fn iter(&self) -> impl Iterator<Item = (NodeId, &Word, WatchMode)> {
+        self.numbered().map(|(_, watch)| watch)
+    }
+
+    fn numbered(&self) -> impl Iterator<Item = (u64, (NodeId, &Word, WatchMode))> {
+        self.by_path.iter().flat_map(|(path, watchers)| {
+            watchers.iter().map(move |watcher| (watcher.number, (watcher.client, path, watcher.mode)))
+        })
+    }
+
+    pub fn on_path(&self, path: &str) -> impl Iterator<Item = (NodeId, WatchMode)> + use<'_> {
+        self.by_path.get(path).into_iter().flatten().map(|watcher| (watcher.client, watcher.mode))
+    }
+
+    pub fn remove(&mut self, client: NodeId, path: &str, watcher_type: WatcherType) {
+        self.retain_on(path, &mut |watcher| watcher.client != client || !watcher_type.includes(watcher.mode));
+    }
+
     pub fn remove_client(&mut self, client: NodeId) {
-        self.0.retain(|watcher| watcher.client != client);
+        self.by_path.retain(|_, watchers| {
+            watchers.retain(|watcher| watcher.client != client);
+            !watchers.is_empty()
+        });
+    }
+
+    fn retain_on(&mut self, path: &str, keeps: &mut dyn FnMut(&Watcher) -> bool) {
+        let Some(watchers) = self.by_path.get_mut(path) else { return };
+        watchers.retain(keeps);
+        if watchers.is_empty() {
+            self.by_path.remove(path);
+        }
     }
 
     /// Returns the clients to notify, each once, and removes their one-time watches (`WatchManager.triggerWatch`).
     pub fn trigger(&mut self, change: &Change) -> Vec<NodeId> {
+        let mut fired = Vec::new();
+        for path in std::iter::successors(Some(&*change.path), |path| (*path != ROOT).then(|| parent(path))) {
+            self.retain_on(path, &mut |watcher| {
+                let fires = watcher.mode.covers(path, &change.path, change.event_type);
+                if fires {
+                    fired.push((watcher.number, watcher.client));
+                }
+                !(fires && watcher.mode.is_one_time())
+            });
+        }
+        fired.sort_unstable();
         let mut notified = Vec::new();
-        self.0.retain(|Watcher { client, path, mode }| {
-            let fires = mode.covers(path, &change.path, change.event_type);
-            if fires && !notified.contains(client) {
-                notified.push(*client);
+        for (_, client) in fired {
+            if !notified.contains(&client) {
+                notified.push(client);
             }
-            !(fires && mode.is_one_time())
-        });
+        }
         notified
     }
+}
 
-    /// Restores a watch after a reconnect, or returns the event for a change after `last_zxid_seen`
-    /// (`DataTree.setWatches`).
-    pub fn restore(
-        &mut self,
-        client: NodeId,
-        path: &Word,
-        mode: WatchMode,
-        last_zxid_seen: u64,
-        tree: &DataTree,
-    ) -> Option<EventType> {
-        let missed = match (mode, tree.get(path)) {
-            (WatchMode::Persistent | WatchMode::Recursive, _) | (WatchMode::Exist, None) => None,
-            (WatchMode::Exist, Some(_)) => Some(EventType::NodeCreated),
-            (_, None) => Some(EventType::NodeDeleted),
-            (WatchMode::Data, Some(node)) => (node.mzxid > last_zxid_seen).then_some(EventType::NodeDataChanged),
-            (WatchMode::Children, Some(node)) => {
-                (node.pzxid > last_zxid_seen).then_some(EventType::NodeChildrenChanged)
-            }
-        };
-        if missed.is_none() {
-            self.add(client, path.clone(), mode);
-        }
-        missed
+/// Hashes the watches in order, without their numbers.
+impl Hash for WatchManager {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        let mut watches: Vec<_> = self.numbered().collect();
+        watches.sort_unstable_by_key(|(number, _)| *number);
+        watches.into_iter().map(|(_, watch)| watch).collect::<Vec<_>>().hash(state);
     }
 }

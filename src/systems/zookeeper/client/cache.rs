@@ -35,7 +35,7 @@ impl Client {
         let (path, watch) = (cache.path.clone(), true);
         let request = match (cache.is_missing, cache.caches_children) {
             (true, _) => Request::Exists { path, watch },
-            (false, true) => Request::Children { path, watch },
+            (false, true) => Request::children(path, watch),
             (false, false) => Request::Get { path, watch },
         };
         self.submit(request, Origin::Cache(id), ctx);
@@ -48,7 +48,7 @@ impl Client {
                 cache.value = Some(names);
                 self.update_caller(ctx);
             }
-            Response::Data { data, .. } => cache.value = Some(vec![data]),
+            Response::Data { data, .. } => cache.value = Some(vec![data.to_word()]),
             Response::Refused(_) if !cache.is_missing => {
                 (cache.value, cache.is_missing) = (None, true);
                 self.refresh_cache(id, ctx);

@@ -146,6 +146,7 @@ impl Client {
                 ctx.note("{0} ignores the command: no such server", [ctx.me().into()]);
             }
             Input::Use(server) => self.switch_server(server, ctx),
+            Input::Relay(_) => ctx.note("{0} ignores the command: it is not an external client", [ctx.me().into()]),
             Input::Service(input) => {
                 ctx.note(
                     "{0} ignores `{1}`: it is not a service instance or caller",

@@ -151,12 +151,7 @@ impl Client {
             RecipeKind::ReadLock => (format!("{prefix}share-"), true),
             RecipeKind::Lock | RecipeKind::LeaderLatch | RecipeKind::Barrier(_) => (format!("{prefix}lock-"), true),
         };
-        Some(Request::Create {
-            path: recipe_mut.child_path(&name),
-            data: "".into(),
-            mode: CreateMode::Ephemeral,
-            is_sequential,
-        })
+        Some(Request::create_with(recipe_mut.child_path(&name), "".into(), CreateMode::Ephemeral, is_sequential))
     }
 
     fn create_znode(&mut self, id: u64, ctx: &mut Ctx<'_>) {
@@ -182,10 +177,7 @@ impl Client {
             recipe_mut.phase = Phase::Listing;
         }
         let sets_watch = watches_all || matches!(recipe_mut.kind, RecipeKind::Barrier(_) | RecipeKind::Queue);
-        let request = Request::Children {
-            path: recipe_mut.base_path(),
-            watch: sets_watch && recipe_mut.phase != Phase::Deleting,
-        };
+        let request = Request::children(recipe_mut.base_path(), sets_watch && recipe_mut.phase != Phase::Deleting);
         self.submit(request, Origin::Recipe(id), ctx);
     }
 

@@ -7,16 +7,17 @@ use sim::{NodeId, World};
 use text::{Text, text};
 use zab::describe::log_section;
 
-use super::{locks, newest_server};
-use crate::ZooKeeper;
-use crate::client::watches::Watch;
-use crate::properties::clients;
+use super::{locks, newest_server, shorten};
+use crate::properties::{clients, relays};
+use crate::relay;
 use crate::server::Server;
-use crate::tree::{ROOT, Znode};
+use crate::tree::{Data, ROOT, SYSTEM_ZNODES, Znode};
 use crate::watches::WatchMode;
+use crate::{Node, ZooKeeper};
 
 const MAX_ZNODES: usize = 12;
 const MAX_ROWS: usize = 6;
+const MAX_BYTES_CHARS: usize = 40;
 
 pub fn board(world: &World<ZooKeeper>) -> Vec<Section> {
     let newest = newest_server(world);
@@ -41,7 +42,9 @@ fn abbreviate(path: &str) -> String {
 fn znodes(world: &World<ZooKeeper>, newest: Option<(NodeId, &Server)>) -> Section {
     let table = |rows| Section::table("Data tree", &["znode", "data", "version", "owner", "watchers"], rows);
     let Some((id, server)) = newest else { return table(Vec::new()).or_else("no server is running") };
-    let mut znodes: Vec<(&Word, &Znode)> = server.zab.machine.nodes.iter().collect();
+    let is_shown =
+        |(path, _): &(&Word, &Znode)| !(world.config().rules.has_system_znodes.0 && SYSTEM_ZNODES.contains(&&***path));
+    let mut znodes: Vec<(&Word, &Znode)> = server.zab.machine.nodes.iter().filter(is_shown).collect();
     znodes.sort_by_cached_key(|(path, _)| path.split('/').map(abbreviate).collect::<Vec<_>>());
     let rows = znodes.into_iter().map(|(path, znode)| znode_row(world, path, znode)).collect();
     let note = text!(
@@ -61,12 +64,18 @@ fn znode_row(world: &World<ZooKeeper>, path: &str, znode: &Znode) -> TableRow {
         locks::session_owner(world, session).map_or_else(|| Cell::text(text!("session {id}", id = session)), Cell::node)
     };
     let watchers = clients(world).filter(|(_, client)| client.watches.iter().any(|watch| &*watch.path == path));
+    let mut watchers: Vec<NodeId> = watchers.map(|(id, _)| id).collect();
+    let relayed = servers(world).flat_map(|server| server.watches.on_path(path)).map(|(id, _)| id);
+    watchers.extend(relayed.filter(|id| world.config().is_external(*id)));
+    watchers.sort_unstable();
+    watchers.dedup();
+    let data = znode.data.to_string();
     let cells = [
         Cell::code(name),
-        Cell::code(&znode.data),
+        Cell::code(if matches!(znode.data, Data::Bytes(_)) { shorten(data, MAX_BYTES_CHARS) } else { data }),
         Cell::number(znode.version),
         znode.ephemeral_owner.map_or(Cell::Empty, owner),
-        Cell::nodes(watchers.map(|(id, _)| id)),
+        Cell::nodes(watchers),
     ];
     TableRow::new(cells).indented(u8::try_from(depth).unwrap_or(u8::MAX))
 }
@@ -75,14 +84,11 @@ fn sessions(world: &World<ZooKeeper>, newest: Option<(NodeId, &Server)>) -> Sect
     let mut rows = Vec::new();
     if let Some(newest) = newest {
         for (&session, timeout) in &newest.1.zab.machine.sessions {
-            let owner = clients(world).find(|(_, client)| client.session.id == Some(session));
-            let server = match owner {
-                Some((_, client)) if client.session.is_connected() => Cell::node(client.connection.server),
-                _ => Cell::status(Status::Warning, Text::default()),
-            };
+            let server = connected_server(world, session)
+                .map_or_else(|| Cell::status(Status::Warning, Text::default()), Cell::node);
             rows.push(TableRow::new([
                 Cell::code(session),
-                owner.map_or(Cell::Empty, |(id, _)| Cell::node(id)),
+                locks::session_owner(world, session).map_or(Cell::Empty, Cell::node),
                 server,
                 Cell::code(timeout),
                 locks::session_gauge(world, newest, session).as_ref().map_or(Cell::Empty, Cell::countdown),
@@ -95,17 +101,40 @@ fn sessions(world: &World<ZooKeeper>, newest: Option<(NodeId, &Server)>) -> Sect
         .or_else("no sessions")
 }
 
+/// The server to which a session's client is connected.
+fn connected_server(world: &World<ZooKeeper>, session: u64) -> Option<NodeId> {
+    match clients(world).find(|(_, client)| client.session.id == Some(session)) {
+        Some((_, client)) => client.session.is_connected().then_some(client.connection.server),
+        None => {
+            let mut connected = relays(world).filter(|(_, relay)| relay.state == relay::State::Connected);
+            Some(connected.find(|(_, relay)| relay.session == Some(session))?.1.handshake?.server)
+        }
+    }
+}
+
+fn servers(world: &World<ZooKeeper>) -> impl Iterator<Item = &Server> {
+    world.config().zab.server_ids().filter_map(|id| match world.node(id) {
+        Some(Node::Server(server)) => Some(&**server),
+        _ => None,
+    })
+}
+
+/// The watches of simulated clients as they know them, and those of external clients as their servers do.
 fn watches(world: &World<ZooKeeper>) -> Section {
-    let row = |id: NodeId, watch: &Watch| {
-        let kind = match watch.mode {
+    let row = |(id, path, mode): (NodeId, &Word, WatchMode)| {
+        let kind = match mode {
             WatchMode::Data => text!("data, one-time"),
             WatchMode::Exist => text!("exists, one-time"),
             WatchMode::Children => text!("children, one-time"),
             WatchMode::Persistent => text!("persistent"),
             WatchMode::Recursive => text!("persistent, recursive"),
         };
-        TableRow::new([Cell::node(id), Cell::code(abbreviate(&watch.path)), Cell::text(kind)])
+        TableRow::new([Cell::node(id), Cell::code(abbreviate(path)), Cell::text(kind)])
     };
-    let rows = clients(world).flat_map(|(id, client)| client.watches.iter().map(move |watch| row(id, watch))).collect();
+    let simulated =
+        clients(world).flat_map(|(id, client)| client.watches.iter().map(move |watch| (id, &watch.path, watch.mode)));
+    let relayed =
+        servers(world).flat_map(|server| server.watches.iter()).filter(|(id, ..)| world.config().is_external(*id));
+    let rows = simulated.chain(relayed).map(row).collect();
     Section::table("Watches", &["client", "path", "type"], rows).truncated(MAX_ROWS).or_else("no watches")
 }

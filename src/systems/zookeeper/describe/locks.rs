@@ -9,13 +9,17 @@ use super::newest_server;
 use crate::ZooKeeper;
 use crate::client::Client;
 use crate::client::recipe::{Phase, Recipe, RecipeKind, sequence_number};
-use crate::properties::clients;
+use crate::properties::{clients, relays};
 use crate::server::Server;
 use crate::tree::{Znode, parent};
 
+/// What precedes the sequence number in the znodes of the simulated recipes, Curator's and kazoo's.
+const LOCK_MARKERS: [&str; 7] = ["lock-", "share-", "latch-", "__lock__", "__rlock__", "__READ__", "__WRIT__"];
+
 /// The running client that has this session.
 pub fn session_owner(world: &World<ZooKeeper>, session: u64) -> Option<NodeId> {
-    clients(world).find(|(_, client)| client.session.id == Some(session)).map(|(id, _)| id)
+    let client = clients(world).find(|(_, client)| client.session.id == Some(session)).map(|(id, _)| id);
+    client.or_else(|| relays(world).find(|(_, relay)| relay.session == Some(session)).map(|(id, _)| id))
 }
 
 /// A session's remaining time, which only the leader knows. It is rounded up to a tick, so it can exceed the timeout.
@@ -36,17 +40,18 @@ pub fn client_session_gauge(world: &World<ZooKeeper>, id: NodeId, client: &Clien
 
 /// For a znode of a lock recipe, its name without the client's unique prefix: `lock-0000000003`.
 pub fn lock_znode_name(name: &str) -> Option<&str> {
-    let start = name.rfind("lock-").or_else(|| name.rfind("share-"))?;
-    let suffix = &name[start..];
-    sequence_number(suffix).bytes().all(|byte| byte.is_ascii_digit()).then_some(suffix)
+    let number = Some(sequence_number(name)).filter(|number| number.bytes().all(|byte| byte.is_ascii_digit()))?;
+    let before = name.strip_suffix(number)?;
+    let prefix = LOCK_MARKERS.iter().find_map(|marker| before.strip_suffix(marker))?;
+    name.strip_prefix(prefix)
 }
 
 /// The lock queues in the newest tree, in sequence order.
 pub fn queues(world: &World<ZooKeeper>) -> Vec<LockView> {
     let Some(newest) = newest_server(world) else { return Vec::new() };
-    let znodes = newest.1.zab.machine.nodes.iter().map(|(path, znode)| (&**path, znode));
-    let mut znodes: Vec<(&str, &Znode)> =
-        znodes.filter(|(path, znode)| znode.ephemeral_owner.is_some() && lock_znode_name(path).is_some()).collect();
+    let tree = &newest.1.zab.machine;
+    let paths = tree.ephemerals().map(|(_, path)| &**path).filter(|path| lock_znode_name(path).is_some());
+    let mut znodes: Vec<(&str, &Znode)> = paths.filter_map(|path| Some((path, tree.get(path)?))).collect();
     znodes.sort_by_key(|(path, _)| (parent(path), sequence_number(path)));
     LockView::from_fifo(znodes.into_iter().filter_map(|(path, znode)| {
         let session = znode.ephemeral_owner?;

@@ -5,9 +5,21 @@ use sim::World;
 use text::Text;
 use zab::describe::messages as zab_messages;
 
+use super::shorten;
 use crate::{Message, ZooKeeper};
 
+/// The requests and replies of real clients can be of any length.
+const MAX_LIVE_LABEL_CHARS: usize = 32;
+
 pub fn message_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
+    let mut view = full_view(world, body);
+    if !world.config().external_clients.is_default() {
+        view.label = shorten(view.label, MAX_LIVE_LABEL_CHARS);
+    }
+    view
+}
+
+fn full_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let (label, shape, fill) = match body {
         Message::Zab(body) => return zab_messages::message_view(body, world.config().zab.first_server),
@@ -26,6 +38,7 @@ pub fn message_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
             ("REVALIDATED".to_owned(), Shape::Decision, if timeout.is_some() { yes } else { no })
         }
         Message::SessionMoved { .. } => ("SESSION MOVED".to_owned(), Shape::Decision, no),
+        Message::NoWatcher { .. } => ("NoWatcher".to_owned(), Shape::Decision, no),
         Message::IsReadOnly => ("ISRO".to_owned(), Shape::Routine, Fill::Request),
         Message::Mode { writes } => {
             (if *writes { "RW" } else { "RO" }.to_owned(), Shape::Routine, Fill::Reply { positive: *writes })

@@ -13,6 +13,7 @@ use crate::client::Client;
 use crate::client::connection::State;
 use crate::client::recipe::Phase;
 use crate::properties::leader;
+use crate::relay::{self, Relay};
 use crate::resource::Resource;
 use crate::server::{ReadOnlyMode, Server};
 use crate::{Node, Role, ZooKeeper};
@@ -22,10 +23,11 @@ pub fn node_view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
         Some(Node::Server(server)) => server_view(world, id, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, id, resource),
+        Some(Node::Relay(relay)) => relay_view(world, id, relay),
         None => {
             let role = match world.roster().get(id).role {
                 Role::Server => "server",
-                Role::Client => "client",
+                Role::Client | Role::Relay => "client",
                 Role::Resource => "resource",
                 Role::Service(role) => return services::describe::role_view(role),
             };
@@ -51,7 +53,7 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
         Row::new("applied", server.zab.applied.zxid),
         Row::new("znodes", tree.nodes.len() - 1),
         Row::new("sessions", tree.sessions.len()),
-        Row::new("watches on this server", server.watches.0.len()),
+        Row::new("watches on this server", server.watches.iter().count()),
     ];
     rows.extend(voter_rows(&server.zab));
     NodeView {
@@ -108,6 +110,38 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
         beliefs,
         rows,
         ..NodeView::default()
+    }
+}
+
+fn relay_view(world: &World<ZooKeeper>, id: NodeId, relay: &Relay) -> NodeView {
+    let view = NodeView { label: text!("external client"), role: "client".to_owned(), ..NodeView::default() };
+    let Some(handshake) = relay.handshake else { return NodeView { is_idle: true, ..view } };
+    let newest = super::newest_server(world);
+    let has_ended = |session| newest.is_some_and(|(_, server)| !server.zab.machine.sessions.contains_key(&session));
+    let (label, role_style) = match (relay.state, relay.session) {
+        (relay::State::Connected, Some(_)) => ("connected", RoleStyle::Follower),
+        (relay::State::Connected, None) => ("connected, read-only", RoleStyle::Observer),
+        (relay::State::Connecting | relay::State::Handshake, _) => ("connecting", RoleStyle::Looking),
+        (relay::State::Closed, Some(session)) if has_ended(session) => ("expired", RoleStyle::Observer),
+        (relay::State::Closed, Some(_)) => ("suspended", RoleStyle::Looking),
+        (relay::State::Closed, None) => ("disconnected", RoleStyle::Observer),
+    };
+    let mut rows = Vec::new();
+    if relay.state == relay::State::Connected {
+        rows.push(Row::new("connected to", Text::data(world.roster().name(handshake.server))));
+        rows.push(Row::new("requests in flight", relay.pending.len()));
+    }
+    rows.extend(relay.session.map(|session| Row::new("session", session)));
+    let queues = locks::queues(world);
+    let is_holder = queues.iter().any(|queue| queue.holders.iter().any(|holder| holder.node == Some(id)));
+    NodeView {
+        label: label.into(),
+        detail: view.label.clone(),
+        role: if is_holder { "holder" } else { "client" }.to_owned(),
+        role_style,
+        session: newest.zip(relay.session).and_then(|(newest, session)| locks::session_gauge(world, newest, session)),
+        rows,
+        ..view
     }
 }
 

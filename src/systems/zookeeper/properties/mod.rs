@@ -8,6 +8,7 @@ use text::{Text, text};
 use super::client::Client;
 use super::client::recipe::{Phase, sequence_number};
 use super::ghost::Invariant;
+use super::relay::{self, Relay};
 use super::server::Server;
 use super::tree::parent;
 use super::{Node, ZooKeeper};
@@ -100,6 +101,14 @@ pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Clien
     })
 }
 
+/// Returns the running relays of external clients.
+pub fn relays(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Relay)> {
+    world.roster().ids().filter_map(|id| match world.node(id) {
+        Some(Node::Relay(relay)) => Some((id, &**relay)),
+        _ => None,
+    })
+}
+
 /// The established leader with the highest epoch.
 pub fn leader(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
     let leading = world.roster().of_kind(NodeKind::Server).filter_map(|id| match world.node(id) {
@@ -113,8 +122,7 @@ fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> PropertyResult {
     let mut result = PropertyResult::Vacuous;
     for id in world.roster().of_kind(NodeKind::Server) {
         let Some(zab) = world.node(id).and_then(Node::zab).filter(|zab| zab.is_serving()) else { continue };
-        for (path, node) in &zab.machine.nodes {
-            let Some(owner) = node.ephemeral_owner else { continue };
+        for (owner, path) in zab.machine.ephemerals() {
             result = PropertyResult::Holds;
             if !zab.machine.sessions.contains_key(&owner) {
                 let message = text!(
@@ -155,10 +163,8 @@ fn no_client_waits_for_itself(world: &World<ZooKeeper>) -> PropertyResult {
             }
             let is_ahead =
                 |path: &str| parent(path) == parent(own_path) && sequence_number(path) < sequence_number(own_path);
-            let mut ephemerals = leader.zab.machine.nodes.iter().filter(|(_, node)| node.ephemeral_owner.is_some());
-            if let Some((path, _)) =
-                ephemerals.find(|(path, node)| node.ephemeral_owner == client.session.id && is_ahead(path))
-            {
+            let mut ephemerals = client.session.id.into_iter().flat_map(|id| leader.zab.machine.ephemerals_of(id));
+            if let Some(path) = ephemerals.find(|path| is_ahead(path)) {
                 let message = text!(
                     "{client} is waiting for {path}, which it created itself",
                     path = Text::verbatim(path),
@@ -174,7 +180,9 @@ fn no_client_waits_for_itself(world: &World<ZooKeeper>) -> PropertyResult {
 fn orphaned_sessions_expire(world: &World<ZooKeeper>) -> PropertyResult {
     let Some((leader_id, leader)) = leader(world) else { return PropertyResult::Vacuous };
     for session in leader.zab.machine.sessions.keys() {
-        if !clients(world).any(|(_, client)| client.session.id == Some(*session)) {
+        let is_relayed =
+            relays(world).any(|(_, relay)| relay.state == relay::State::Connected && relay.session == Some(*session));
+        if !is_relayed && !clients(world).any(|(_, client)| client.session.id == Some(*session)) {
             let message = text!("session {session} has no client but has not expired");
             return PropertyResult::Violated { message, nodes: vec![leader_id] };
         }

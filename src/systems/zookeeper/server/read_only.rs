@@ -8,9 +8,9 @@ use zab::server::Phase;
 use zab::{Call, Zxid};
 
 use super::Server;
+use super::reads::{ServedRead, update_watches};
 use crate::message::Message;
 use crate::tree::{DataTree, ErrorCode, Request, Response};
-use crate::watches::WatchMode;
 use crate::{Ctx, Timer};
 
 /// Read-only mode starts after an election has lasted this long, or one tick if that is longer (`QuorumPeer.run`).
@@ -67,9 +67,8 @@ impl Server {
             },
             Call::Op(txn) if txn.request.is_read() => {
                 let response = self.zab.machine.read(&txn);
-                if let Some((path, mode)) = txn.request.watched_path().zip(WatchMode::set_by(&txn.request, &response)) {
-                    self.watches.add(client, path.clone(), mode);
-                }
+                let read = ServedRead { client, xid, request: &txn.request, response: &response };
+                update_watches(&read, &mut self.watches, &self.config, ctx);
                 Reply::Done { response, at }
             }
             _ => Reply::Done { response: Response::Refused(ErrorCode::NotReadOnly), at },

@@ -6,6 +6,7 @@ mod read_only;
 mod recipes;
 mod recorded;
 mod registry;
+mod relay;
 
 use sim::{Completion, NodeId, Span};
 

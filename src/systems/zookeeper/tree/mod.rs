@@ -1,9 +1,16 @@
 //! The replicated state: znodes and sessions. It combines the checks of `PrepRequestProcessor` with the changes of
 //! `DataTree`.
 
+mod acl;
+mod data;
+mod query;
+mod request;
 mod response;
 mod snapshot;
-mod request;
+mod syntax;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{Hash, Hasher};
 
 use litemap::LiteMap;
 use machines::Machine;
@@ -12,15 +19,23 @@ use serde::{Deserialize, Serialize};
 use sim::Span;
 use sim::fingerprint::hash_of;
 
-pub use request::{CreateMode, Request, Rules, Txn, validate_path};
+pub use acl::{Acl, AclEntry};
+pub use data::Data;
+pub use request::{CreateMode, MAX_TTL_MS, Request, Rules, Txn, validate_path};
 pub use response::{ErrorCode, Response, Stat};
+pub use syntax::parse_zxid;
+
+use crate::omissible::Omissible;
 
 pub const ROOT: &str = "/";
+const CONFIG_ZNODE: &str = "/zookeeper/config";
+/// The znodes that a real server starts with, parents first. They cannot be deleted.
+pub const SYSTEM_ZNODES: [&str; 3] = ["/zookeeper", CONFIG_ZNODE, "/zookeeper/quota"];
 
 /// A node of the data tree (`DataNode`).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
 pub struct Znode {
-    pub data: Word,
+    pub data: Data,
     /// The zxid of the creation.
     #[inspect(name = "created")]
     pub czxid: u64,
@@ -48,6 +63,43 @@ pub struct Znode {
     pub ephemeral_owner: Option<u64>,
     #[inspect(name = "life")]
     pub mode: CreateMode,
+    /// The ACL, and the number of its changes.
+    #[serde(skip)]
+    pub acl: Omissible<(Acl, u32)>,
+}
+
+impl Znode {
+    /// A persistent znode without data.
+    fn new(zxid: u64, time: u64) -> Znode {
+        Znode {
+            data: Data::default(),
+            czxid: zxid,
+            mzxid: zxid,
+            pzxid: zxid,
+            ctime: time,
+            mtime: time,
+            version: 0,
+            next_sequence: 0,
+            num_children: 0,
+            ephemeral_owner: None,
+            mode: CreateMode::Persistent,
+            acl: Omissible::default(),
+        }
+    }
+}
+
+/// The session and path of each ephemeral znode. It follows from the znodes, so hashes and traces leave it out.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct EphemeralIndex(BTreeSet<(u64, Word)>);
+
+impl Hash for EphemeralIndex {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+impl text::Inspect for EphemeralIndex {
+    fn inspect(&self) -> text::Inspected {
+        text::Inspected::None
+    }
 }
 
 /// A change that fires watches.
@@ -88,7 +140,7 @@ impl EventType {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 #[inspect(name = "Tree")]
 pub struct DataTree {
-    pub nodes: LiteMap<Word, Znode>,
+    pub nodes: BTreeMap<Word, Znode>,
     /// Sessions and their timeouts.
     pub sessions: LiteMap<u64, Span>,
     #[inspect(name = "opened")]
@@ -96,25 +148,18 @@ pub struct DataTree {
     /// Changes for which the server has not fired watches yet.
     #[inspect(name = "news")]
     pub pending_changes: Vec<Change>,
+    ephemerals: EphemeralIndex,
 }
 
 impl Default for DataTree {
     fn default() -> DataTree {
-        let root = Znode {
-            data: "".into(),
-            czxid: 0,
-            mzxid: 0,
-            pzxid: 0,
-            ctime: 0,
-            mtime: 0,
-            version: 0,
-            next_sequence: 0,
-            num_children: 0,
-            ephemeral_owner: None,
-            mode: CreateMode::Persistent,
-        };
-        let nodes = LiteMap::from_iter([(ROOT.into(), root)]);
-        DataTree { nodes, sessions: LiteMap::new(), last_session_id: 0, pending_changes: Vec::new() }
+        DataTree {
+            nodes: BTreeMap::from([(ROOT.into(), Znode::new(0, 0))]),
+            sessions: LiteMap::new(),
+            last_session_id: 0,
+            pending_changes: Vec::new(),
+            ephemerals: EphemeralIndex::default(),
+        }
     }
 }
 
@@ -127,16 +172,6 @@ pub fn parent(path: &str) -> &str {
 }
 
 impl DataTree {
-    pub fn get(&self, path: &str) -> Option<&Znode> {
-        self.nodes.get(path)
-    }
-
-    /// The names of a znode's children, sorted.
-    pub fn children(&self, path: &str) -> impl Iterator<Item = &str> {
-        let is_child = move |other: &&Word| parent(other) == path && ***other != *ROOT;
-        self.nodes.keys().filter(is_child).map(|other| other.rsplit('/').next().unwrap_or_default())
-    }
-
     /// Empty containers and expired TTL znodes, which the leader deletes (`ContainerManager`).
     pub fn expired_znodes(&self, now: u64) -> Vec<Word> {
         let is_expired = |node: &Znode| {
@@ -150,12 +185,41 @@ impl DataTree {
         self.nodes.iter().filter(|(_, node)| is_expired(node)).map(|(path, _)| path.clone()).collect()
     }
 
+    /// Inserts, overwrites or removes a znode, without changing its parent.
+    fn replace(&mut self, path: Word, node: Option<Znode>) {
+        let owner = node.as_ref().and_then(|node| node.ephemeral_owner);
+        let previous = match node {
+            Some(node) => self.nodes.insert(path.clone(), node),
+            None => self.nodes.remove(&path),
+        };
+        if let Some(owner) = previous.and_then(|node| node.ephemeral_owner) {
+            self.ephemerals.0.remove(&(owner, path.clone()));
+        }
+        self.ephemerals.0.extend(owner.map(|owner| (owner, path)));
+    }
+
+    /// Adds [`SYSTEM_ZNODES`] as the constructor of `DataTree` does: with zxid 0, and without using a sequence number.
+    fn add_system_znodes(&mut self) {
+        for path in SYSTEM_ZNODES {
+            let mut node = Znode::new(0, 0);
+            if path == CONFIG_ZNODE {
+                node.acl.0 = (Acl::new(vec![AclEntry::anyone(AclEntry::READ)]), u32::MAX);
+            }
+            self.replace(path.into(), Some(node));
+            if let Some(parent_node) = self.nodes.get_mut(parent(path)) {
+                parent_node.num_children += 1;
+            }
+        }
+    }
+
     fn record_change(&mut self, zxid: u64, path: &str, event_type: EventType) {
         self.pending_changes.push(Change { zxid, path: path.into(), event_type });
     }
 
     fn create(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Response, ErrorCode> {
-        let Request::Create { path, data, mode, is_sequential } = request else { return Ok(Response::Done) };
+        let Request::Create { path, data, mode, is_sequential, acl, with_stat } = request else {
+            return Ok(Response::Done);
+        };
         let parent_node = self.nodes.get_mut(parent(path)).ok_or(ErrorCode::NoNode)?;
         if parent_node.ephemeral_owner.is_some() {
             return Err(ErrorCode::NoChildrenForEphemerals);
@@ -173,25 +237,20 @@ impl DataTree {
         }
         let node = Znode {
             data: data.clone(),
-            czxid: zxid,
-            mzxid: zxid,
-            pzxid: zxid,
-            ctime: txn.at,
-            mtime: txn.at,
-            version: 0,
-            next_sequence: 0,
-            num_children: 0,
             ephemeral_owner: (*mode == CreateMode::Ephemeral).then_some(txn.session),
             mode: *mode,
+            acl: Omissible((acl.0.clone(), 0)),
+            ..Znode::new(zxid, txn.at)
         };
-        self.nodes.insert(path.clone(), node);
+        let stat = Stat::of(&node);
+        self.replace(path.clone(), Some(node));
         self.record_change(zxid, &path, EventType::NodeCreated);
         self.record_change(zxid, parent(&path), EventType::NodeChildrenChanged);
-        Ok(Response::Created(path))
+        Ok(if with_stat.0 { Response::CreatedWithStat(path, stat) } else { Response::Created(path) })
     }
 
     fn remove(&mut self, zxid: u64, path: &Word, updates_pzxid: bool) {
-        self.nodes.remove(path);
+        self.replace(path.clone(), None);
         if let Some(parent_node) = self.nodes.get_mut(parent(path)) {
             parent_node.num_children = parent_node.num_children.saturating_sub(1);
             if updates_pzxid {
@@ -203,9 +262,7 @@ impl DataTree {
     }
 
     fn close_session(&mut self, zxid: u64, session: u64, rules: Rules) {
-        let is_owned = |node: &Znode| node.ephemeral_owner == Some(session);
-        let ephemerals: Vec<Word> =
-            self.nodes.iter().filter(|(_, node)| is_owned(node)).map(|(path, _)| path.clone()).collect();
+        let ephemerals: Vec<Word> = self.ephemerals_of(session).cloned().collect();
         for path in ephemerals {
             self.remove(zxid, &path, !rules.skips_pzxid_on_close);
         }
@@ -228,7 +285,11 @@ impl DataTree {
             }
             Request::Create { .. } => self.create(zxid, txn, request),
             // `PrepRequestProcessor.getParentPathAndValidate`.
-            Request::Delete { path, .. } if **path == *ROOT => Err(ErrorCode::BadArguments),
+            Request::Delete { path, .. }
+                if **path == *ROOT || txn.rules.has_system_znodes.0 && SYSTEM_ZNODES.contains(&&**path) =>
+            {
+                Err(ErrorCode::BadArguments)
+            }
             Request::Delete { path, version } => {
                 if self.check_version(path, *version)?.num_children > 0 {
                     return Err(ErrorCode::NotEmpty);
@@ -244,38 +305,48 @@ impl DataTree {
                 self.record_change(zxid, path, EventType::NodeDataChanged);
                 Ok(Response::Stat(stat))
             }
-            Request::Check { path, version } => self.check_version(path, Some(*version)).map(|_| Response::Done),
-            _ => Ok(self.query(request)),
+            Request::Check { path, version } => {
+                self.check_version(path, (*version != u32::MAX).then_some(*version)).map(|_| Response::Done)
+            }
+            Request::SetAcl { path, acl, version } => {
+                let node = self.check_version(path, None)?;
+                let aversion = node.acl.0.1;
+                if version.is_some_and(|version| version != aversion) {
+                    return Err(ErrorCode::BadVersion);
+                }
+                node.acl.0 = (acl.clone(), aversion.wrapping_add(1));
+                Ok(Response::Stat(Stat::of(node)))
+            }
+            _ => Ok(self.query(txn.session, request)),
         }
     }
 
     /// Applies a multi atomically (`PrepRequestProcessor.rollbackPendingChanges`).
     fn execute_multi(&mut self, zxid: u64, txn: &Txn, requests: &[Request]) -> Response {
-        let before = (!txn.rules.skips_multi_rollback).then(|| self.clone());
-        let mut responses = Vec::new();
+        let change_count = self.pending_changes.len();
+        let (mut responses, mut undo_log) = (Vec::new(), Vec::new());
         for (index, request) in requests.iter().enumerate() {
+            if let Request::Create { path, .. } | Request::Delete { path, .. } | Request::Set { path, .. } = request {
+                undo_log.extend([parent(path), &**path].map(|path| (Word::from(path), self.get(path).cloned())));
+            }
             match self.execute(zxid, txn, request) {
-                Ok(query) => responses.push(query),
+                Ok(response) => {
+                    // The path of a sequential znode is only known now.
+                    if let Response::Created(path) | Response::CreatedWithStat(path, _) = &response {
+                        undo_log.push((path.clone(), None));
+                    }
+                    responses.push(response);
+                }
                 Err(error) => {
-                    *self = before.unwrap_or_else(|| self.clone());
+                    if !txn.rules.skips_multi_rollback {
+                        self.pending_changes.truncate(change_count);
+                        undo_log.into_iter().rev().for_each(|(path, node)| self.replace(path, node));
+                    }
                     return Response::Aborted { index: index as u32, error };
                 }
             }
         }
         Response::Multi(responses)
-    }
-
-    fn query(&self, request: &Request) -> Response {
-        let (Request::Get { path, .. } | Request::Exists { path, .. } | Request::Children { path, .. }) = request
-        else {
-            return Response::Done;
-        };
-        match (self.get(path), request) {
-            (None, _) => Response::Refused(ErrorCode::NoNode),
-            (Some(node), Request::Get { .. }) => Response::Data { data: node.data.clone(), stat: Stat::of(node) },
-            (Some(node), Request::Exists { .. }) => Response::Stat(Stat::of(node)),
-            (Some(_), _) => Response::Children(self.children(path).map(Word::from).collect()),
-        }
     }
 }
 
@@ -290,6 +361,9 @@ impl Machine for DataTree {
     fn apply_at(&mut self, zxid: u64, txn: &Txn) -> Response {
         match &txn.request {
             Request::CreateSession { timeout } => {
+                if txn.rules.has_system_znodes.0 && self.last_session_id == 0 {
+                    self.add_system_znodes();
+                }
                 self.last_session_id += 1;
                 self.sessions.insert(self.last_session_id, *timeout);
                 Response::Session { id: self.last_session_id, timeout: *timeout }
@@ -311,11 +385,16 @@ impl Machine for DataTree {
     }
 
     fn read(&self, txn: &Txn) -> Response {
-        self.query(&txn.request)
+        self.query(txn.session, &txn.request)
     }
 
     fn digest(&self) -> u64 {
         hash_of(&(&self.nodes, &self.sessions, self.last_session_id))
+    }
+
+    /// Only Zab's own invariants compare replicas after every transaction.
+    fn digest_after_operation(&self) -> u64 {
+        0
     }
 
     fn encode(&self) -> Vec<u8> {

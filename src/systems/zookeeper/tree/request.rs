@@ -1,4 +1,4 @@
-//! Requests, in the syntax of `zkCli.sh`.
+//! Requests and transactions.
 
 use std::fmt;
 
@@ -6,9 +6,14 @@ use machines::key_value::Word;
 use serde::{Deserialize, Serialize};
 use sim::Span;
 use text::{Text, text};
+use zab::Zxid;
+
+use super::{Acl, Data};
+use crate::omissible::Omissible;
+use crate::watches::{WatchMode, WatcherType};
 
 /// The longest TTL of a znode (`EphemeralType.TTL.maxValue`).
-const MAX_TTL_MS: u64 = (1 << 40) - 1;
+pub const MAX_TTL_MS: u64 = (1 << 40) - 1;
 
 /// The lifetime of a znode (`CreateMode`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, text::Inspect)]
@@ -27,10 +32,13 @@ pub enum CreateMode {
 pub enum Request {
     Create {
         path: Word,
-        data: Word,
+        data: Data,
         #[inspect(name = "life")]
         mode: CreateMode,
         is_sequential: bool,
+        acl: Omissible<Acl>,
+        /// `create2`.
+        with_stat: Omissible<bool>,
     },
     Delete {
         path: Word,
@@ -38,11 +46,12 @@ pub enum Request {
     },
     Set {
         path: Word,
-        data: Word,
+        data: Data,
         version: Option<u32>,
     },
     Check {
         path: Word,
+        /// `u32::MAX`, which is -1 on the wire, matches any version.
         version: u32,
     },
     Multi(Vec<Request>),
@@ -57,6 +66,8 @@ pub enum Request {
     Children {
         path: Word,
         watch: bool,
+        /// `getChildren2`.
+        with_stat: Omissible<bool>,
     },
     /// A persistent watch.
     AddWatch {
@@ -70,6 +81,35 @@ pub enum Request {
     #[inspect(name = "Close")]
     CloseSession {
         session: u64,
+    },
+    GetAcl {
+        path: Word,
+    },
+    SetAcl {
+        path: Word,
+        acl: Acl,
+        version: Option<u32>,
+    },
+    /// `getEphemerals`: the session's ephemeral znodes whose paths start with `prefix`.
+    Ephemerals {
+        prefix: Word,
+    },
+    /// `getAllChildrenNumber`.
+    Descendants {
+        path: Word,
+    },
+    /// Reads from one state, each with its own result.
+    MultiRead(Vec<Request>),
+    /// `removeWatches`, or `checkWatches`.
+    RemoveWatches {
+        path: Word,
+        watcher_type: WatcherType,
+        only_checks: bool,
+    },
+    /// Restores an external client's watches after a reconnect.
+    SetWatches {
+        last_zxid_seen: Zxid,
+        watches: Vec<(Word, WatchMode)>,
     },
 }
 
@@ -90,6 +130,8 @@ pub struct Rules {
     /// ZOOKEEPER-3145: closing a session does not update the parent's pzxid.
     #[inspect(name = "closes_quietly")]
     pub skips_pzxid_on_close: bool,
+    /// The first session creates `/zookeeper` and its children, which real clients expect.
+    pub has_system_znodes: Omissible<bool>,
 }
 
 /// A logged request, with its session and the wall-clock time of the server that received it.
@@ -115,25 +157,57 @@ impl fmt::Display for Txn {
     }
 }
 
-fn usage() -> Text {
-    text!(
-        "expected `create /x 1`, `create -e -s /x/n-`, `set /x 2`, `get -w /x`, `ls /x`, `stat /x`, \
-         `delete /x` or `multi create /x 1, delete /y`"
-    )
-}
-
 impl Request {
     /// A request to create a znode that is not sequential.
-    pub fn create(path: &str, data: &str, mode: CreateMode) -> Request {
-        Request::Create { path: path.into(), data: data.into(), mode, is_sequential: false }
+    pub fn create(path: &str, data: impl Into<Data>, mode: CreateMode) -> Request {
+        Request::create_with(path.into(), data.into(), mode, false)
+    }
+
+    /// A request to create a sequential znode.
+    pub fn create_sequential(path: &str, data: impl Into<Data>, mode: CreateMode) -> Request {
+        Request::create_with(path.into(), data.into(), mode, true)
+    }
+
+    /// A request to create a znode with the default ACL.
+    pub fn create_with(path: Word, data: Data, mode: CreateMode, is_sequential: bool) -> Request {
+        Request::Create { path, data, mode, is_sequential, acl: Omissible::default(), with_stat: Omissible(false) }
+    }
+
+    /// A request for the names of a znode's children.
+    pub fn children(path: Word, watch: bool) -> Request {
+        Request::Children { path, watch, with_stat: Omissible(false) }
     }
 
     /// Whether the client's own server serves the request, without a transaction.
     pub fn is_read(&self) -> bool {
-        self.read_path().is_some()
+        !matches!(
+            self,
+            Request::Create { .. }
+                | Request::Delete { .. }
+                | Request::Set { .. }
+                | Request::Check { .. }
+                | Request::Multi(_)
+                | Request::SetAcl { .. }
+                | Request::CreateSession { .. }
+                | Request::CloseSession { .. }
+        )
     }
 
-    /// Returns the path of a read, or `None` for a transaction.
+    /// The operations of a multi, or else the request itself.
+    pub fn parts(&self) -> &[Request] {
+        match self {
+            Request::Multi(parts) | Request::MultiRead(parts) => parts,
+            _ => std::slice::from_ref(self),
+        }
+    }
+
+    /// Whether the request sets, restores, checks or removes a watch.
+    pub fn involves_watches(&self) -> bool {
+        matches!(self, Request::RemoveWatches { .. } | Request::SetWatches { .. })
+            || self.parts().iter().any(|part| part.watched_path().is_some())
+    }
+
+    /// Returns the path of a read that can set a watch.
     pub fn read_path(&self) -> Option<&Word> {
         match self {
             Request::Get { path, .. }
@@ -149,87 +223,11 @@ impl Request {
         match self {
             Request::Get { path, watch: true }
             | Request::Exists { path, watch: true }
-            | Request::Children { path, watch: true }
+            | Request::Children { path, watch: true, .. }
             | Request::AddWatch { path, .. } => Some(path),
             _ => None,
         }
     }
-
-    /// Parses a `zkCli.sh` command, or a `multi` of comma-separated ones.
-    ///
-    /// # Errors
-    /// The text is not a valid command. The message lists valid ones.
-    pub fn parse(text: &str) -> Result<Request, Text> {
-        let text = text.trim();
-        if let Some(parts) = text.strip_prefix("multi ") {
-            let parts: Vec<Request> = parts.split(',').map(Request::parse).collect::<Result<_, Text>>()?;
-            return if parts.iter().any(|application| application.is_read() || matches!(application, Request::Multi(_)))
-            {
-                Err(text!("a multi can only contain `create`, `set`, `delete` and `check`"))
-            } else {
-                Ok(Request::Multi(parts))
-            };
-        }
-        let mut words = text.split_whitespace();
-        let verb = words.next().unwrap_or_default();
-        let (mut arguments, mut flags) = (Vec::new(), Flags::default());
-        while let Some(word) = words.next() {
-            match word {
-                "-s" => flags.is_sequential = true,
-                "-e" => flags.set_mode(CreateMode::Ephemeral)?,
-                "-c" => flags.set_mode(CreateMode::Container)?,
-                "-w" => flags.watch = true,
-                "-t" => flags.set_mode(CreateMode::Ttl(number(words.next())?))?,
-                "-v" => flags.version = Some(number(words.next())?),
-                other if other.starts_with('-') && arguments.is_empty() => {
-                    return Err(text!("unknown flag `{other}`: {usage}", usage = usage()));
-                }
-                other => arguments.push(other),
-            }
-        }
-        let path: Word = arguments.first().copied().ok_or_else(usage)?.into();
-        validate_path(&path, flags.is_sequential)?;
-        let data: Word = arguments[1..].join(" ").into();
-        let Flags { is_sequential, mode, watch, version } = flags;
-        match verb {
-            "create" if is_sequential && mode == Some(CreateMode::Container) => {
-                Err(text!("a container cannot be sequential"))
-            }
-            "create" => Ok(Request::Create { path, data, mode: mode.unwrap_or(CreateMode::Persistent), is_sequential }),
-            "set" => Ok(Request::Set { path, data, version }),
-            "delete" => Ok(Request::Delete { path, version }),
-            "check" => Ok(Request::Check { path, version: version.unwrap_or_default() }),
-            "get" => Ok(Request::Get { path, watch }),
-            "stat" => Ok(Request::Exists { path, watch }),
-            "ls" => Ok(Request::Children { path, watch }),
-            other => Err(text!("unknown command `{other}`: {usage}", usage = usage())),
-        }
-    }
-}
-
-#[derive(Default)]
-struct Flags {
-    is_sequential: bool,
-    mode: Option<CreateMode>,
-    watch: bool,
-    version: Option<u32>,
-}
-
-impl Flags {
-    /// Rejects the combinations that `CreateCommand.exec` rejects.
-    fn set_mode(&mut self, mode: CreateMode) -> Result<(), Text> {
-        if matches!(mode, CreateMode::Ttl(ttl) if !(1..=MAX_TTL_MS).contains(&ttl)) {
-            return Err(text!("the TTL must be between 1 and {max} milliseconds", max = MAX_TTL_MS));
-        }
-        if self.mode.replace(mode).is_some_and(|other| other != mode) {
-            return Err(text!("only one of `-e`, `-c` and `-t` can be given"));
-        }
-        Ok(())
-    }
-}
-
-fn number<T: std::str::FromStr>(word: Option<&str>) -> Result<T, Text> {
-    word.and_then(|word| word.parse().ok()).ok_or_else(|| text!("`-t` and `-v` must be followed by a number"))
 }
 
 /// Checks a path (`PathUtils.validatePath`). A sequential path is checked with a digit appended.
@@ -246,40 +244,4 @@ pub fn validate_path(path: &str, is_sequential: bool) -> Result<(), Text> {
         return Err(text!("invalid path `{path}`: expected an absolute path such as `/app/config`"));
     }
     Ok(())
-}
-
-impl fmt::Display for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let watch = |watch: &bool| if *watch { " -w" } else { "" };
-        let version = |version: &Option<u32>| version.map_or_else(String::new, |version| format!(" -v {version}"));
-        let data_suffix = |data: &Word| if data.is_empty() { String::new() } else { format!(" {data}") };
-        match self {
-            Request::Create { path, data, mode, is_sequential } => {
-                f.write_str("create")?;
-                match mode {
-                    CreateMode::Persistent => {}
-                    CreateMode::Ephemeral => f.write_str(" -e")?,
-                    CreateMode::Container => f.write_str(" -c")?,
-                    CreateMode::Ttl(ttl) => write!(f, " -t {ttl}")?,
-                }
-                write!(f, "{} {path}{}", if *is_sequential { " -s" } else { "" }, data_suffix(data))
-            }
-            Request::Delete { path, version: expected } => write!(f, "delete{} {path}", version(expected)),
-            Request::Set { path, data, version: expected } => {
-                write!(f, "set{} {path}{}", version(expected), data_suffix(data))
-            }
-            Request::Check { path, version } => write!(f, "check -v {version} {path}"),
-            Request::Multi(requests) => {
-                let all: Vec<String> = requests.iter().map(ToString::to_string).collect();
-                write!(f, "multi {}", all.join(", "))
-            }
-            Request::Get { path, watch: has_watch } => write!(f, "get{} {path}", watch(has_watch)),
-            Request::Exists { path, watch: has_watch } => write!(f, "stat{} {path}", watch(has_watch)),
-            Request::Children { path, watch: has_watch } => write!(f, "ls{} {path}", watch(has_watch)),
-            Request::AddWatch { path, is_recursive: true } => write!(f, "addWatch {path}"),
-            Request::AddWatch { path, .. } => write!(f, "addWatch -m PERSISTENT {path}"),
-            Request::CreateSession { timeout } => write!(f, "createSession {timeout}"),
-            Request::CloseSession { session } => write!(f, "closeSession {session}"),
-        }
-    }
 }

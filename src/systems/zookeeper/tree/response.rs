@@ -6,7 +6,8 @@ use machines::key_value::Word;
 use sim::Span;
 use text::{Text, text};
 
-use super::Znode;
+use super::{Acl, Data, EventType, Znode};
+use crate::omissible::Omissible;
 
 /// The reason for which a request fails (`KeeperException.Code`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
@@ -23,6 +24,9 @@ pub enum ErrorCode {
     NotReadOnly,
     BadArguments,
     Unimplemented,
+    NoWatcher,
+    InvalidAcl,
+    ReconfigDisabled,
 }
 
 impl ErrorCode {
@@ -38,6 +42,9 @@ impl ErrorCode {
             ErrorCode::NotReadOnly => "NotReadOnly",
             ErrorCode::BadArguments => "BadArguments",
             ErrorCode::Unimplemented => "Unimplemented",
+            ErrorCode::NoWatcher => "NoWatcher",
+            ErrorCode::InvalidAcl => "InvalidACL",
+            ErrorCode::ReconfigDisabled => "ReconfigDisabled",
         }
     }
 }
@@ -65,6 +72,8 @@ pub struct Stat {
     pub data_length: u32,
     #[inspect(name = "children")]
     pub num_children: u32,
+    /// The number of changes of the ACL.
+    pub aversion: Omissible<u32>,
 }
 
 impl Stat {
@@ -76,10 +85,12 @@ impl Stat {
             ctime: node.ctime,
             mtime: node.mtime,
             version: node.version,
-            cversion: 2 * node.next_sequence - node.num_children,
+            // As upstream, it is negative while a znode has only the children that no client created.
+            cversion: node.next_sequence.wrapping_mul(2).wrapping_sub(node.num_children),
             ephemeral_owner: node.ephemeral_owner,
             data_length: node.data.len() as u32,
             num_children: node.num_children,
+            aversion: Omissible(node.acl.0.1),
         }
     }
 }
@@ -91,7 +102,7 @@ pub enum Response {
     Done,
     Created(Word),
     Data {
-        data: Word,
+        data: Data,
         stat: Stat,
     },
     Stat(Stat),
@@ -113,6 +124,12 @@ pub enum Response {
         timeout: Span,
     },
     Refused(ErrorCode),
+    CreatedWithStat(Word, Stat),
+    ChildrenWithStat(Vec<Word>, Stat),
+    Acl(Acl, Stat),
+    Count(u32),
+    /// For each watch to restore, the event that it has missed.
+    MissedEvents(Vec<Option<EventType>>),
 }
 
 impl Stat {
@@ -126,6 +143,14 @@ impl Stat {
 }
 
 impl Response {
+    /// The reason for which the request failed, if it did.
+    pub fn error(&self) -> Option<ErrorCode> {
+        match self {
+            Response::Refused(error) | Response::Aborted { error, .. } => Some(*error),
+            _ => None,
+        }
+    }
+
     /// Formats the response on one line, as in the recording of a real server.
     pub fn to_record_line(&self, base_zxid: u64) -> String {
         match self {
@@ -138,12 +163,16 @@ impl Response {
     /// The reply as users see it.
     pub fn text(&self) -> Text {
         match self {
-            Response::Done => text!("ok"),
-            Response::Created(path) => Text::verbatim(path),
+            Response::Done | Response::MissedEvents(_) => text!("ok"),
+            Response::Created(path) | Response::CreatedWithStat(path, _) => Text::verbatim(path),
             Response::Data { data, .. } if data.is_empty() => text!("no data"),
             Response::Data { data, .. } => Text::data(data),
             Response::Stat(stat) => text!("version {version}", version = stat.version),
-            Response::Children(names) => Text::verbatim(format!("[{}]", names.join(", "))),
+            Response::Children(names) | Response::ChildrenWithStat(names, _) => {
+                Text::verbatim(format!("[{}]", names.join(", ")))
+            }
+            Response::Acl(acl, _) => Text::list(acl.entries().iter().map(Text::verbatim)),
+            Response::Count(count) => Text::data(count),
             Response::Multi(responses) => Text::list(responses.iter().map(Response::text)),
             Response::Aborted { index, error } => Text::verbatim(format!("{}: {}", index + 1, error.name())),
             Response::Session { id, timeout } => text!("session {id} for {timeout}"),
