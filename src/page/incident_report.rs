@@ -1,6 +1,7 @@
 //! Exports a run as an incident report: one self-contained HTML file without scripts. It has the notes with a
 //! screenshot and a link for each, the changed settings, and the script.
 
+use text::escape_markup;
 use worker_api::RunInfo;
 use worker_api::frame::Position;
 
@@ -34,16 +35,16 @@ pre{overflow:auto;padding:1em;border:1px solid #c8c8c3;border-radius:8px;font:.8
 impl IncidentReport<'_> {
     pub fn to_html(&self, strings: &Strings) -> String {
         let IncidentReport { title, run, notes, script, base_url, background } = self;
-        let (title, background) = (escape_html(title), escape_html(background));
+        let (title, background) = (escape_markup(title), escape_markup(background));
         let sections = notes.iter().map(|(note, screenshot)| {
-            let link = escape_html(&format!("{base_url}#{}", screenshot.fragment));
+            let link = escape_markup(&format!("{base_url}#{}", screenshot.fragment));
             format!(
                 "<section><h2><time>{} s</time>{}</h2><a href=\"{link}\"><img alt=\"{}\" src=\"{}\" style=\"background:{background}\"></a>\
                  <p><a href=\"{link}\">{}</a></p></section>",
                 format::timestamp(screenshot.at.time),
-                escape_html(note),
-                escape_html(&fill(strings.picture_at, &[&format::timestamp(screenshot.at.time)])),
-                escape_html(&screenshot.data_url),
+                escape_markup(note),
+                escape_markup(&fill(strings.picture_at, &[&format::timestamp(screenshot.at.time)])),
+                escape_markup(&screenshot.data_url),
                 strings.open_moment,
             )
         });
@@ -53,26 +54,21 @@ impl IncidentReport<'_> {
         let bugs = run.bugs.iter().filter(|bug| bug.is_enabled).map(|bug| (bug.name.clone(), bug.title.to_string()));
         let seed = (strings.seed.to_owned(), run.seed.to_string());
         let settings = changed_options.chain(bugs).chain([seed]);
-        let settings =
-            settings.map(|(name, value)| format!("<dt>{}</dt><dd>{}</dd>", escape_html(&name), escape_html(&value)));
+        let settings = settings
+            .map(|(name, value)| format!("<dt>{}</dt><dd>{}</dd>", escape_markup(&name), escape_markup(&value)));
         format!(
             "<!doctype html><html lang=\"{}\"><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\
              <title>{title}</title><style>{STYLE}</style><h1>{title}</h1><p class=\"dim\">{}</p>{}\
              <h2>{}</h2><dl>{}</dl><h2>{}</h2><pre>{}</pre></html>\n",
             strings.language_tag,
-            escape_html(&run.title),
+            escape_markup(&run.title),
             sections.collect::<String>(),
             strings.configuration,
             settings.collect::<String>(),
             strings.view_script,
-            escape_html(script),
+            escape_markup(script),
         )
     }
-}
-
-/// Escapes text for element content and double-quoted attributes.
-fn escape_html(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use text::{Catalog, Text, text};
+use text::{Catalog, Text, escape_markup, text};
 use worker_api::assess::{RenderedReport, RenderedValue};
 
 use super::format::{duration, number};
@@ -21,13 +21,8 @@ pub struct Renderer<'a> {
     pub language_tag: &'a str,
 }
 
-/// Escapes text for element content and double-quoted attributes.
-fn escape(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
-}
-
 fn link(url: &str, attributes: &str, content: &str) -> String {
-    format!("<a href=\"{}\" target=\"_blank\" rel=\"noopener\"{attributes}>{content}</a>", escape(url))
+    format!("<a href=\"{}\" target=\"_blank\" rel=\"noopener\"{attributes}>{content}</a>", escape_markup(url))
 }
 
 impl Renderer<'_> {
@@ -59,7 +54,7 @@ impl Renderer<'_> {
 
     fn assemble(&self, before: &str, after: &str) -> String {
         let title = self.text(&text!("Resilience report"));
-        let subject = escape(&Text::key(&self.report.cluster().title).translate(self.catalog));
+        let subject = escape_markup(&Text::key(&self.report.cluster().title).translate(self.catalog));
         let chart = self.sweep().map(|sweep| self.chart_with_advice(sweep, None)).unwrap_or_default();
         format!(
             "<!doctype html>\n<html lang=\"{}\"><head><meta charset=\"utf-8\">\
@@ -72,7 +67,7 @@ impl Renderer<'_> {
 
     /// Translates and escapes a text.
     pub(super) fn text(&self, text: &Text) -> String {
-        escape(&text.translate(self.catalog))
+        escape_markup(&text.translate(self.catalog))
     }
 
     /// Like [`Renderer::text`], with the words between backticks as code.
@@ -204,7 +199,7 @@ impl Renderer<'_> {
             self.heading(&text!("The injected failures")),
             self.list(&descriptions),
             self.heading(&text!("The assessed cluster")),
-            escape(&report.cluster().setup_script(1))
+            escape_markup(&report.cluster().setup_script(1))
         );
         html
     }

@@ -1,6 +1,7 @@
 //! One exported frame: the cluster view with its clock, above a band with the newest sentence.
 
 use js_sys::Uint8Array;
+use text::escape_markup;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
@@ -14,7 +15,6 @@ use crate::stage::canvas::{self, Canvas};
 use crate::stage::paint::{Painter, RenderOptions};
 use crate::stage::palette::Palette;
 use crate::stage::placement::geometry::point;
-use crate::stage::svg::escape;
 use crate::state::shared_view::SharedView;
 use crate::strings::format;
 
@@ -145,7 +145,7 @@ pub async fn svg(view: &SharedView, options: &RenderOptions) -> Option<String> {
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{WIDTH}\" height=\"{HEIGHT}\" viewBox=\"0 0 {WIDTH} {HEIGHT}\" \
          fill=\"none\" stroke-linejoin=\"round\" role=\"img\"><title>{}</title><style>{style}</style>\
          <rect width=\"{WIDTH}\" height=\"{HEIGHT}\" fill=\"{}\"/>{elements}</svg>\n",
-        escape(current_caption(view)),
+        escape_markup(current_caption(view)),
         paper?,
     ))
 }

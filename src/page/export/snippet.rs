@@ -2,13 +2,17 @@
 
 use std::fmt::Write as _;
 
-use crate::stage::svg::escape;
+use text::escape_markup;
 
 /// Returns a script tag and a `<netsplit-figure>`. `site` is the site's address, with its final slash.
 pub fn element(site: &str, attributes: &[(String, String)]) -> String {
-    let mut html = format!("<script src=\"{}embed.js\" async></script>\n<netsplit-figure", escape(site));
+    let mut html = format!("<script src=\"{}embed.js\" async></script>\n<netsplit-figure", escape_markup(site));
     for (name, value) in attributes {
-        let _ = if value.is_empty() { write!(html, " {name}") } else { write!(html, " {name}=\"{}\"", escape(value)) };
+        let _ = if value.is_empty() {
+            write!(html, " {name}")
+        } else {
+            write!(html, " {name}=\"{}\"", escape_markup(value))
+        };
     }
     html + "></netsplit-figure>"
 }
@@ -17,8 +21,8 @@ pub fn element(site: &str, attributes: &[(String, String)]) -> String {
 pub fn iframe(site: &str, attributes: &[(String, String)], title: &str, height: u32) -> String {
     let pairs: Vec<String> =
         attributes.iter().map(|(name, value)| format!("{name}={}", percent_encode(value))).collect();
-    let address = escape(&format!("{site}figure.html#{}", pairs.join("&")));
-    let title = escape(title);
+    let address = escape_markup(&format!("{site}figure.html#{}", pairs.join("&")));
+    let title = escape_markup(title);
     format!(
         "<iframe src=\"{address}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" style=\"border:0\"></iframe>"
     )

@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use text::Text;
+use text::{Text, escape_markup};
 use worker_api::cap::Measure;
 use worker_api::comparison::StoreReport;
 
@@ -27,10 +27,6 @@ pub struct ChartRow<'a> {
     pub runs: &'a [StoreReport],
 }
 
-fn escape_xml(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
-}
-
 const NAME_STYLE: &str = "fill=\"#15171a\" font-size=\"22\" font-weight=\"600\"";
 const PLAIN_STYLE: &str = "fill=\"#15171a\" font-size=\"22\"";
 const NOTE_STYLE: &str = "fill=\"#676b70\" font-size=\"20\"";
@@ -41,7 +37,7 @@ const WRITES_COLOR: &str = "#15171a";
 const READS_COLOR: &str = "#85898d";
 
 fn text(svg: &mut String, x: u32, y: u32, style: &str, label: &str) {
-    let _infallible = write!(svg, "<text x=\"{x}\" y=\"{y}\" {style}>{}</text>", escape_xml(label));
+    let _infallible = write!(svg, "<text x=\"{x}\" y=\"{y}\" {style}>{}</text>", escape_markup(label));
 }
 
 fn rect(svg: &mut String, (x, y): (u32, u32), (width, height): (u32, u32), fill: &str) {

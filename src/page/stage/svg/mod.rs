@@ -7,6 +7,8 @@ use std::cell::RefCell;
 use std::f64::consts::{PI, TAU};
 use std::fmt::Write as _;
 
+use text::escape_markup;
+
 #[cfg(not(target_family = "wasm"))]
 pub use self::native::{label_boxes, render_svg};
 
@@ -64,15 +66,6 @@ fn format_number(number: f64) -> String {
     if text == "-0" { "0".into() } else { text.into() }
 }
 
-/// Escapes text for an element or a quoted attribute. XML has no way to write most control characters.
-pub fn escape(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
-        .replace(char::is_control, " ")
-}
-
 impl SvgWriter {
     fn push_command(&mut self, letter: char, numbers: &[f64]) {
         self.path.push(letter);
@@ -113,8 +106,8 @@ impl SvgWriter {
             "right" => " text-anchor=\"end\"",
             _ => "",
         };
-        let text = escape(text);
-        let (attributes, font) = (self.common_attributes(), escape(&self.style.font));
+        let text = escape_markup(text);
+        let (attributes, font) = (self.common_attributes(), escape_markup(&self.style.font));
         let _ = write!(
             self.output,
             "<text x=\"{}\" y=\"{}\" {colour}{anchor}{attributes} style=\"font:{font}\">{text}</text>",
