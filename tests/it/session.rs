@@ -219,6 +219,25 @@ fn a_link_opens_at_the_same_instant_elsewhere() {
 }
 
 #[test]
+fn a_link_with_state_fingerprints_as_digests_opens_without_a_notice() {
+    let script = "system raft\nat 2s\n";
+    let playback = catalogue::play(&Script::parse(script).expect("it parses"), RecordOptions::default());
+    let playback = playback.expect("it plays");
+    let start = playback.system.start(&playback.settings, RecordOptions::default());
+    let mut timeline = lab::timeline::Timeline::new(start, playback.schedule);
+    let [first, second] = [0, 1_000_000].map(|time| {
+        timeline.seek(Position { time: Time(time), seq: u32::MAX }, u64::MAX);
+        timeline.engine().fingerprint() as u16
+    });
+    let has_notice = |second: u16| {
+        let fragment = worker_api::share::pack(&format!("{script}playhead 2s\ndigest {first:04x} {second:04x}\n"));
+        let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+        page.view(Request::Open { source: RunSource::Link { fragment } }).notice.is_some()
+    };
+    assert_eq!([second, !second].map(has_notice), [false, true]);
+}
+
+#[test]
 fn a_link_with_another_digest_reports_the_time_of_divergence() {
     let (mut page, _) = Page::open();
     let at = page.play_to(Time::ZERO + Span::seconds(4)).frame.at;

@@ -2,6 +2,7 @@
 
 use engine::script::MAX_DIGESTS;
 use sim::Time;
+use sim::fingerprint::hash_of;
 use text::text;
 use worker_api::frame::Position;
 
@@ -19,7 +20,7 @@ impl OpenRun {
             let here = self.timeline.position();
             let words: Vec<String> = digests(&mut self.timeline, at, MAX_DIGESTS)
                 .iter()
-                .map(|(digest, _)| format!("{digest:04x}"))
+                .map(|digest| format!("{:04x}", digest.behaviour))
                 .collect();
             self.timeline.seek(here, SEEK_BUDGET);
             text.push_str(&format!("digest {}\n", words.join(" ")));
@@ -35,7 +36,7 @@ impl OpenRun {
         format!("{settings}show notes times\n{commands}")
     }
 
-    /// Sets a notice if the run differs from the link's digests, which can happen between versions.
+    /// Sets a notice if the run does not match the link's digests, which can happen between versions.
     pub(super) fn compare_digest(&mut self, playhead: Position) {
         let digest = std::mem::take(&mut self.script.digest);
         if digest.is_empty() {
@@ -43,23 +44,38 @@ impl OpenRun {
         }
         let here = digests(&mut self.timeline, playhead, digest.len());
         // The fingerprint covers the wording of a violation, which may differ between versions that run the same.
-        let differs = |(theirs, (ours, is_violated)): (&u16, &(u16, bool))| !is_violated && theirs != ours;
+        let differs =
+            |(theirs, ours): (&u16, &Digest)| !ours.is_violated && ![ours.behaviour, ours.fingerprint].contains(theirs);
         if let Some(index) = digest.iter().zip(&here).position(differs) {
             let from = Time(playhead.time.0 / digest.len() as u64 * index as u64);
             self.notice = Some(text!(
-                "This link was made by another version of Netsplit; the run differs from about {from} s on"
+                "This link was made by another version of Netsplit; the run may differ from about {from} s on"
             ));
         }
     }
 }
 
-/// 16-bit fingerprints at evenly spaced times before `playhead`, each with whether an invariant is violated by then.
-fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<(u16, bool)> {
+/// 16-bit hashes of a run at one instant.
+struct Digest {
+    /// Covers what has happened, so it stays the same when a later version adds a field to the state.
+    behaviour: u16,
+    /// Covers the whole state. Links of earlier versions have it instead.
+    fingerprint: u16,
+    is_violated: bool,
+}
+
+/// The digests at evenly spaced times before `playhead`.
+fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<Digest> {
     let step = playhead.time.0 / count as u64;
     (0..count as u64)
         .map(|index| {
             timeline.seek(Position { time: Time(step * index), seq: u32::MAX }, SEEK_BUDGET);
-            (timeline.engine().fingerprint() as u16, timeline.engine().first_violated().is_some())
+            let engine = timeline.engine();
+            Digest {
+                behaviour: hash_of(&(engine.event_count(), engine.ok_count(), engine.last_activity().0)) as u16,
+                fingerprint: engine.fingerprint() as u16,
+                is_violated: engine.first_violated().is_some(),
+            }
         })
         .collect()
 }
