@@ -6,8 +6,9 @@ const at = (name) => new URL(name, document.baseURI);
 if (/^#(learn(=|$)|challenge=)/.test(location.hash)) location.replace(`learn.html${location.hash}`);
 
 try {
-  // The first picture shows the opening scenario, which neither the two-run view nor the manual has.
-  if (/^#both(=|$)/.test(location.hash) || new URLSearchParams(location.search).has("manual")) {
+  // The first picture shows the opening scenario, which the two-run view, the manual and a live cluster do not have.
+  const query = new URLSearchParams(location.search);
+  if (/^#both(=|$)/.test(location.hash) || query.has("manual") || query.has("live")) {
     document.getElementById("first").remove();
   }
   const { default: init } = await import(at(names.js));

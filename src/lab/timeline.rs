@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use engine::Engine;
-use engine::schedule::Schedule;
+use engine::schedule::{Schedule, ScheduleEntry};
 use engine::trace::CompactEntry;
 use litemap::LiteMap;
 use sim::Time;
@@ -21,6 +21,10 @@ pub struct Timeline {
     checkpoints: Vec<Snapshot>,
     spacing: u64,
     cursor: Snapshot,
+    /// The schedule is complete only before this time, so no step at or after it is executed.
+    horizon: Time,
+    /// A second cursor, which follows the horizon while the first one stays behind.
+    frontier: Option<Snapshot>,
     /// Why schedule entries had no effect, by index.
     ineffective: LiteMap<u32, Text>,
 }
@@ -56,6 +60,8 @@ impl Timeline {
             cursor: origin.clone(),
             checkpoints: vec![origin],
             spacing: INITIAL_CHECKPOINT_SPACING,
+            horizon: Time::MAX,
+            frontier: None,
             ineffective: LiteMap::new(),
         }
     }
@@ -74,8 +80,56 @@ impl Timeline {
             cursor: cursor.unwrap_or_else(|| self.checkpoints[0].clone()),
             checkpoints,
             spacing: self.spacing,
+            horizon: self.horizon,
+            frontier: None,
             ineffective,
         }
+    }
+
+    /// Declares the schedule complete before `horizon`, which must be after the cursor. The cursor stays before it.
+    pub fn set_horizon(&mut self, horizon: Time) {
+        self.horizon = horizon;
+    }
+
+    /// Adds entries at or after the horizon, for `replay` too. Copies the schedule only if another replay exists.
+    pub fn append(&mut self, entries: Vec<ScheduleEntry>, mut replay: Option<&mut Replay>) {
+        if let Some(replay) = &mut replay {
+            replay.schedule = Arc::default();
+        }
+        let schedule = Arc::make_mut(&mut self.schedule);
+        for entry in entries {
+            schedule.insert(entry);
+        }
+        if let Some(replay) = replay {
+            replay.schedule = Arc::clone(&self.schedule);
+        }
+    }
+
+    /// Executes up to `budget` steps towards the horizon without moving the cursor. `inspect` sees the timeline with
+    /// its cursor at the point reached.
+    pub fn compute_ahead(&mut self, budget: u64, inspect: impl FnOnce(&Timeline)) {
+        let frontier = self.take_frontier().unwrap_or_else(|| self.cursor.clone());
+        let cursor = std::mem::replace(&mut self.cursor, frontier);
+        self.seek(Position::at(Time::MAX), budget);
+        inspect(self);
+        self.frontier = Some(std::mem::replace(&mut self.cursor, cursor));
+    }
+
+    /// Moves the cursor forward to the point that [`Timeline::compute_ahead`] has reached.
+    pub fn skip_to_frontier(&mut self) {
+        if let Some(frontier) = self.take_frontier() {
+            self.cursor = frontier;
+        }
+    }
+
+    fn take_frontier(&mut self) -> Option<Snapshot> {
+        self.frontier.take().filter(|frontier| frontier.steps >= self.cursor.steps)
+    }
+
+    /// The run at the cursor, or at the point that [`Timeline::compute_ahead`] has reached if that is later.
+    pub fn furthest_engine(&self) -> &dyn Engine {
+        let frontier = self.frontier.as_ref().filter(|frontier| frontier.steps >= self.cursor.steps);
+        frontier.unwrap_or(&self.cursor).engine.as_ref()
     }
 
     /// Adopts the ineffective entries that a replay has found.
@@ -122,6 +176,12 @@ impl Timeline {
     /// Moves to `to`: all steps up to it are executed, and none after it. Returns false if `budget` steps were not
     /// enough.
     pub fn seek(&mut self, to: Position, budget: u64) -> bool {
+        self.seek_observed(to, budget, &mut |_| {})
+    }
+
+    /// Like [`Timeline::seek`], and calls `observe` after each step that it executes.
+    pub fn seek_observed(&mut self, to: Position, budget: u64, observe: &mut dyn FnMut(&dyn Engine)) -> bool {
+        let to = to.min(Position { time: Time(self.horizon.0.saturating_sub(1)), seq: u32::MAX });
         if to < self.position() {
             self.rewind(|snapshot| snapshot.engine.position() <= to);
         } else {
@@ -129,7 +189,10 @@ impl Timeline {
         }
         for _ in 0..budget {
             match self.next() {
-                Next::Entry(at) | Next::Event(at) if at <= to => self.execute_next(),
+                Next::Entry(at) | Next::Event(at) if at <= to => {
+                    self.execute_next();
+                    observe(self.engine());
+                }
                 _ => {
                     self.cursor.engine.advance(to.time);
                     return true;
@@ -224,7 +287,10 @@ impl Timeline {
     }
 
     fn next(&self) -> Next {
-        self.cursor.next(&self.schedule)
+        match self.cursor.next(&self.schedule) {
+            Next::Entry(at) | Next::Event(at) if at.time >= self.horizon => Next::Nothing,
+            next => next,
+        }
     }
 
     fn execute_next(&mut self) {

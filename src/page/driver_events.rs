@@ -9,6 +9,7 @@ use yew::{Callback, UseReducerDispatcher};
 use crate::browser::{clipboard, download, fragment, given_file, history, site, storage};
 use crate::driver::{Driver, DriverEvent};
 use crate::intent::{Intent, presenting};
+use crate::live::LiveStrings;
 use crate::presentation::Presentation;
 use crate::recording::files::is_script;
 use crate::state::shared_view::SharedView;
@@ -56,6 +57,16 @@ pub fn handle_event(driver: &Driver, dispatch: &Dispatch, strings: &'static Stri
         DriverEvent::Transcript(text) => download::download_text("transcript.txt", &text),
         DriverEvent::EventLocated(entry) => dispatch.dispatch(StateAction::SelectEvent(Some(entry))),
         DriverEvent::Playing(playing) => dispatch.dispatch(StateAction::SetPlaying(playing)),
+        DriverEvent::Live(live) => dispatch.dispatch(StateAction::SetLive(live)),
+        DriverEvent::LiveUnreachable => {
+            notify(Notice { is_sticky: true, ..Notice::transient(LiveStrings::of(strings).unreachable) });
+            if driver.view().is_none() {
+                driver.open_default();
+            }
+        }
+        DriverEvent::LiveCommand { text, is_applied } => {
+            dispatch.dispatch(StateAction::LiveCommand { text, is_applied })
+        }
         DriverEvent::Rejected { request, error } => report_rejection(driver, dispatch, strings, *request, error),
     }
 }

@@ -35,6 +35,7 @@ mod cut_key;
 mod presentation;
 mod learn;
 mod learn_link;
+mod live;
 mod manual;
 mod side_by_side;
 mod panels;

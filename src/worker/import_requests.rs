@@ -11,7 +11,7 @@ pub fn handle(request: &[u8]) -> Reply {
             error.is_unknown_kind && request.files.first().is_some_and(|file| may_be_history(&file.bytes));
         ImportError { is_unknown_kind, ..error }
     });
-    Reply::File { bytes: encode(&reply) }
+    Reply::Encoded { bytes: encode(&reply) }
 }
 
 /// Whether a file is a history, or could be one that is compressed, cut short or damaged.

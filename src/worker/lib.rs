@@ -25,21 +25,21 @@ use scope::{clock, listen};
 pub fn serve_all() {
     let (mut lab, clock) = (Worker::new(SYSTEMS, clock()), clock());
     listen(move |request, progress| match request {
-        Request::CompareRuns { request } => Reply::RunComparison { reply: encode(&compare_runs(&request)) },
+        Request::CompareRuns { request } => Reply::Encoded { bytes: encode(&compare_runs(&request)) },
         Request::CheckRecording { recording } => {
             handle_request(recording, &clock, progress).unwrap_or_else(Reply::Error)
         }
         Request::Course { request } => decode(&request).map_or_else(
             || Reply::Error(unsupported()),
-            |request| Reply::File { bytes: course_requests::answer(&request) },
+            |request| Reply::Encoded { bytes: course_requests::answer(&request) },
         ),
         Request::Assess { request } => decode(&request).map_or_else(
             || Reply::Error(unsupported()),
-            |request| Reply::File { bytes: encode(&assess_requests::answer(&request)) },
+            |request| Reply::Encoded { bytes: encode(&assess_requests::answer(&request)) },
         ),
         Request::Import { request } => import_requests::handle(&request),
         Request::File { path } => {
-            files::read(&path).map_or_else(|| Reply::Error(unsupported()), |bytes| Reply::File { bytes })
+            files::read(&path).map_or_else(|| Reply::Error(unsupported()), |bytes| Reply::Encoded { bytes })
         }
         request => lab.handle(request, progress),
     });

@@ -7,7 +7,7 @@
 //!
 //! Messages are encoded with postcard, which depends on the order of fields and variants.
 //!
-//! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`outage`], [`why`] and [`comparison`].
+//! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`live`], [`outage`], [`why`] and [`comparison`].
 //! - Link formats: [`share`] for runs and [`recording_link`] for recorded histories.
 //! - Logic that both sides need: [`seed_queue`], [`search`], [`system_name`], [`mark_dedup`] and [`pace`].
 
@@ -23,6 +23,7 @@ pub mod import;
 mod input_text;
 #[cfg(test)]
 mod link_tests;
+pub mod live;
 pub mod mark_dedup;
 mod menu;
 mod messages;

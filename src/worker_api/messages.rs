@@ -29,7 +29,7 @@ pub enum Request {
     /// Moves to the start of the next or previous burst of activity.
     StepBurst { forward: bool },
     /// Executes one or more script lines at the position that the user saw. Later schedule entries are kept. A position
-    /// in the past creates a branch.
+    /// in the past creates a branch. In a live run, only validates the lines and replies with [`Reply::LiveCommand`].
     Execute { at: Position, line: String },
     /// Edits the schedule on a new branch, which is re-run as far as the old one had been computed.
     Edit { changes: Vec<ScheduleEdit> },
@@ -72,17 +72,23 @@ pub enum Request {
     /// An encoded [`ComparisonRequest`](crate::comparison::ComparisonRequest). It is opaque so that the small workers
     /// need no decoder for it.
     CompareRuns { request: Vec<u8> },
-    /// Reads a generated file of the site, such as the menu or a page of the manual. Replies with [`Reply::File`].
+    /// Reads a generated file of the site, such as the menu or a page of the manual. Replies with its bytes in
+    /// [`Reply::Encoded`].
     File { path: String },
-    /// An encoded [`CourseRequest`](crate::course::CourseRequest). Replies with [`Reply::File`], which holds an encoded
+    /// An encoded [`CourseRequest`](crate::course::CourseRequest). Replies with an encoded
     /// [`CourseReply`](crate::course::CourseReply).
     Course { request: Vec<u8> },
-    /// An encoded [`ImportRequest`](crate::import::ImportRequest). Replies with [`Reply::File`], which holds an encoded
+    /// An encoded [`ImportRequest`](crate::import::ImportRequest). Replies with an encoded
     /// [`ImportReply`](crate::import::ImportReply).
     Import { request: Vec<u8> },
-    /// An encoded [`AssessRequest`](crate::assess::AssessRequest). Replies with [`Reply::File`], which holds an encoded
+    /// An encoded [`AssessRequest`](crate::assess::AssessRequest). Replies with an encoded
     /// [`AssessReply`](crate::assess::AssessReply).
     Assess { request: Vec<u8> },
+    /// Appends `at` lines and commands to a live run, and computes one slice of it. The last `at` is the horizon: no
+    /// later command precedes it. With `elapsed`, the real time since the last request, the cursor follows the cluster.
+    Follow { lines: String, elapsed: Option<Span> },
+    /// Turns a live run into an ordinary one.
+    EndLive,
 }
 
 /// One edit of a schedule. `entry` is an index into the schedule as it was before all edits of the request.
@@ -115,6 +121,10 @@ pub enum RunSource {
     Resume {
         text: String,
         at: Position,
+    },
+    /// The settings of a live cluster, as a script without commands. [`Request::Follow`] continues it.
+    Live {
+        header: String,
     },
 }
 
@@ -158,12 +168,15 @@ pub enum Reply {
         micros: u64,
     },
     CheckedRecording(Box<CheckedRecording>),
-    /// An encoded [`ComparisonReply`](crate::comparison::ComparisonReply).
-    RunComparison {
-        reply: Vec<u8>,
-    },
-    File {
+    /// A file, or the encoded reply to an encoded request. Only the request's sender needs a decoder for it.
+    Encoded {
         bytes: Vec<u8>,
+    },
+    /// The lines are valid, and the page is to send them to the live cluster. `label` describes them, and `no_effect`
+    /// says why the first would have no effect in the newest known state.
+    LiveCommand {
+        label: Text,
+        no_effect: Option<Text>,
     },
     /// The request was rejected, and the open run is unchanged.
     Error(Diagnostic),

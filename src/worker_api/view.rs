@@ -6,6 +6,7 @@ use sim::{NodeId, Time};
 use text::Text;
 
 use crate::frame::{Frame, Position, Violation};
+use crate::live::LiveProgress;
 
 /// Everything the page needs to show one position of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,11 +19,14 @@ pub struct View {
     pub notice: Option<Text>,
     /// The newest sentences of the narration (at most eight), oldest first.
     pub narration: Vec<Sentence>,
+    /// A long schedule lists only its newest entries, without the clients' inputs. Empty in a live run.
     pub schedule: Vec<ScheduleEntryView>,
     /// Whether a [`RunUntil`](crate::Request::RunUntil) is unfinished. Repeating the request continues it.
     pub is_seeking_condition: bool,
     /// The label of the edit that [`Undo`](crate::Request::Undo) would revert.
     pub undo: Option<Text>,
+    /// Present while the run follows a live cluster.
+    pub live: Option<LiveProgress>,
 }
 
 /// The system and settings of the open run. They change only when a run is opened or a setting changes.
@@ -40,6 +44,8 @@ pub struct RunInfo {
     pub workloads: Vec<(String, Text)>,
     /// An input that every client accepts, as a template for the Write tool: `put x 1`.
     pub sample_input: String,
+    /// The number of nodes at the end of the roster that relay for real clients.
+    pub external_clients: u16,
     /// The milestones that `until` can wait for, as (name, label).
     pub milestones: Vec<(String, Text)>,
     /// The selection stored in the link that opened the run.

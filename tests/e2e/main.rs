@@ -20,6 +20,7 @@ mod navigation;
 mod import;
 mod language;
 mod learn;
+mod live;
 mod narrow;
 mod opening;
 mod ownership;

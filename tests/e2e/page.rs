@@ -124,10 +124,15 @@ impl Page {
     pub fn open_at(device: Device, address: &str) -> Page {
         static SITE: OnceLock<Site> = OnceLock::new();
         let Site { origin, address: site } = SITE.get_or_init(Site::start);
+        Page::open_site(device, origin, site.trim_start_matches(origin.as_str()), address)
+    }
+
+    /// Like [`Page::open_at`], on the site that another server has under `base_path`.
+    pub fn open_site(device: Device, origin: &str, base_path: &str, address: &str) -> Page {
         let _ = fs::remove_file(failure_screenshot());
         let page = Page {
             session: Session::start(origin),
-            site: site.clone(),
+            site: format!("{origin}{base_path}"),
             timeout: DEFAULT_TIMEOUT,
             expects_console_errors: false,
         };

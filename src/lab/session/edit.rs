@@ -121,7 +121,7 @@ impl OpenRun {
         Ok(())
     }
 
-    fn parse_command(&self, line: &str) -> Result<Command, Diagnostic> {
+    pub(super) fn parse_command(&self, line: &str) -> Result<Command, Diagnostic> {
         let mut lexer = Lexer::new(line);
         let command = Command::parse(&mut lexer)?;
         let checked = self.timeline.engine().validate_command(&command);
@@ -178,7 +178,7 @@ impl OpenRun {
 }
 
 /// Describes the commands of one gesture by the first, and the number of others.
-fn describe_lines(lines: &str, topology: &Topology) -> Text {
+pub(super) fn describe_lines(lines: &str, topology: &Topology) -> Text {
     let first = describe_line_in(lines.lines().next().unwrap_or_default(), topology);
     match lines.lines().count() {
         0 | 1 => first,

@@ -5,9 +5,11 @@
 mod branches;
 mod edit;
 mod link;
+mod live;
 mod navigation;
 mod open;
 mod queries;
+mod slow_messages;
 mod view;
 
 use std::collections::VecDeque;
@@ -21,6 +23,7 @@ use worker_api::frame::Position;
 use worker_api::{Diagnostic, Lesson, Pace, Reply, Request, RunSource};
 
 use self::branches::UndoEntry;
+use self::live::LiveRun;
 use self::navigation::ConditionSearch;
 use crate::branch::Branch;
 use crate::outage::LookAhead;
@@ -66,6 +69,7 @@ struct OpenRun {
     lesson: Option<(Lesson, Schedule)>,
     /// Valid for one revision and one number of executed schedule entries; `None` if disabled.
     look_ahead: Option<((u32, usize), LookAhead)>,
+    live: Option<LiveRun>,
 }
 
 impl Session {
@@ -91,7 +95,7 @@ impl Session {
             Request::Open { source: RunSource::Counterexample { text, label } } => {
                 let script = Script::parse(&text)?;
                 match &mut self.open {
-                    Some(open) if open.system.name() == script.system.text => {
+                    Some(open) if open.can_branch_to(&script) => {
                         open.add_script_as_branch(
                             self.systems,
                             script,
@@ -110,7 +114,7 @@ impl Session {
             Request::Open { source: RunSource::Script { text } } => {
                 let script = Script::parse(&text)?;
                 match &mut self.open {
-                    Some(open) if open.system.name() == script.system.text => {
+                    Some(open) if open.can_branch_to(&script) => {
                         let here = open.timeline.position();
                         open.add_script_as_branch(
                             self.systems,
@@ -144,8 +148,15 @@ impl Session {
 }
 
 impl OpenRun {
+    fn can_branch_to(&self, script: &Script) -> bool {
+        self.system.name() == script.system.text && self.live.is_none()
+    }
+
     /// Returns the reply to a query, or `None` if the request changed the run and the reply is a view.
     fn handle(&mut self, request: Request) -> Result<Option<Reply>, Diagnostic> {
+        if let Some(reply) = self.intercept_live(&request)? {
+            return Ok(Some(reply));
+        }
         match request {
             Request::Script => return Ok(Some(Reply::Script { text: self.branch().to_source_script(self.system) })),
             Request::Transcript => return self.transcript().map(Some),
@@ -170,6 +181,8 @@ impl OpenRun {
             Request::SwitchBranch { branch } => self.switch_branch(branch)?,
             Request::RenameBranch { branch, name } => self.rename_branch(branch, &name)?,
             Request::Undo => self.undo()?,
+            Request::Follow { lines, elapsed } => self.follow(&lines, elapsed)?,
+            Request::EndLive => self.end_live(),
             // The other requests do not concern an open run.
             _ => {}
         }

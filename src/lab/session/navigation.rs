@@ -144,6 +144,7 @@ impl OpenRun {
             if ended {
                 self.timeline.seek(search.from, SEEK_BUDGET);
                 self.notice = Some(match &wanted {
+                    _ if self.live.is_some() => text!("This has not happened in the live cluster since then"),
                     Some(_) => text!(
                         "`{condition}` is not reached in the next {RUN_UNTIL_HORIZON}",
                         condition = Text::verbatim(&search.condition)

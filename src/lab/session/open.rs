@@ -22,6 +22,7 @@ const MAX_START_UP: Span = Span::seconds(30);
 
 impl OpenRun {
     pub(super) fn new(systems: Systems, source: RunSource, revision: u32) -> Result<OpenRun, Diagnostic> {
+        let is_live = matches!(source, RunSource::Live { .. });
         let (text, scenario, resume) = match source {
             RunSource::Scenario { system, name } if name == NEW_CLUSTER => {
                 let system = system::find(systems, &system)?.name();
@@ -30,7 +31,9 @@ impl OpenRun {
             RunSource::Scenario { system, name } => {
                 (system::scenario(system::find(systems, &system)?, &name)?.to_owned(), name, None)
             }
-            RunSource::Script { text } | RunSource::Counterexample { text, .. } => (text, String::new(), None),
+            RunSource::Script { text } | RunSource::Counterexample { text, .. } | RunSource::Live { header: text } => {
+                (text, String::new(), None)
+            }
             RunSource::Link { fragment } => (share::unpack(&fragment)?, String::new(), None),
             RunSource::Resume { text, at } => (text, String::new(), Some(at)),
         };
@@ -63,10 +66,13 @@ impl OpenRun {
             search: None,
             lesson,
             look_ahead: None,
+            live: None,
             scenario,
             script,
         };
-        if let Some(at) = resume.or(open.script.playhead) {
+        if is_live {
+            open.start_live();
+        } else if let Some(at) = resume.or(open.script.playhead) {
             open.compare_digest(at);
             open.timeline.seek(at, SEEK_BUDGET);
         } else if open.scenario == NEW_CLUSTER {

@@ -12,24 +12,32 @@ use worker_api::{
 };
 
 use super::OpenRun;
+use super::live::LiveRun;
 use crate::outage::LookAhead;
 
 /// Limits on the data sent to the page for a long run.
 const MAX_MARKS: usize = 400;
 const MAX_PACE_SEGMENTS: u64 = 400;
 const MAX_SENTENCES: usize = 8;
+const MAX_SCHEDULE_ENTRIES: usize = 400;
+/// A real client's request can have a megabyte.
+const MAX_REQUEST_CHARS: usize = 160;
 
 impl OpenRun {
     pub(super) fn view(&mut self) -> View {
         self.branches[self.current as usize].update_from_cursor(&self.timeline);
         let here = self.timeline.position().time;
-        let stale = self.pace.is_none_or(|pace| here >= pace.until);
-        let pace = match self.pace {
-            Some(pace) if !stale => pace,
-            _ => self.pace_here(),
-        };
-        self.pace = Some(pace);
+        let pace = self.live.as_ref().and_then(LiveRun::pace).unwrap_or_else(|| {
+            let pace = self.pace.filter(|pace| here < pace.until).unwrap_or_else(|| self.pace_here());
+            *self.pace.insert(pace)
+        });
         let mut frame = self.frame();
+        if let Some(slow_messages) = self.live.as_ref().and_then(|live| live.slow_messages.as_ref()) {
+            slow_messages.apply(&mut frame);
+        }
+        for operation in &mut frame.operations {
+            operation.request = abbreviate(&operation.request);
+        }
         let engine = self.timeline.engine();
         for (name, violation) in &self.branch().liveness_violations {
             // The property may have recovered after the end of the script.
@@ -52,6 +60,7 @@ impl OpenRun {
             schedule: self.schedule_view(),
             is_seeking_condition: self.search.is_some(),
             undo: self.undo.last().map(|undo| undo.label.clone()),
+            live: self.live.as_ref().map(|live| live.progress(self.branch().computed_until.time)),
         }
     }
 
@@ -59,7 +68,12 @@ impl OpenRun {
     pub(super) fn frame(&mut self) -> Frame {
         let mut frame = self.timeline.engine().frame();
         if let Some((valid_for, look_ahead)) = &mut self.look_ahead {
-            let version = (self.revision, self.timeline.executed_entries());
+            // Real clients add entries all the time, so a live run looks ahead again only after a fault or a milestone.
+            let changes = match self.live {
+                Some(_) => self.timeline.engine().mark_count() as usize,
+                None => self.timeline.executed_entries(),
+            };
+            let version = (self.revision, changes);
             if *valid_for != version {
                 (*valid_for, *look_ahead) = (version, LookAhead::default());
             }
@@ -118,6 +132,7 @@ impl OpenRun {
                 .map(|(name, description)| ((*name).to_owned(), (*description).into()))
                 .collect(),
             sample_input: system.sample_input().to_owned(),
+            external_clients: settings.external_clients() as u16,
             milestones: system.milestone_names().into_iter().map(|name| (name.to_owned(), name.into())).collect(),
             selection: self.script.selection.clone(),
             lesson: self.lesson(),
@@ -169,11 +184,13 @@ impl OpenRun {
         }
     }
 
-    /// Fills in the indexes of the schedule entries that started and ended a fault.
+    /// Fills in the indexes of the schedule entries that started and ended a fault. A live run has none to edit.
     fn locate_entries(&self, bar: &mut FaultBar) {
         let find = |time: Time, line: &str| {
-            let same = |entry: &ScheduleEntry| entry.at.time == time && entry.command.to_string() == line;
-            self.branch().schedule.iter().position(same).map_or(u32::MAX, |index| index as u32)
+            let entries = self.branch().schedule.entries();
+            let first = entries.partition_point(|entry| entry.at.time < time);
+            let mut at_time = entries[first..].iter().take_while(|entry| entry.at.time == time);
+            at_time.position(|entry| entry.command.to_string() == line).map_or(u32::MAX, |index| (first + index) as u32)
         };
         bar.entry = find(bar.from, &bar.line);
 
@@ -183,14 +200,30 @@ impl OpenRun {
     }
 
     fn schedule_view(&self) -> Vec<ScheduleEntryView> {
-        let entries = self.timeline.schedule().iter().enumerate();
-        entries
+        let entries = self.branch().schedule.entries();
+        let is_listed = |(_, entry): &(usize, &ScheduleEntry)| {
+            entries.len() <= MAX_SCHEDULE_ENTRIES || !matches!(entry.command, Command::Input { .. })
+        };
+        let newest = entries.iter().enumerate().rev().filter(is_listed).take(MAX_SCHEDULE_ENTRIES);
+        let mut listed: Vec<ScheduleEntryView> = newest
             .map(|(index, entry)| ScheduleEntryView {
                 at: entry.at,
-                line: entry.command.to_string(),
+                line: match &entry.command {
+                    Command::Input { node, text } => format!("{node} {}", abbreviate(text)),
+                    command => command.to_string(),
+                },
                 no_effect: self.timeline.ineffective(index as u32).cloned(),
             })
-            .collect()
+            .collect();
+        listed.reverse();
+        listed
+    }
+}
+
+fn abbreviate(request: &str) -> String {
+    match request.char_indices().nth(MAX_REQUEST_CHARS) {
+        Some((end, _)) => format!("{}…", &request[..end]),
+        None => request.to_owned(),
     }
 }
 

@@ -15,10 +15,11 @@ use self::effects::{
 };
 use self::input::use_intents;
 use crate::board::Board;
-use crate::browser::{fragment, history, storage, theme};
+use crate::browser::{cluster, fragment, history, storage, theme};
 use crate::driver::Driver;
 use crate::driver_sync::use_driver_sync;
 use crate::hooks::{use_focus_restore, use_media_query};
+use crate::live;
 use crate::panels::{LiveRegion, Overlay, SidePanel, TimeControls, Tooltip, dock, drawer, toast, top_bar};
 use crate::presentation::Presentation;
 use crate::projector::{projector_panels, without_future};
@@ -72,9 +73,9 @@ pub fn App(props: &AppProps) -> Html {
     html! {
         <ContextProvider<Glossary> context={(*glossary).clone()}>
         <div {class}>
-            { top_bar(strings, view.as_ref(), state.tool, is_narrow, state.tour != TourStep::Inactive, &on_intent) }
+            { top_bar(strings, view.as_ref(), state.tool, is_narrow, state.tour != TourStep::Inactive, live::indicator(&state, &on_intent), &on_intent) }
             <Stage driver={driver.clone()} view={view.clone()} label_version={driver.label_version()} selection={state.selection} is_playing={state.is_playing}
-                speed={state.speed} {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view && fragment::current().is_none()).then(|| props.first_picture.clone())} tool={state.tool}
+                speed={state.speed} {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view && fragment::current().is_none() && !cluster::is_requested()).then(|| props.first_picture.clone())} tool={state.tool}
                 arrangement={state.arrangement.clone()} hint={state.hint().filter(|_| !is_projected)} has_previous_run={state.has_previous_run} projected={is_projected} on_intent={on_intent.clone()} />
             if let (true, Some(view)) = (is_projected, &view) {
                 { projector_panels(&driver, &state, view, &on_intent) }
@@ -88,7 +89,7 @@ pub fn App(props: &AppProps) -> Html {
                 <SidePanel {strings} view={view.clone()} selection={state.selection} operation_trace={driver.operation_trace()} why={state.why.clone()} what_ifs={state.what_ifs.clone()} is_playing={state.is_playing} hint={state.hint()} {is_narrow} on_intent={on_intent.clone()} />
                 { dock(&driver, &state, is_narrow, &on_intent) }
             }
-            <Overlay {strings} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()} view={view.clone()}
+            <Overlay {strings} live={state.live.clone()} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()} view={view.clone()}
                 diagnostic={state.field_error.clone()} {time_controls} drawer={state.drawer} {is_narrow} on_intent={on_intent.clone()} />
             { toast(strings, state.notice.as_ref(), state.worker_status, &on_intent) }
             <Tooltip />
@@ -101,7 +102,8 @@ pub fn App(props: &AppProps) -> Html {
 
 fn initial_state() -> AppState {
     // Skip the tour for visitors who follow a link or have been here before.
-    let is_returning = history::is_revisit() || fragment::current().is_some() || storage::is_tour_done();
+    let follows_link = fragment::current().is_some() || cluster::is_requested();
+    let is_returning = history::is_revisit() || follows_link || storage::is_tour_done();
     let tour = if is_returning { TourStep::Inactive } else { TourStep::Crash };
     let presentation = storage::presentation().and_then(|text| Presentation::parse(&text)).unwrap_or_default();
     AppState { tour, presentation: Rc::new(presentation), ..AppState::new(theme::preferred_strings()) }

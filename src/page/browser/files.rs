@@ -38,7 +38,7 @@ async fn generate(path: &str) -> Option<Vec<u8>> {
         }
     });
     match receiver.await {
-        Ok(Reply::File { bytes }) => Some(bytes),
+        Ok(Reply::Encoded { bytes }) => Some(bytes),
         _ => None,
     }
 }

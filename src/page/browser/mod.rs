@@ -3,6 +3,7 @@
 pub mod history;
 pub mod http;
 pub mod clipboard;
+pub mod cluster;
 pub mod download;
 pub mod files;
 pub mod fragment;

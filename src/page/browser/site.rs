@@ -43,9 +43,10 @@ pub fn system_for(source: &RunSource) -> Result<Option<String>, Diagnostic> {
     let named = match source {
         RunSource::Scenario { system, .. } => Some((system.clone(), Diagnostic::default())),
         RunSource::Link { fragment } => find_system_line(&share::unpack(fragment)?),
-        RunSource::Script { text } | RunSource::Counterexample { text, .. } | RunSource::Resume { text, .. } => {
-            find_system_line(text)
-        }
+        RunSource::Script { text }
+        | RunSource::Counterexample { text, .. }
+        | RunSource::Resume { text, .. }
+        | RunSource::Live { header: text } => find_system_line(text),
     };
     let Some((system, location)) = named else { return Ok(None) };
     let systems = attribute("data-systems").unwrap_or_default();

@@ -18,7 +18,7 @@ pub struct PlaybackClock {
     speed: Cell<PlaybackSpeed>,
     pub accumulator: RefCell<TimeAccumulator>,
     /// With reduced motion, playback jumps from one segment to the next.
-    reduced_motion: Cell<bool>,
+    pub reduced_motion: Cell<bool>,
     burst_playback: Cell<Option<BurstPlayback>>,
     /// The branch version and time after which there is no more narration.
     narration_end: Cell<Option<(BranchVersion, Time)>>,
@@ -126,7 +126,7 @@ impl Driver {
     }
 
     pub(super) fn speed(&self) -> PlaybackSpeed {
-        self.clock.speed.get()
+        if self.live.is_following.get() { PlaybackSpeed::default() } else { self.clock.speed.get() }
     }
 
     pub fn is_playing(&self) -> bool {
@@ -134,6 +134,7 @@ impl Driver {
     }
 
     pub fn set_playing(&self, enabled: bool) {
+        self.live.is_following.set(false);
         self.clock.burst_playback.set(None);
         self.clock.stop_at.set(None);
         self.clock.is_searching.set(false);
@@ -291,14 +292,14 @@ impl Driver {
         if !self.clock.is_playing.get() || self.clock.is_suspended.get() || self.clock.external_pace.get().is_some() {
             return;
         }
-        let Some(view) = self.view() else { return };
+        let Some(view) = self.view().filter(|_| !self.live.is_following.get()) else { return };
         let mut accumulator = self.clock.accumulator.borrow_mut();
         accumulator.tick(elapsed_ms);
         if !self.is_idle() {
             return;
         }
         let (shown, speed) = (view.frame.at.time, self.clock.speed.get());
-        if speed.mode == PlaybackMode::Auto && is_quiescent(&view) {
+        if speed.mode == PlaybackMode::Auto && is_quiescent(&view) && view.live.is_none() {
             return accumulator.reset();
         }
         let due = if self.clock.reduced_motion.get() && speed.mode == PlaybackMode::Auto {

@@ -7,6 +7,7 @@
 //! - `connection` and `replies`: the worker and its replies
 //! - `clock` and `playback`: when and how fast time advances
 //! - `lesson`: where a scenario starts and pauses
+//! - `live`: the connection to a live cluster
 //! - `renderer` and `instruments`: the canvas and the per-frame DOM updates
 //! - `queries`: data that is fetched only while a view needs it
 //! - `navigation`: the browser's history
@@ -16,6 +17,7 @@ mod screenshots;
 pub mod clock;
 mod connection;
 mod lesson;
+mod live;
 mod navigation;
 pub mod instruments;
 mod renderer;
@@ -35,6 +37,7 @@ use worker_api::{Diagnostic, Request, SeedOutcomes, View};
 use self::clock::PlaybackClock;
 use self::connection::WorkerConnection;
 use self::lesson::LessonPlayback;
+use self::live::LiveConnection;
 use self::navigation::Navigation;
 use self::queries::Queries;
 use self::renderer::Renderer;
@@ -42,6 +45,7 @@ pub use self::replies::{count_violations, reveal_used_resources};
 use self::screenshots::ScreenshotQueue;
 use crate::app_services::AppServices;
 use crate::incident_report::Screenshot;
+use crate::live::LiveState;
 use crate::stage::paint::RenderOptions;
 use crate::state::ComparisonState;
 use crate::trace_cache::TraceCache;
@@ -98,6 +102,14 @@ pub enum DriverEvent {
     WorkerUnavailable,
     /// The translation tables could not be fetched, so the worker's texts stay in English.
     TranslationUnavailable,
+    /// The state of the connection to a live cluster; `None` once another run is open.
+    Live(Option<Rc<LiveState>>),
+    LiveUnreachable,
+    /// The live cluster has accepted a command. `text` describes it, or says why it had no effect.
+    LiveCommand {
+        text: String,
+        is_applied: bool,
+    },
 }
 
 type EventHandler = Box<dyn Fn(&Driver, DriverEvent)>;
@@ -117,6 +129,7 @@ pub struct Driver {
     current_view: RefCell<Option<Rc<View>>>,
     clock: PlaybackClock,
     lesson: LessonPlayback,
+    live: LiveConnection,
     pub renderer: Renderer,
     queries: Queries,
     publisher: Publisher,
@@ -148,6 +161,7 @@ impl Driver {
             current_view: RefCell::default(),
             clock: PlaybackClock::default(),
             lesson: LessonPlayback::default(),
+            live: LiveConnection::default(),
             renderer: Renderer::new(options),
             queries: Queries::default(),
             publisher: Publisher {
@@ -163,7 +177,7 @@ impl Driver {
         (self.publisher.on_event)(self, event);
     }
 
-    /// Applies script commands at the displayed instant.
+    /// Applies script commands at the displayed instant or, in a live run, to the cluster.
     pub fn run_command(&self, line: String) {
         self.send(Request::Execute { at: self.position(), line });
     }
@@ -191,6 +205,7 @@ impl Driver {
         self.poll_worker(elapsed_ms);
         self.sync_pixel_ratio();
         self.advance_clock(elapsed_ms);
+        self.poll_live(elapsed_ms);
         self.poll_history();
         if self.is_seeking_lesson_start() {
             return;

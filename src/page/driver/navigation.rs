@@ -7,7 +7,7 @@ use worker_api::recording_link::is_recording_link;
 use worker_api::{RunSource, View, comparison};
 
 use super::{Driver, DriverEvent};
-use crate::browser::{fragment, history, storage};
+use crate::browser::{cluster, fragment, history, storage};
 use crate::presentation;
 
 #[derive(Default)]
@@ -27,9 +27,14 @@ impl Driver {
 
     /// Saves the script and playhead in session storage, under the current history entry.
     pub fn save_run(&self) {
+        self.save_run_at(self.position());
+    }
+
+    /// A run from a live cluster is not saved, because it contains an application's data.
+    fn save_run_at(&self, at: Position) {
         let script = self.connection.script.borrow();
-        if !script.is_empty() {
-            storage::save_run(self.navigation.index.get(), &script, self.position());
+        if !script.is_empty() && self.live_status().is_none() {
+            storage::save_run(self.navigation.index.get(), &script, at);
         }
     }
 
@@ -45,10 +50,11 @@ impl Driver {
             RunSource::Scenario { system, name } => Some(format!("#{system}/{name}")),
             RunSource::Link { fragment } => Some(format!("#{fragment}")),
             RunSource::Resume { .. } => Some(fragment::path()),
+            RunSource::Live { .. } => None,
             RunSource::Script { text } | RunSource::Counterexample { text, .. } => {
                 let other =
                     worker_api::system_name::find_system_line(text).is_some_and(|(system, _)| system != self.system());
-                other.then(fragment::path)
+                (other || self.view().is_some_and(|view| view.live.is_some())).then(fragment::path)
             }
         };
         *self.navigation.pending_url.borrow_mut() = url.filter(|_| self.view().is_some());
@@ -69,7 +75,8 @@ impl Driver {
             self.seek(at);
         }
         let (Some(url), Some(before)) = (next, before) else { return };
-        storage::save_run(self.navigation.index.get(), &self.connection.script.borrow(), before.frame.at);
+        self.save_run_at(before.frame.at);
+        self.leave_live();
         let index = self.navigation.index.get() + 1;
         self.navigation.index.set(index);
         history::push_entry(index, &url);
@@ -84,6 +91,7 @@ impl Driver {
             return;
         }
         self.save_run();
+        self.leave_live();
         let index = to.unwrap_or(here + 1);
         if fragment::side_by_side().is_some() {
             history::set_entry_index(index);
@@ -99,8 +107,14 @@ impl Driver {
         }
     }
 
-    /// Opens the scenario, shared run or presentation in the URL fragment, or the opening scenario if there is none.
+    /// Opens the scenario, shared run or presentation in the URL fragment. Without one, follows the live cluster if the
+    /// URL asks for it, or else opens the opening scenario.
     pub fn open_from_url(&self) {
+        if cluster::is_requested() {
+            // An entry that the browser has discarded may have left a run under this index.
+            storage::remove_run(self.navigation.index.get());
+            return self.connect_live();
+        }
         let Some(fragment) = fragment::current() else { return self.open_default() };
         if presentation::is_link(&fragment) {
             return self.emit(DriverEvent::PresentationLink(fragment));

@@ -45,6 +45,7 @@ impl Driver {
                 self.queries.history_poller.borrow_mut().on_response(revision, history.event_count, performance_now());
                 self.emit(DriverEvent::History(history));
             }
+            Reply::LiveCommand { label, no_effect } => self.send_to_cluster(request.clone(), label, no_effect),
             Reply::WhatIfs(what_ifs) => self.emit(DriverEvent::WhatIfs(what_ifs)),
             Reply::SeedOutcomes(outcomes) => {
                 if self.queries.is_sampling.get() {
@@ -71,10 +72,10 @@ impl Driver {
             | Reply::Explanation(_)
             | Reply::CheckProgress { .. }
             | Reply::CheckedRecording(_)
-            | Reply::RunComparison { .. }
-            | Reply::File { .. } => {}
+            | Reply::Encoded { .. } => {}
             Reply::Error(error) => {
                 self.update_lesson(request, None);
+                self.update_live(request, None);
                 match request {
                     Request::Open { .. } => self.finish_navigation(None),
                     Request::Advance { .. } => self.set_playing(false),
@@ -95,7 +96,7 @@ impl Driver {
         let before = self.current_view.replace(Some(view.clone()));
         let is_opened = matches!(request, Request::Open { .. });
         if let Some(before) = &before {
-            if count_violations(&view) > count_violations(before) {
+            if count_violations(&view) > count_violations(before) && !self.live.is_following.get() {
                 // Pause on a new violation, so that the user sees it.
                 self.set_playing(false);
             }
@@ -106,6 +107,7 @@ impl Driver {
             }
         }
         self.update_lesson(request, Some(&view));
+        self.update_live(request, Some(&view));
         self.update_trace_limit();
         self.renderer.is_dirty.set(true);
         self.publisher.is_stale.set(true);
@@ -132,7 +134,7 @@ impl Driver {
         if is_advance {
             self.on_advanced(&view, before.as_deref());
         }
-        if !is_advance {
+        if !is_advance && !matches!(request, Request::Follow { .. }) {
             let changes_script = !matches!(
                 request,
                 Request::Seek { .. }
@@ -141,7 +143,7 @@ impl Driver {
                     | Request::StepBurst { .. }
                     | Request::RunUntil { .. }
             );
-            if changes_script {
+            if changes_script && view.live.is_none() {
                 self.clock.accumulator.borrow_mut().reset();
                 self.send(Request::Script);
             }

@@ -88,7 +88,7 @@ fn RunFigure(props: &FigureProps) -> Html {
     let stage_name = [strings.stage, caption.as_str()].join(if caption.is_empty() { "" } else { strings.colon });
     let allows = |lines: &str| controller.refusal(lines).is_none();
     let offered = |view: &SharedView, selection| {
-        let mut all = actions::for_selection(&view.frame, selection, strings);
+        let mut all = actions::for_selection(view, selection, strings);
         all.retain(|action| action.disabled_reason.is_none() && allows(&action.command));
         all
     };

@@ -76,7 +76,7 @@ async fn send(request: &ImportRequest) -> Option<ImportReply> {
         }
     });
     match receiver.await.ok()? {
-        Reply::File { bytes } => decode(&bytes),
+        Reply::Encoded { bytes } => decode(&bytes),
         _ => None,
     }
 }

@@ -2,15 +2,30 @@
 
 use itertools::Itertools;
 use text::Text;
+use worker_api::View;
 use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, NodeAction};
 
+use crate::live::LiveStrings;
 use crate::stage::input::cut_gesture;
 use crate::state::node_set::NodeSet;
 use crate::state::selection::{Selection, node_name};
 use crate::strings::{Strings, fill};
 
-/// Returns the actions for a selection in `frame`, including disabled ones.
-pub fn for_selection(frame: &Frame, selection: Selection, strings: &Strings) -> Vec<NodeAction> {
+/// Returns the actions for a selection in `view`, including disabled ones.
+pub fn for_selection(view: &View, selection: Selection, strings: &Strings) -> Vec<NodeAction> {
+    let mut actions = for_frame(&view.frame, selection, strings);
+    let own = LiveStrings::of(strings);
+    for action in actions.iter_mut().filter(|_| view.live.is_some()) {
+        if command(action) == "hold" {
+            action.disabled_reason = Some(Text::verbatim(own.no_hold));
+        } else if matches!(selection, Selection::Message(_)) {
+            action.disabled_reason = Some(Text::verbatim(own.no_message_actions));
+        }
+    }
+    actions
+}
+
+fn for_frame(frame: &Frame, selection: Selection, strings: &Strings) -> Vec<NodeAction> {
     let found = match selection {
         Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node.actions.clone()),
         Selection::Link(a, b) => {

@@ -149,7 +149,7 @@ fn action_for_key(key: &str, hover: Option<Hit>, state: &AppState) -> Option<Int
     // While a group is selected, a key never applies to a single hovered node.
     let hovered = hovered.filter(|_| !matches!(state.selection, Some(Selection::Group(_))));
     [state.selection, hovered].into_iter().flatten().find_map(|selection| {
-        let actions = actions::for_selection(&view.frame, selection, state.strings);
+        let actions = actions::for_selection(view, selection, state.strings);
         let action = actions::by_key(&actions, key).filter(|action| action.disabled_reason.is_none())?;
         Some(Intent::RunCommand(action.command.clone()))
     })

@@ -49,6 +49,10 @@ pub enum Intent {
     SetSpeed(PlaybackSpeed),
     /// Starts, closes or clears the loop range.
     CycleLoop,
+    /// Returns to the present of the live cluster.
+    GoLive,
+    /// Stops following the live cluster, and keeps its run as an ordinary one.
+    CopyLiveRun,
 
     // Opening and editing runs.
     OpenScenario {

@@ -72,7 +72,7 @@ async fn ask_worker(request: &CourseRequest) -> Option<CourseReply> {
         Some(())
     })?;
     match receiver.await.ok()? {
-        Reply::File { bytes } => decode(&bytes),
+        Reply::Encoded { bytes } => decode(&bytes),
         _ => None,
     }
 }

@@ -10,6 +10,7 @@ use super::tracks::{branch_letter, branch_name};
 use crate::axis::TimeScale;
 use crate::driver::playback::{MAX_FLIGHT_INDEX, MAX_RATE_INDEX, PlaybackMode, PlaybackSpeed};
 use crate::intent::Intent;
+use crate::live::LiveStrings;
 use crate::state::cursors::Cursors;
 use crate::state::shared_view::SharedView;
 use crate::state::{AppState, DrawerView};
@@ -24,6 +25,7 @@ pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback
     };
     let (play_icon, play_label) = if state.is_playing { ("pause", strings.pause) } else { ("play", strings.play) };
     let timeline = state.view.as_ref().map(|view| &view.timeline);
+    let fixed_speed = state.is_following().then(|| LiveStrings::of(strings).no_speed);
     html! {
         <div class="transport" role="toolbar" aria-label={strings.timeline}>
             { button("start", strings.to_start, "Home", Intent::SeekToStart) }
@@ -35,7 +37,7 @@ pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback
             { button("end", strings.to_end, "End", Intent::SeekToEnd) }
             if !is_narrow {
                 if let Some(view) = &state.view { <RunUntil {strings} view={view.clone()} on_intent={on_intent.clone()} /> }
-                { playback_mode_selector(strings, state.speed, on_intent) }
+                <div class="speed-controls" aria-disabled={fixed_speed.map(|_| "true")} title={fixed_speed}>{ playback_mode_selector(strings, state.speed, on_intent) }</div>
                 { scale_selector(strings, state.scale, on_intent) }
                 { measure_button(strings, state.view.as_ref(), state.cursors, Html::default(), on_intent) }
                 <span class="spread"></span>

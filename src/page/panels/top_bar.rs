@@ -12,12 +12,14 @@ use crate::state::Panel;
 use crate::state::shared_view::SharedView;
 use crate::strings::{Strings, fill};
 
+/// `live_indicator` replaces the title.
 pub fn top_bar(
     strings: &'static Strings,
     view: Option<&SharedView>,
     tool: Tool,
     is_narrow: bool,
     is_first_visit: bool,
+    live_indicator: Option<Html>,
     on_intent: &Callback<Intent>,
 ) -> Html {
     let open = |panel: Panel| Intent::TogglePanel(panel.clone()).on_click(on_intent);
@@ -26,9 +28,9 @@ pub fn top_bar(
     let caption = titles.and_then(|titles| titles.into_iter().find(|title| !title.is_empty()).map(str::to_owned));
     let system = run.map(|run| run.title.as_str());
     let share = Intent::Share.on_click(on_intent);
-    let title = html! {
+    let title = live_indicator.unwrap_or_else(|| html! {
         <h2 class="title"><button class="plain" title={strings.about} aria-description={strings.about} onclick={open(Panel::About)}>{ caption }</button></h2>
-    };
+    });
     if is_narrow {
         return html! {
             <header class="bar">

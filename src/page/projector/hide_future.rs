@@ -97,6 +97,7 @@ mod tests {
             schedule: Vec::new(),
             is_seeking_condition: false,
             undo: None,
+            live: None,
         };
         let past = without_future(&SharedView(Rc::new(view)));
         assert_eq!(past.timeline.marks.len(), 1);

@@ -19,6 +19,7 @@ use crate::axis::TimeScale;
 use crate::driver::playback::PlaybackSpeed;
 use crate::incident_report::Screenshot;
 use crate::intent::Intent;
+use crate::live::LiveState;
 use crate::presentation::{Presentation, PresentationStep};
 use crate::stage::input::gesture::Tool;
 use crate::stage::placement::arrangement::Arrangement;
@@ -38,6 +39,8 @@ pub struct AppState {
     pub strings: &'static Strings,
     pub catalog: Option<Rc<Vec<SystemInfo>>>,
     pub view: Option<SharedView>,
+    /// Present if the run comes from a live cluster.
+    pub live: Option<Rc<LiveState>>,
     pub is_playing: bool,
     pub speed: PlaybackSpeed,
     pub selection: Option<Selection>,
@@ -159,6 +162,8 @@ pub enum Panel {
     /// The form for importing a configuration, or the result.
     Import(Option<Rc<crate::import::ImportOutcome>>),
     Incident,
+    /// The endpoints of the live cluster.
+    Live,
     Presentation,
     Settings,
     Shortcuts,
@@ -194,6 +199,7 @@ impl AppState {
             strings,
             catalog: None,
             view: None,
+            live: None,
             is_playing: false,
             speed: PlaybackSpeed::default(),
             selection: None,

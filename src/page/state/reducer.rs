@@ -19,6 +19,7 @@ use crate::axis::TimeScale;
 use crate::driver::playback::PlaybackSpeed;
 use crate::incident_report::Screenshot;
 use crate::intent::Intent;
+use crate::live::LiveState;
 use crate::presentation::{Presentation, PresentationStep};
 use crate::stage::input::gesture::Tool;
 use crate::stage::placement::arrangement::Arrangement;
@@ -31,6 +32,12 @@ pub enum StateAction {
     SetCatalog(Rc<Vec<SystemInfo>>),
     SetWorkerStatus(WorkerStatus),
     SetView(SharedView),
+    SetLive(Option<Rc<LiveState>>),
+    /// The live cluster has accepted a command.
+    LiveCommand {
+        text: String,
+        is_applied: bool,
+    },
     SetPlaying(bool),
     SetSpeed(PlaybackSpeed),
     Select(Option<Selection>),
@@ -83,6 +90,8 @@ impl Reducible for AppState {
             StateAction::SetCatalog(catalog) => next.catalog = Some(catalog),
             StateAction::SetWorkerStatus(status) => next.worker_status = status,
             StateAction::SetView(view) => next.set_view(view),
+            StateAction::SetLive(live) => next.set_live(live),
+            StateAction::LiveCommand { text, is_applied } => next.report_live_command(text, is_applied),
             StateAction::SetPlaying(is_playing) => next.is_playing = is_playing,
             StateAction::SetSpeed(speed) => next.speed = speed,
             StateAction::Select(selection) => {

@@ -17,7 +17,7 @@ use crate::browser::site::FULL_WORKER;
 
 /// While jobs are running, the report is rendered at most this often.
 const RENDER_INTERVAL_MS: f64 = 1_000.0;
-const MAX_WORKERS: f64 = 16.0;
+const MAX_WORKERS: usize = 16;
 
 /// Keeps the results while no one is watching, and works only while someone is.
 pub struct Assessor {
@@ -37,6 +37,8 @@ pub struct AssessState {
     is_chinese: bool,
     workers: Vec<AssessWorker>,
     results: Vec<(Job, Vec<u8>)>,
+    /// The jobs of `report` that are neither finished nor running, the next one last.
+    queue: Vec<Job>,
     pub report: Option<Rc<RenderedReport>>,
     pub error: Option<AssessError>,
     pub is_stopped: bool,
@@ -84,7 +86,9 @@ impl Assessor {
     /// Terminates the workers.
     pub fn unwatch(&self) {
         self.on_change.take();
-        self.state.borrow_mut().workers.clear();
+        let mut state = self.state.borrow_mut();
+        state.workers.clear();
+        state.fill_queue();
     }
 
     pub fn set_stopped(&self, is_stopped: bool) {
@@ -126,6 +130,7 @@ impl Assessor {
             state.workers.clear();
             state.next_render_ms = 0.0;
             change(state);
+            state.fill_queue();
         });
     }
 
@@ -140,7 +145,7 @@ impl Assessor {
     }
 
     fn assign_tasks(&self, state: &mut AssessState) {
-        let cores = gloo::utils::window().navigator().hardware_concurrency().clamp(1.0, MAX_WORKERS) as usize;
+        let cores = super::core_count().min(MAX_WORKERS);
         while let Some(task) = state.next_task() {
             let index = state.workers.iter().position(|worker| worker.task.is_none()).unwrap_or(state.workers.len());
             if index == cores {
@@ -181,13 +186,17 @@ impl AssessState {
         self.workers.iter().any(|worker| worker.task == Some(task))
     }
 
+    /// Call it while no job is running.
+    fn fill_queue(&mut self) {
+        let jobs = self.report.iter().flat_map(|report| report.jobs.iter().rev());
+        self.queue = jobs.filter(|job| self.results.iter().all(|(done, _)| done != *job)).copied().collect();
+    }
+
     fn next_task(&self) -> Option<Task> {
         if self.error.is_some() {
             return None;
         }
-        let jobs = self.report.iter().filter(|_| !self.is_stopped).flat_map(|report| &report.jobs);
-        let mut open = jobs.filter(|job| self.results.iter().all(|(done, _)| done != *job)).map(|job| Task::Run(*job));
-        let run = open.find(|task| !self.is_running(*task));
+        let run = self.queue.last().filter(|_| !self.is_stopped).map(|job| Task::Run(*job));
         let is_due = run.is_none() || performance_now() >= self.next_render_ms;
         if self.is_stale && is_due && !self.is_running(Task::Render) { Some(Task::Render) } else { run }
     }
@@ -199,7 +208,10 @@ impl AssessState {
             sweep: Some(SweepSpec { range: String::new(), pause: self.pause }),
         };
         match task {
-            Task::Run(job) => AssessRequest::Run { spec, job },
+            Task::Run(job) => {
+                self.queue.pop();
+                AssessRequest::Run { spec, job }
+            }
             Task::Render => {
                 self.is_stale = false;
                 // The first results are shown at once.
@@ -215,13 +227,18 @@ impl AssessState {
         let Some(worker) = self.workers.get_mut(index) else { return };
         let Some((_, reply)) = worker.client.receive(bytes) else { return };
         worker.task = None;
-        let reply = if let Reply::File { bytes } = reply { decode(&bytes) } else { None };
+        let reply = if let Reply::Encoded { bytes } = reply { decode(&bytes) } else { None };
         match reply {
             Some(AssessReply::Result(job, result)) => {
                 self.results.push((job, result));
                 self.is_stale = true;
             }
-            Some(AssessReply::Report(report)) => self.report = Some(Rc::from(report)),
+            Some(AssessReply::Report(report)) => {
+                // The first report lists the jobs, and later ones repeat them.
+                if self.report.replace(Rc::from(report)).is_none() {
+                    self.fill_queue();
+                }
+            }
             Some(AssessReply::Error(diagnostic)) => self.error = Some(AssessError::Rejected(diagnostic)),
             None => self.error = Some(AssessError::Crashed),
         }

@@ -18,7 +18,7 @@ use crate::browser::translation::Translator;
 /// Fuzzing stops after this many seeds.
 const MAX_SEEDS: u64 = 100_000;
 const SEEDS_PER_BATCH: u64 = 16;
-const MAX_WORKERS: f64 = 8.0;
+const MAX_WORKERS: usize = 8;
 /// Progress is reported at most this often.
 const REPORT_INTERVAL_MS: f64 = 125.0;
 
@@ -206,8 +206,7 @@ impl Fuzzer {
 
 /// Leaves one core for the page and its run.
 fn default_worker_count() -> usize {
-    let cores = web_sys::window().map_or(1.0, |window| window.navigator().hardware_concurrency());
-    (cores - 1.0).clamp(1.0, MAX_WORKERS) as usize
+    (super::core_count() - 1).clamp(1, MAX_WORKERS)
 }
 
 impl FuzzRun {

@@ -14,3 +14,8 @@ pub mod history_poller;
 mod queue;
 pub mod recordings;
 mod web_worker;
+
+/// The number of logical cores, or 1 if the browser does not tell.
+fn core_count() -> usize {
+    web_sys::window().map_or(1, |window| window.navigator().hardware_concurrency() as usize).max(1)
+}

@@ -41,7 +41,7 @@ impl OnDemandWorker {
 /// Starts a worker for a comparison query. `on_result` gets the result of this query and of each later one.
 pub fn start_comparison(query: &[u8], on_result: impl Fn(ComparisonReply) + 'static) -> OnDemandWorker {
     start(Request::CompareRuns { request: query.to_vec() }, move |reply| {
-        if let Reply::RunComparison { reply: result } = reply
+        if let Reply::Encoded { bytes: result } = reply
             && let Some(result) = decode(&result)
         {
             on_result(result);

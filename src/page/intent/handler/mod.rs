@@ -16,13 +16,17 @@ use yew::UseReducerDispatcher;
 use super::{Intent, presenting};
 use crate::browser::{fragment, storage};
 use crate::driver::Driver;
-use crate::recording;
 use crate::state::tour::TourStep;
 use crate::state::{AppState, StateAction};
+use crate::{live, recording};
 
 /// Carries out an intent by calling the driver and dispatching state actions. `state` is the state before the intent.
 pub fn handle_intent(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<AppState>, state: &AppState, intent: Intent) {
     let handler = Handler { driver, dispatch, state };
+    if let Some(notice) = live::refusal(state, &intent) {
+        handler.update(StateAction::SetPanel(None));
+        return handler.update(StateAction::SetNotice(Some(notice)));
+    }
     handler.advance_tour(&intent);
     if state.shows_recording() && recording::needs_run_visible(&intent) {
         handler.update(StateAction::SetDrawer(None));
@@ -61,10 +65,16 @@ impl Handler<'_> {
             Intent::StepBurst { forward } => self.pause_and_send(Request::StepBurst { forward }),
             Intent::Seek(to) => self.pause_and_seek(to),
             Intent::SeekToStart => self.pause_and_seek(Position::default()),
+            Intent::SeekToEnd if state.is_live() => self.go_live(),
             Intent::SeekToEnd => self.play_from_end(),
             Intent::RunUntil(condition) => driver.run_until(condition),
             Intent::SetSpeed(speed) => self.set_speed(speed),
             Intent::CycleLoop => self.cycle_loop(),
+            Intent::GoLive => self.go_live(),
+            Intent::CopyLiveRun => {
+                self.update(StateAction::SetPanel(None));
+                driver.copy_live_run();
+            }
 
             Intent::OpenScenario { system, name } => self.open_scenario(system, name),
             Intent::RunScript(text) => self.run_script(text),

@@ -45,6 +45,13 @@ impl Handler<'_> {
         }
     }
 
+    pub(super) fn go_live(&self) {
+        self.set_speed(PlaybackSpeed::default());
+        self.update(StateAction::SetLoopRange(None));
+        self.update(StateAction::SetNotice(None));
+        self.driver.go_live();
+    }
+
     pub(super) fn set_speed(&self, speed: PlaybackSpeed) {
         self.driver.set_speed(speed);
         self.update(StateAction::SetSpeed(speed));

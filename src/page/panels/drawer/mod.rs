@@ -54,6 +54,7 @@ pub fn drawer(
                 <button class="plain" aria-label={strings.close} title="Esc" onclick={Intent::CloseDrawer.on_click(on_intent)}>{ icon("cross") }</button>
             </div>
             { match (drawer_view, view) {
+                (DrawerView::Script, _) if state.is_live() => crate::live::script_view(strings, on_intent),
                 (DrawerView::Script, view) => html! {
                     <ScriptEditor {strings} script={state.script.clone()} draft={state.draft.clone()} diagnostic={state.script_error.clone()} catalog={state.catalog.clone()} view={view.cloned()} on_intent={on_intent.clone()} />
                 },

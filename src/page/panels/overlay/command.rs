@@ -25,7 +25,12 @@ pub fn CommandForm(props: &CommandFormProps) -> Html {
     let clients: Vec<String> = view
         .as_ref()
         .map(|view| {
-            view.frame.nodes.iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.name.clone()).collect()
+            let simulated = view.frame.nodes.len().saturating_sub(view.run.external_clients.into());
+            view.frame.nodes[..simulated]
+                .iter()
+                .filter(|node| node.kind == NodeKind::Client)
+                .map(|node| node.name.clone())
+                .collect()
         })
         .unwrap_or_default();
     let client = use_state_eq(|| clients.first().cloned().unwrap_or_default());

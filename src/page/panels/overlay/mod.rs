@@ -21,6 +21,7 @@ use super::icon;
 use crate::assess::{Assess, AssessStrings, setup_script};
 use crate::hooks::{use_focus_restore, use_media_query};
 use crate::intent::Intent;
+use crate::live::{self, LiveState, LiveStrings};
 use crate::presentation::Presentation;
 use crate::projector::QrCode;
 use crate::state::shared_view::SharedView;
@@ -40,6 +41,8 @@ pub struct OverlayProps {
     pub panel: Option<Panel>,
     pub catalog: Option<Rc<Vec<SystemInfo>>>,
     pub view: Option<SharedView>,
+    #[prop_or_default]
+    pub live: Option<Rc<LiveState>>,
     pub diagnostic: Option<Diagnostic>,
     pub presentation: Rc<Presentation>,
     /// The title of the incident report.
@@ -150,6 +153,14 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
                 html! { <IncidentEditor {strings} view={view.clone()} title={incident_title.clone()} on_intent={on_intent.clone()} /> }
             });
             ("incident", strings.incident.to_owned(), editor.unwrap_or_default())
+        }
+        Panel::Live => {
+            let body = props.live.as_ref().map(|state| live::panel(strings, state, on_intent));
+            ("live", LiveStrings::of(strings).title.to_owned(), body.unwrap_or_default())
+        }
+        Panel::Settings if view.as_ref().is_some_and(|view| view.live.is_some()) => {
+            let options = options_panel(strings, view.as_ref(), None, on_intent);
+            ("setup", strings.options.to_owned(), live::read_only(strings, options, on_intent))
         }
         Panel::Settings => (
             "setup",

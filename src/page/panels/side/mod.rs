@@ -160,7 +160,7 @@ struct ActionRowProps {
 fn ActionRow(props: &ActionRowProps) -> Html {
     let ActionRowProps { strings, view, selection, on_intent } = props;
     let is_open = use_state_eq(|| false);
-    let (first, rest) = split_primary(&actions::for_selection(&view.frame, *selection, strings));
+    let (first, rest) = split_primary(&actions::for_selection(view, *selection, strings));
     let (mut first, mut rest) = (first, rest);
     if first.len() > 3 && !rest.is_empty() {
         rest.splice(0..0, first.split_off(3));

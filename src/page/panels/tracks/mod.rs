@@ -117,7 +117,7 @@ pub fn Tracks(props: &TracksProps) -> Html {
                     <div class="track tenures" key={name.clone()}>{ interval_bars(bars, timeline.end.max(now), |from, to| axis.bar_style(from, to)) }</div>
                 }) }
                 <FaultTrack strings={*strings} view={view.clone()} axis={axis.clone()} width={width} height={heights.faults} selected={*fault} {is_measuring} field={field.clone()} on_intent={on_intent.clone()} />
-                if !*is_narrow && timeline.faults.is_empty() && timeline.branches.len() < 2 { <p class="dock-hint">{ strings.dock_hint }</p> }
+                if !*is_narrow && view.live.is_none() && timeline.faults.is_empty() && timeline.branches.len() < 2 { <p class="dock-hint">{ strings.dock_hint }</p> }
                 { for levels.iter().map(|(name, bars)| html! {
                     <div class="track tenures" key={name.clone()}>{ step_chart(bars, timeline.end.max(now), &axis, width) }</div>
                 }) }

@@ -33,7 +33,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
         use_effect_with(*selection, move |_| open.set(false));
     }
     let Some(selection) = *selection else { return Html::default() };
-    let (first, rest) = split_primary(&actions::for_selection(&view.frame, selection, strings));
+    let (first, rest) = split_primary(&actions::for_selection(view, selection, strings));
     if first.is_empty() && rest.is_empty() {
         return Html::default();
     }
