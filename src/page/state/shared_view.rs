@@ -3,10 +3,31 @@
 use std::ops::Deref;
 use std::rc::Rc;
 
+use describe::NodeKind;
 use worker_api::View;
+use worker_api::frame::NodeFrame;
 
 #[derive(Clone, Debug)]
 pub struct SharedView(pub Rc<View>);
+
+impl SharedView {
+    /// The names of the clients that accept commands. External clients only relay for real ones.
+    pub fn simulated_clients(&self) -> Vec<String> {
+        let nodes = self.frame.nodes[..self.first_external_client()].iter();
+        nodes.filter(|node| node.kind == NodeKind::Client).map(|node| node.name.clone()).collect()
+    }
+
+    /// The nodes without the unused external clients at the end of the roster.
+    pub fn used_nodes(&self) -> &[NodeFrame] {
+        let nodes = &self.frame.nodes;
+        let used = nodes.iter().rposition(|node| !node.view.is_idle).map_or(0, |last| last + 1);
+        &nodes[..used.max(self.first_external_client())]
+    }
+
+    fn first_external_client(&self) -> usize {
+        self.frame.nodes.len().saturating_sub(self.run.external_clients.into())
+    }
+}
 
 impl PartialEq for SharedView {
     fn eq(&self, other: &SharedView) -> bool {

@@ -1,6 +1,5 @@
 //! The Command dialog: a client command or any script line, applied at the playhead.
 
-use describe::NodeKind;
 use web_sys::{HtmlInputElement, HtmlSelectElement, SubmitEvent};
 use worker_api::Diagnostic;
 use yew::{Callback, Event, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
@@ -22,17 +21,7 @@ pub struct CommandFormProps {
 pub fn CommandForm(props: &CommandFormProps) -> Html {
     let CommandFormProps { strings, view, diagnostic, on_intent } = props;
     let sample = view.as_ref().map(|view| view.run.sample_input.clone()).unwrap_or_default();
-    let clients: Vec<String> = view
-        .as_ref()
-        .map(|view| {
-            let simulated = view.frame.nodes.len().saturating_sub(view.run.external_clients.into());
-            view.frame.nodes[..simulated]
-                .iter()
-                .filter(|node| node.kind == NodeKind::Client)
-                .map(|node| node.name.clone())
-                .collect()
-        })
-        .unwrap_or_default();
+    let clients = view.as_ref().map(SharedView::simulated_clients).unwrap_or_default();
     let client = use_state_eq(|| clients.first().cloned().unwrap_or_default());
     let input = use_state_eq(|| sample);
     let line = use_state_eq(String::new);

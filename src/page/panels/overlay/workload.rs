@@ -1,6 +1,5 @@
 //! The editor for the clients' workload: the kind of operations and their interval.
 
-use describe::NodeKind;
 use web_sys::HtmlSelectElement;
 use worker_api::ScheduleEntryView;
 use worker_api::frame::Position;
@@ -23,8 +22,7 @@ const INTERVALS: [&str; 7] = ["10s", "5s", "2s", "1s", "500ms", "100ms", "10ms"]
 #[component]
 pub fn WorkloadEditor(props: &WorkloadEditorProps) -> Html {
     let WorkloadEditorProps { strings, view, on_intent } = props;
-    let clients: Vec<String> =
-        view.frame.nodes.iter().filter(|node| node.kind == NodeKind::Client).map(|node| node.name.clone()).collect();
+    let clients = view.simulated_clients();
     let current = current_workload(&view.schedule, view.frame.at);
     let kind = use_state_eq(|| current.as_ref().map(|(kind, _)| kind.clone()).unwrap_or_default());
     let interval = use_state_eq(|| current.map_or_else(|| "2s".to_string(), |(_, interval)| interval));

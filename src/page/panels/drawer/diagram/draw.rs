@@ -1,7 +1,7 @@
 //! Paints the space-time diagram.
 
 use worker_api::frame::Position;
-use worker_api::{FaultBar, TraceKind, TraceLine, View};
+use worker_api::{FaultBar, TraceKind, TraceLine};
 
 use super::layer::Layer;
 use super::layout::{HEADER_HEIGHT_PX, LEFT_GUTTER_PX, Layout};
@@ -10,6 +10,7 @@ use super::tile_cache::TileCache;
 use crate::axis::TimeAxis;
 use crate::stage::brush::{Align, Brush};
 use crate::stage::placement::geometry::{Point, Segment, point};
+use crate::state::shared_view::SharedView;
 use crate::strings::{Strings, format};
 use crate::trace_cache::{CausalCone, TraceCache};
 
@@ -22,7 +23,7 @@ const UNRELATED_ALPHA: f64 = 0.2;
 pub struct Scene<'a> {
     pub strings: &'static Strings,
     pub layout: Layout<'a>,
-    pub view: &'a View,
+    pub view: &'a SharedView,
     pub now: Position,
     pub trace: &'a TraceCache,
     pub selected: Option<(u32, &'a CausalCone)>,
@@ -47,7 +48,7 @@ impl Scene<'_> {
         let font = brush.palette.sans(600, 13.0);
         // A name that would overlap the previous one is skipped.
         let mut next_free_x = 0.0;
-        for node in &self.view.frame.nodes {
+        for node in self.view.used_nodes() {
             let (x, half_width) = (self.layout.x(node.id), brush.measure(&node.name, font) / 2.0);
             if x - half_width > next_free_x {
                 next_free_x = x + half_width + 3.0;
@@ -115,7 +116,7 @@ impl Scene<'_> {
     /// Draws a lifeline per node, hatched while the node is paused and covered while it is down.
     fn draw_lifelines(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
-        for node in &self.view.frame.nodes {
+        for node in self.view.used_nodes() {
             let x = self.layout.x(node.id);
             let lifeline = Segment { a: point(x, HEADER_HEIGHT_PX), b: point(x, self.layout.height) };
             brush.line(lifeline, &palette.line2, 1.4);

@@ -97,7 +97,7 @@ impl DiagramState {
         let canvas = self.canvas.cast::<HtmlCanvasElement>()?;
         let axis = self.axis(now);
         let size = [canvas.client_width(), canvas.client_height()].map(f64::from);
-        let layout = Layout::new(&axis, self.viewport(&axis), now.time, size, self.view.frame.nodes.len());
+        let layout = Layout::new(&axis, self.viewport(&axis), now.time, size, self.view.used_nodes().len());
         let trace = driver.trace();
         let selected = self.selected.as_ref().map(|(number, cone)| (*number, cone));
         let scene = Scene {
