@@ -8,7 +8,7 @@ use crate::erased::NameTable;
 use crate::lexer::Lexer;
 
 /// Describes a script line as a sentence. Returns the line itself if it is not a fault command.
-pub fn describe_line_in(line: &str, topology: &Topology) -> Text {
+pub fn describe_line(line: &str, topology: &Topology) -> Text {
     let command = Command::parse(&mut Lexer::new(line));
     command.ok().and_then(|command| describe_command(&command, topology)).unwrap_or_else(|| Text::verbatim(line))
 }
@@ -225,7 +225,7 @@ mod tests {
             ("lose all -> n7 85%", "The link from any node to n7 drops 85% of packets"),
             ("c1 put x 1", "c1 put x 1"),
         ] {
-            assert_eq!(describe_line_in(line, &Topology::default()), expected);
+            assert_eq!(describe_line(line, &Topology::default()), expected);
         }
     }
 

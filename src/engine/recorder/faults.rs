@@ -6,7 +6,7 @@ use sim::{ChunkedLog, Fault, NodeId, Span, Time, Topology};
 use text::{Text, text};
 use worker_api::FaultBar;
 
-use crate::action_text::describe_line_in;
+use crate::action_text::describe_line;
 use crate::trace_text::labelled;
 
 /// The finished and the active faults of a run.
@@ -91,7 +91,7 @@ impl FaultBars {
         if line.is_some_and(|line| line.split(' ').any(|word| self.topology.zone(word).is_some())) {
             part.nodes.clear();
         }
-        let sentence = || line.map_or_else(|| part.text.clone(), |line| describe_line_in(line, &self.topology));
+        let sentence = || line.map_or_else(|| part.text.clone(), |line| describe_line(line, &self.topology));
         let line = line.unwrap_or(&part.text).to_owned();
         let same = |active: &ActiveFault| active.bar.line == line && active.bar.from == now;
         match self.active.iter_mut().find(|active| same(active)) {

@@ -7,7 +7,7 @@ use sim::{NoteArg, Span, Time, Topology};
 use text::{Text, text};
 use worker_api::{MarkKind, Sentence, SentenceKind};
 
-use crate::action_text::describe_line_in;
+use crate::action_text::describe_line;
 use crate::recorder::StoredMark;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,7 +80,7 @@ impl Notes {
                 MarkKind::Milestone => continue,
             };
             let text =
-                if kind == SentenceKind::Command { describe_line_in(&mark.text, topology) } else { mark.text.clone() };
+                if kind == SentenceKind::Command { describe_line(&mark.text, topology) } else { mark.text.clone() };
             all.push(((index, 1), SentenceGroup::Mark(Sentence { at: mark.at.time, text, kind })));
         }
         for note in &self.0 {

@@ -7,7 +7,7 @@ use worker_api::MarkKind;
 
 use super::Run;
 use crate::CommandExecution;
-use crate::action_text::describe_line_in;
+use crate::action_text::describe_line;
 use crate::command::{Command, LinkSelector, NodeSelector};
 use crate::lexer::unknown_name;
 use crate::recorder::faults::ActiveCommand;
@@ -30,7 +30,7 @@ impl<P: Describe> CommandExecution for Run<P> {
                 None => {}
             }
             if changes_network(command) {
-                let since = (self.world.now(), describe_line_in(&command.to_string(), &self.zones.topology));
+                let since = (self.world.now(), describe_line(&command.to_string(), &self.zones.topology));
                 self.recorder.operations.counts.clear();
                 self.recorder.operations.counted_since = Some(since);
             }

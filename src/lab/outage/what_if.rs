@@ -1,6 +1,6 @@
 //! "What would end this?": heals faults on a copy of the run, and simulates until the outage ends.
 
-use engine::action_text::describe_line_in;
+use engine::action_text::describe_line;
 use engine::command::Command;
 use engine::lexer::Lexer;
 use sim::Span;
@@ -92,7 +92,7 @@ fn repairs(timeline: &Timeline) -> Vec<Repair> {
                 | Command::SkewClock { .. }
                 | Command::SlowDisk { .. })
         );
-        Some(Repair { fault: describe_line_in(&line, timeline.engine().topology()), command, is_severe: !is_mild })
+        Some(Repair { fault: describe_line(&line, timeline.engine().topology()), command, is_severe: !is_mild })
     });
     let (mut severe, mild): (Vec<Repair>, Vec<Repair>) = repairs.partition(|repair| repair.is_severe);
     severe.extend(mild);

@@ -1,6 +1,6 @@
 //! Changes the open run: new commands, edits of the schedule, and other settings.
 
-use engine::action_text::describe_line_in;
+use engine::action_text::describe_line;
 use engine::command::Command;
 use engine::lexer::Lexer;
 use engine::schedule::{Schedule, ScheduleEntry};
@@ -179,7 +179,7 @@ impl OpenRun {
 
 /// Describes the commands of one gesture by the first, and the number of others.
 pub(super) fn describe_lines(lines: &str, topology: &Topology) -> Text {
-    let first = describe_line_in(lines.lines().next().unwrap_or_default(), topology);
+    let first = describe_line(lines.lines().next().unwrap_or_default(), topology);
     match lines.lines().count() {
         0 | 1 => first,
         count => text!("{first}, and {more} more", more = count - 1),

@@ -1,6 +1,6 @@
 //! Builds the [`View`] of the open run.
 
-use engine::action_text::describe_line_in;
+use engine::action_text::describe_line;
 use engine::command::Command;
 use engine::schedule::ScheduleEntry;
 use sim::{NETWORK_OPTIONS, OptionRange, OptionSpec, Time};
@@ -152,7 +152,7 @@ impl OpenRun {
         marks
             .iter_mut()
             .filter(|mark| mark.kind == MarkKind::Fault)
-            .for_each(|mark| mark.text = describe_line_in(&mark.text, &branch.settings.topology));
+            .for_each(|mark| mark.text = describe_line(&mark.text, &branch.settings.topology));
         let mut intervals = data.intervals[newest(data.intervals.len())..].to_vec();
         intervals.sort_by_key(|bar| bar.from);
         TimelineView {

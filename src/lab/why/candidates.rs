@@ -1,6 +1,6 @@
 //! The candidate causes of a fact: earlier commands, non-default options and seeded bugs.
 
-use engine::action_text::describe_line_in;
+use engine::action_text::describe_line;
 use engine::command::Command;
 use engine::system::{self, RecordOptions};
 use sim::{NETWORK_OPTIONS, NodeKind, OptionRange, OptionSpec, Span, Topology};
@@ -150,7 +150,7 @@ fn classify(
         Command::Workload { .. } | Command::StopWorkload { .. } => {
             (CauseKind::Request, text!("the script runs `{line}`", line = Text::verbatim(line)))
         }
-        Command::Fire { .. } | Command::Persist { .. } => (CauseKind::Scheduling, describe_line_in(line, topology)),
+        Command::Fire { .. } | Command::Persist { .. } => (CauseKind::Scheduling, describe_line(line, topology)),
         // A failpoint is a cause only if it triggered, so describe its effect.
         Command::SetFailpoint { node, pause, before, nth, .. } => {
             let node = Text::verbatim(&node.0);
@@ -167,14 +167,14 @@ fn classify(
         | Command::HealPartition(_)
         | Command::HealAll
         | Command::Release(_)
-        | Command::Deliver(_) => (CauseKind::Recovery, describe_line_in(line, topology)),
+        | Command::Deliver(_) => (CauseKind::Recovery, describe_line(line, topology)),
         Command::Slow { by: Span::ZERO, .. }
         | Command::SlowDisk { by: Span::ZERO, .. }
         | Command::Lose { percent: 0, .. }
         | Command::DuplicateRandomly { percent: 0, .. }
         | Command::SkewClock { ppm: 0, .. }
         | Command::LimitBandwidth { bandwidth: None, .. }
-        | Command::FailDisk { fails: false, .. } => (CauseKind::Recovery, describe_line_in(line, topology)),
-        _ => (CauseKind::Action, describe_line_in(line, topology)),
+        | Command::FailDisk { fails: false, .. } => (CauseKind::Recovery, describe_line(line, topology)),
+        _ => (CauseKind::Action, describe_line(line, topology)),
     })
 }
