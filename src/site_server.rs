@@ -65,13 +65,18 @@ impl Site {
     /// Serves the site until the process ends. `prefix` is its URL path, with a slash at both ends.
     pub fn serve(self, listener: TcpListener, prefix: &'static str) -> io::Result<()> {
         listener.set_nonblocking(true)?;
+        tokio::runtime::Builder::new_current_thread()
+            .enable_io()
+            .build()?
+            .block_on(async { axum::serve(tokio::net::TcpListener::from_std(listener)?, self.router(prefix)).await })
+    }
+
+    /// Returns a router that answers every request from the site. `prefix` is as in [`Site::serve`].
+    pub fn router(self, prefix: &'static str) -> Router {
         let site = Arc::new(self);
-        let handler = move |request: Request| {
+        Router::new().fallback(move |request: Request| {
             let site = site.clone();
             async move { site.respond(request.uri().path().strip_prefix(prefix), request.headers()) }
-        };
-        tokio::runtime::Builder::new_current_thread().enable_io().build()?.block_on(async {
-            axum::serve(tokio::net::TcpListener::from_std(listener)?, Router::new().fallback(handler)).await
         })
     }
 

@@ -1,6 +1,6 @@
 //! Benchmarks that run natively and in a browser.
 //!
-//! [`measurements`] runs them all and returns a [`Measurement`] for each. The crate never reads the time itself: the
+//! [`measurements`] runs one or all of the [`BENCHMARKS`]. The crate never reads the time itself: the
 //! caller passes a [`Clock`].
 
 mod assessing;
@@ -40,15 +40,25 @@ pub enum Unit {
     CoreMilliseconds,
 }
 
-pub fn measurements(clock: Clock<'_>) -> Vec<Measurement> {
-    let mut measurements = kernel::measurements(clock);
-    measurements.extend(seeking::measurements(clock));
-    measurements.extend(engines::measurements(clock));
-    measurements.extend(fuzzing::measurements(clock));
-    measurements.extend(checking::measurements(clock));
-    measurements.extend(live_checking::measurements(clock));
-    measurements.push(assessing::report_time(clock));
-    measurements
+pub struct Benchmark {
+    pub name: &'static str,
+    pub run: fn(Clock<'_>) -> Vec<Measurement>,
+}
+
+pub const BENCHMARKS: &[Benchmark] = &[
+    Benchmark { name: "kernel", run: kernel::measurements },
+    Benchmark { name: "seeking", run: seeking::measurements },
+    Benchmark { name: "engines", run: engines::measurements },
+    Benchmark { name: "fuzzing", run: fuzzing::measurements },
+    Benchmark { name: "checking", run: checking::measurements },
+    Benchmark { name: "live_checking", run: live_checking::measurements },
+    Benchmark { name: "assess", run: |clock| vec![assessing::report_time(clock)] },
+];
+
+/// Runs the benchmark with this name, or all of them.
+pub fn measurements<'a>(name: Option<&'a str>, clock: Clock<'a>) -> impl Iterator<Item = Measurement> + 'a {
+    let selected = BENCHMARKS.iter().filter(move |benchmark| name.is_none_or(|name| name == benchmark.name));
+    selected.flat_map(move |benchmark| (benchmark.run)(clock))
 }
 
 /// Returns the nanoseconds per iteration in the fastest of several rounds, which other load on the machine affects least.

@@ -3,14 +3,21 @@
 use std::process::ExitCode;
 use std::time::Instant;
 
-pub fn bench(events: Option<u64>) -> ExitCode {
+use clap::builder::PossibleValuesParser;
+
+/// The names of the benchmarks.
+pub fn names() -> PossibleValuesParser {
+    PossibleValuesParser::new(bench::BENCHMARKS.iter().map(|benchmark| benchmark.name))
+}
+
+pub fn bench(name: Option<&str>, events: Option<u64>) -> ExitCode {
     if let Some(events) = events {
         let timeline = bench::long_run(events);
         let (events, checkpoints, spacing) = (timeline.steps(), timeline.checkpoint_count(), timeline.spacing());
         println!("{events} events, {checkpoints} checkpoints, {spacing} events between checkpoints");
     } else {
         let began = Instant::now();
-        for figure in bench::measurements(&|| began.elapsed().as_micros() as u64) {
+        for figure in bench::measurements(name, &|| began.elapsed().as_micros() as u64) {
             println!("{figure}");
         }
     }

@@ -1,5 +1,7 @@
 //! `netsplit check`: whether a recorded history is linearizable.
 
+mod session;
+
 use std::fs::File;
 use std::io::Read;
 use std::process::ExitCode;
@@ -20,7 +22,7 @@ const EXIT_UNKNOWN: u8 = 3;
 
 #[derive(Args)]
 pub struct CheckArgs {
-    /// The recorded history, optionally gzipped; `-` reads standard input
+    /// The recorded history, or a session from `netsplit serve --record`, optionally gzipped; `-` reads standard input
     file: String,
     /// The data type: register, cas-register, multi-register, key-value, queue, mutex, fenced-lock, bank, set or list-append
     /// [default: inferred from the operations]
@@ -61,6 +63,9 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
             .map_err(|diagnostic| BadInput::of(format!("--initial {text}"), diagnostic))?;
     }
     let text = recordings::decode(read_bytes(&args.file)?).map_err(bad)?;
+    if engine::script::is_recording(text.as_bytes()) {
+        return session::check(args, &text);
+    }
 
     let start = Instant::now();
     let limit = Duration::from_secs(args.limit);
@@ -112,11 +117,15 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         }
         notes.iter().for_each(|note| print(&format!("{note}\n")));
     }
-    Ok(match report.verdict {
+    Ok(exit_code(report.verdict))
+}
+
+fn exit_code(verdict: Verdict) -> ExitCode {
+    match verdict {
         Verdict::Holds => ExitCode::SUCCESS,
         Verdict::Violated => ExitCode::FAILURE,
         Verdict::Unknown => ExitCode::from(EXIT_UNKNOWN),
-    })
+    }
 }
 
 fn read_bytes(file: &str) -> Result<Vec<u8>, BadInput> {

@@ -7,6 +7,7 @@ use std::process::ExitCode;
 
 use clap::Args;
 use configurations::{Cluster, Reference};
+use engine::script::{MAX_RECORDING_BYTES, is_recording};
 use engine::system::Settings;
 use serde_json::{Map, Value, json};
 use text::{Diagnostic, Text};
@@ -18,7 +19,7 @@ use crate::terminal::print;
 /// The file name that stands for standard input.
 pub const STANDARD_INPUT: &str = "-";
 
-/// More than any script or configuration, in any encoding.
+/// More than any configuration or script, except a recorded session, in any encoding.
 const MAX_READ_BYTES: u64 = 8 << 20;
 /// The limit on files that are read because another file names them.
 const MAX_REFERENCED_FILES: usize = 8;
@@ -67,6 +68,13 @@ pub struct Imported {
 /// `zoo.cfg`.
 pub fn load(paths: &[String], with_sessions: bool) -> Result<Loaded, BadInput> {
     let mut files = paths.iter().map(|path| read(path)).collect::<Result<Vec<_>, _>>()?;
+    if let [file] = &mut files[..]
+        && is_recording(&file.bytes)
+    {
+        let diagnostic =
+            Diagnostic::new("this is a recorded session, not a configuration", "`netsplit play` replays it");
+        return Ok(Loaded::Other { bytes: std::mem::take(&mut file.bytes), diagnostic });
+    }
     let missing = add_referenced_files(&mut files)?;
     let mut request = ImportRequest { files, with_sessions };
     match configurations::import(&request) {
@@ -89,12 +97,16 @@ pub fn load(paths: &[String], with_sessions: bool) -> Result<Loaded, BadInput> {
 
 fn read(path: &str) -> Result<InputFile, BadInput> {
     let bad = |error: io::Error| BadInput::io("read", path, &error);
-    let (name, source): (_, Box<dyn Read>) = match path {
+    let (name, mut source): (_, Box<dyn Read>) = match path {
         STANDARD_INPUT => ("stdin", Box::new(io::stdin())),
         _ => (path, Box::new(File::open(path).map_err(bad)?)),
     };
     let mut bytes = Vec::new();
-    source.take(MAX_READ_BYTES).read_to_end(&mut bytes).map_err(bad)?;
+    source.by_ref().take(MAX_READ_BYTES).read_to_end(&mut bytes).map_err(bad)?;
+    if is_recording(&bytes) {
+        // Enough for the parser to see that a recording is too large.
+        source.take(MAX_RECORDING_BYTES as u64).read_to_end(&mut bytes).map_err(bad)?;
+    }
     if bytes.starts_with(&[0x1f, 0x8b]) && bytes.len() <= MAX_FILE_BYTES {
         bytes = recordings::decode(bytes.clone()).map_or(bytes, String::into_bytes);
     }

@@ -13,6 +13,7 @@ mod open;
 mod play;
 mod run;
 mod scorecard;
+mod serve;
 mod terminal;
 mod trace;
 mod why;
@@ -41,6 +42,8 @@ struct Cli {
 enum Command {
     /// Serve the page and open it in a browser
     Open(open::OpenArgs),
+    /// Run a simulated etcd or ZooKeeper cluster in real time, for real clients
+    Serve(serve::ServeArgs),
     /// List the systems, or the commands, options, invariants and scenarios of one system
     List(list::ListArgs),
     /// Convert the configuration files of an etcd, Consul, Nacos or ZooKeeper cluster into a script
@@ -70,6 +73,9 @@ enum Command {
     Scorecard(scorecard::ScorecardArgs),
     /// Measure the speed of the simulator on this machine
     Bench {
+        /// Run only this benchmark
+        #[arg(conflicts_with = "run", value_parser = bench::names())]
+        name: Option<String>,
         /// Only simulate this many events, and report the checkpoints and peak memory
         #[arg(long, value_name = "EVENTS")]
         run: Option<u64>,
@@ -85,6 +91,7 @@ enum Command {
 fn main() -> ExitCode {
     let outcome = match Cli::parse().command {
         Command::Open(args) => open::open(&args),
+        Command::Serve(args) => serve::serve(&args),
         Command::Import(args) => import::import(&args),
         Command::List(args) => list::list(&args),
         Command::Play(args) => play::play(&args),
@@ -95,7 +102,7 @@ fn main() -> ExitCode {
         Command::Explore(args) => model_check::model_check(&args),
         Command::Fuzz(args) => fuzz::fuzz(&args),
         Command::Scorecard(args) => scorecard::scorecard(&args),
-        Command::Bench { run } => Ok(bench::bench(run)),
+        Command::Bench { name, run } => Ok(bench::bench(name.as_deref(), run)),
         Command::Check(args) => check::check(&args),
         Command::Manual { folder } => manual(&folder),
     };

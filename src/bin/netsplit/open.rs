@@ -33,36 +33,41 @@ pub struct OpenArgs {
     site: Option<PathBuf>,
 }
 
-const DEFAULT_PORT: u16 = 8080;
+pub const DEFAULT_PORT: u16 = 8080;
 
 /// The built site, gzipped. Empty if the program was built without it.
 static EMBEDDED_SITE: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/site.rs"));
 
 pub fn open(args: &OpenArgs) -> Result<ExitCode, BadInput> {
-    let mut site = load_site(args.site.as_deref())?;
+    let mut site = args.site.as_deref().map(load_site).transpose()?.or_else(embedded_site).ok_or_else(|| {
+        let hint = "run `cargo xtask serve`, build a release with `cargo xtask package`, or pass --site FOLDER";
+        BadInput::new("netsplit open", "this program was built without the page", hint)
+    })?;
     let suffix = url_suffix(&args.targets, &mut site)?;
     let listener = listen(args)?;
     let local = listener.local_addr().map_err(|error| BadInput::io("serve", "the page", &error))?;
     let host = if local.ip().is_unspecified() { SocketAddr::from((Ipv4Addr::LOCALHOST, local.port())) } else { local };
     let page = format!("http://{host}/{suffix}");
     print(&format!("Netsplit is at {page} (Ctrl-C to stop)\n"));
-    if !args.no_browser
-        && let Err(error) = open::that_detached(&page)
-    {
-        eprintln!("could not start a browser: {error}");
+    if !args.no_browser {
+        start_browser(&page);
     }
     site.serve(listener, "/").map_err(|error| BadInput::io("serve", "the page", &error))?;
     Ok(ExitCode::SUCCESS)
 }
 
-fn load_site(folder: Option<&Path>) -> Result<Site, BadInput> {
-    let Some(folder) = folder else {
-        if EMBEDDED_SITE.is_empty() {
-            let hint = "run `cargo xtask serve`, build a release with `cargo xtask package`, or pass --site FOLDER";
-            return Err(BadInput::new("netsplit open", "this program was built without the page", hint));
-        }
-        return Ok(Site::from_gzipped(EMBEDDED_SITE));
-    };
+pub fn start_browser(url: &str) {
+    if let Err(error) = open::that_detached(url) {
+        eprintln!("could not start a browser: {error}");
+    }
+}
+
+/// Returns `None` if the program was built without the page.
+pub fn embedded_site() -> Option<Site> {
+    (!EMBEDDED_SITE.is_empty()).then(|| Site::from_gzipped(EMBEDDED_SITE))
+}
+
+pub fn load_site(folder: &Path) -> Result<Site, BadInput> {
     let name = folder.display().to_string();
     let site = Site::from_folder(folder).map_err(|error| BadInput::io("read", &name, &error))?;
     if site.has_page() {

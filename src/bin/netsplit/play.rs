@@ -6,6 +6,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use clap::Args;
+use engine::PropertyReport;
+use engine::play::Playback;
 use engine::system::RecordOptions;
 use serde_json::json;
 
@@ -28,13 +30,19 @@ pub struct PlayArgs {
 
 pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, BadInput> {
     if let Some(job) = teaching::Job::of(&run.script, challenge.as_deref()) {
-        if !run.overrides.options.is_empty() || !run.overrides.bugs.is_empty() || run.seed.is_some() {
+        if run.has_overrides() {
             let message = "a chapter or a challenge runs only with its own settings";
             return Err(BadInput::new("netsplit play", message, "leave out --option, --flaw and --seed"));
         }
         return job.run(*json);
     }
-    let (playback, input) = run.play(RecordOptions { hash: *json, ..RecordOptions::default() })?;
+    let (mut playback, input) = run.play(RecordOptions { hash: *json, ..RecordOptions::default() })?;
+    if let Some(recorded) = input.script.trace_hash.filter(|_| !run.has_overrides()) {
+        verify_trace_hash(&mut playback, recorded);
+    }
+    if playback.settings.external_clients() > 0 && !*json {
+        report_guarantee(&mut playback);
+    }
     let imported = input.imported.as_ref();
     if *json {
         let name = Path::new(&run.script).file_stem().map_or(run.script.as_str().into(), |stem| stem.to_string_lossy());
@@ -69,6 +77,34 @@ pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, Ba
         anstream::eprintln!("{}:{line}: {}", run.script, styled(BAD, reason));
     }
     Ok(if playback.ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// Compares the run with the session that was recorded.
+fn verify_trace_hash(playback: &mut Playback, recorded: u64) {
+    let replayed = playback.engine.trace_hash();
+    if replayed == recorded {
+        playback.transcript += &format!("trace hash {replayed:016x}: as recorded\n");
+    } else {
+        let reason = format!(
+            "the trace hash is {replayed:016x}, not {recorded:016x} as recorded; \
+             after an edit or with another release, remove the `trace-hash` line"
+        );
+        playback.transcript += &format!("FAILED: {reason}\n");
+        playback.failures.push((0, reason.into()));
+    }
+}
+
+/// Adds the checker's result for the history of real clients, unless it is a violation, which is already there.
+fn report_guarantee(playback: &mut Playback) {
+    let Some(guarantee) = playback.engine.timeline_data().guarantee else { return };
+    let (name, _) = engine::consistency_property(guarantee.consistency);
+    let property = playback.engine.properties().into_iter().find(|property| property.name == name);
+    if let Some(PropertyReport { violation: None, unchecked_reason, times_exercised, .. }) = property {
+        playback.transcript += &match unchecked_reason {
+            Some(reason) => format!("{name}: {reason}\n"),
+            None => format!("{name}: no violation found in {times_exercised} successful operations\n"),
+        };
+    }
 }
 
 /// Colours the lines of a transcript that are verdicts.

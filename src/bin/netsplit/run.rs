@@ -50,10 +50,16 @@ impl Overrides {
 }
 
 impl RunArgs {
-    /// Reads the script and runs it to its end.
-    pub fn play(&self, record_options: RecordOptions) -> Result<(Playback, Input), BadInput> {
+    /// Whether the flags change the settings of the script.
+    pub fn has_overrides(&self) -> bool {
+        !self.overrides.options.is_empty() || !self.overrides.bugs.is_empty() || self.seed.is_some()
+    }
+
+    /// Reads the script and runs it to its end. The trace hash is also computed if the script states one.
+    pub fn play(&self, mut record_options: RecordOptions) -> Result<(Playback, Input), BadInput> {
         let input = read_input(&self.script)?;
         let script = &input.script;
+        record_options.hash |= script.trace_hash.is_some();
         // The line numbers of a generated script are not those of the configuration file.
         let source =
             if input.imported.is_some() { format!("{} (as a script)", self.script) } else { self.script.clone() };
