@@ -1,7 +1,9 @@
 //! Holds the simulation to the behaviour that was recorded from real servers. docs/conformance.md describes the method,
 //! the recordings and the annotations in the scripts.
 
-use std::collections::BTreeSet;
+#[path = "../../baselines/conformance/src/comparison.rs"]
+mod comparison;
+
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::{env, fs};
@@ -9,25 +11,9 @@ use std::{env, fs};
 use engine::script::Script;
 use engine::system::RecordOptions;
 
+use comparison::{Group, Sample, agree, align_columns, cell, measurements, parse_recording, summarize};
+
 const SEEDS: u64 = 24;
-/// The largest gap between two time ranges that still counts as an overlap, in seconds. It covers what the real side
-/// adds: starting a client process, polling, and scheduling delays.
-const TOLERANCE: f64 = 0.3;
-/// The largest share of one side's samples whose outcomes the other side never had. Samples are small, and can miss a
-/// rare outcome.
-const MAX_UNMATCHED_SHARE: f64 = 0.25;
-
-/// Errors are compared by the first of these that they contain, because the products wrap them in text that depends on
-/// the route of the request. Any other error is compared in full.
-const ERRORS: [&str; 6] = [
-    "context deadline exceeded",
-    "No cluster leader",
-    "leadership lost while committing log",
-    "connection refused",
-    "stream closed",
-    "EOF",
-];
-
 const TABLE_START: &str = "<!-- conformance -->\n";
 const TABLE_END: &str = "<!-- /conformance -->";
 
@@ -46,17 +32,19 @@ fn consul_matches_the_real_servers() {
     check("consul", "Consul");
 }
 
-struct Sample {
-    measurement: String,
-    outcome: String,
-    seconds: Option<f64>,
-}
-
-impl Sample {
-    fn new(measurement: &str, outcome: &str, seconds: Option<f64>) -> Sample {
-        let outcome = ERRORS.into_iter().find(|error| outcome.contains(error)).unwrap_or(outcome);
-        Sample { measurement: measurement.to_owned(), outcome: outcome.to_owned(), seconds }
+/// The samples from `netsplit serve` are recorded too, because measuring them takes minutes and real clients.
+#[test]
+fn the_manual_shows_the_recorded_results_of_serve() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let mut tables = Vec::new();
+    for (system, product) in [("etcd", "etcd"), ("zookeeper", "ZooKeeper")] {
+        let [real, served] =
+            ["", "-serve"].map(|side| read(&root.join(format!("tests/data/conformance/{system}{side}.tsv"))));
+        let (table, differences) = comparison::compare_served(product, &real, &served);
+        assert!(differences.is_empty(), "measurement | real | served\n{}", differences.join("\n"));
+        tables.push(table);
     }
+    assert_eq!(check_page(&root.join("docs/conformance.md"), &tables.join("\n")), Ok(()));
 }
 
 fn read(path: &Path) -> String {
@@ -69,7 +57,7 @@ fn check(system: &str, product: &str) {
     // `cargo xtask conformance` sets this to compare with results that are not committed.
     let new_results = env::var_os("NETSPLIT_CONFORMANCE_RESULTS").map(PathBuf::from);
     let recording = read(&new_results.as_ref().unwrap_or(&data).join(format!("{system}.tsv")));
-    let version = recording.lines().find_map(|line| line.strip_prefix("# version ")).expect("a version line");
+    let version = comparison::version(&recording);
     let mut scripts: Vec<String> = fs::read_dir(data.join(system))
         .expect("a folder of scripts")
         .map(|entry| read(&entry.expect("a directory entry").path()))
@@ -86,8 +74,7 @@ fn check(system: &str, product: &str) {
         let script = scripts.swap_remove(script.unwrap_or_else(|| panic!("no script has the title `{experiment}`")));
         let simulated: Vec<Sample> = (1..=SEEDS).flat_map(|seed| simulate(&script, seed)).collect();
         writeln!(table, "| **{experiment}** | | | |").unwrap();
-        let mut seen = BTreeSet::new();
-        for name in real.iter().chain(&simulated).map(|sample| &sample.measurement).filter(|name| seen.insert(*name)) {
+        for name in measurements(real.iter().chain(&simulated)) {
             let [real, simulated] = [&real, &simulated].map(|samples| summarize(samples, name));
             let row = format!("{name} | {} | {}", cell(&real), cell(&simulated));
             let result = match (agree(&real, &simulated), known_difference(&script, name)) {
@@ -113,17 +100,6 @@ fn check(system: &str, product: &str) {
         errors.extend(check_page(&root.join(format!("docs/systems/{system}.md")), &table).err());
     }
     assert!(errors.is_empty(), "measurement | real | simulated\n{}", errors.join("\n"));
-}
-
-/// The samples of each experiment, in the order of the file.
-fn parse_recording(recording: &str) -> Vec<(&str, Vec<Sample>)> {
-    let rows = recording.lines().filter(|line| !line.starts_with('#'));
-    let rows: Vec<Vec<&str>> = rows.map(|line| line.split('\t').collect()).collect();
-    let sample = |row: &Vec<&str>| {
-        let [_, measurement, _, outcome, seconds] = row[..] else { panic!("expected five columns: {row:?}") };
-        Sample::new(measurement, outcome, (seconds != "-").then(|| seconds.parse().expect("seconds")))
-    };
-    rows.chunk_by(|a, b| a[0] == b[0]).map(|rows| (rows[0][0], rows.iter().map(sample).collect())).collect()
 }
 
 /// Splits a line `# KIND: TEXT`.
@@ -200,72 +176,6 @@ fn completion<'a>(
         Some((result, Some(time - transcript[start].0)))
     });
     end.unwrap_or((Err("no response"), None))
-}
-
-/// The samples of one measurement that have the same outcome.
-struct Group<'a> {
-    outcome: &'a str,
-    count: usize,
-    range: Option<(f64, f64)>,
-}
-
-fn summarize<'a>(samples: &'a [Sample], measurement: &str) -> Vec<Group<'a>> {
-    let mut samples: Vec<&Sample> = samples.iter().filter(|sample| sample.measurement == measurement).collect();
-    samples.sort_by_key(|sample| &sample.outcome);
-    let groups = samples.chunk_by(|a, b| a.outcome == b.outcome).map(|samples| {
-        let times = || samples.iter().filter_map(|sample| sample.seconds);
-        let range = times().reduce(f64::min).zip(times().reduce(f64::max));
-        Group { outcome: &samples[0].outcome, count: samples.len(), range }
-    });
-    groups.collect()
-}
-
-fn total(groups: &[Group]) -> usize {
-    groups.iter().map(|group| group.count).sum()
-}
-
-/// Whether both sides have the same outcomes, apart from rare ones, and each shared outcome has overlapping times.
-fn agree(real: &[Group], simulated: &[Group]) -> bool {
-    let is_covered = |side: &[Group], other: &[Group]| {
-        let unmatched = side.iter().filter(|group| other.iter().all(|other| other.outcome != group.outcome));
-        unmatched.map(|group| group.count).sum::<usize>() as f64 <= MAX_UNMATCHED_SHARE * total(side) as f64
-    };
-    let overlap = |a: &Group, b: &Group| match (a.range, b.range) {
-        (Some(a), Some(b)) => a.0 <= b.1 + TOLERANCE && b.0 <= a.1 + TOLERANCE,
-        (a, b) => a.is_none() && b.is_none(),
-    };
-    is_covered(real, simulated)
-        && is_covered(simulated, real)
-        && real.iter().all(|a| simulated.iter().all(|b| a.outcome != b.outcome || overlap(a, b)))
-}
-
-fn cell(groups: &[Group]) -> String {
-    let describe = |group: &Group| {
-        let time = match group.range.map(|(min, max)| (format!("{min:.1}"), format!("{max:.1}"))) {
-            Some((min, max)) if min == max => format!(" after {min} s"),
-            Some((min, max)) => format!(" after {min} to {max} s"),
-            None => String::new(),
-        };
-        format!("`{}`{time} ({}/{})", group.outcome, group.count, total(groups))
-    };
-    groups.iter().map(describe).collect::<Vec<_>>().join("<br>")
-}
-
-/// Lays out the Markdown table for a terminal, with one line per outcome.
-fn align_columns(table: &str) -> String {
-    let table = table.replace(['`', '*'], "");
-    let mut lines: Vec<Vec<&str>> = Vec::new();
-    for row in table.lines().filter_map(|line| line.strip_prefix("| ")) {
-        let cells: Vec<Vec<&str>> = row.split('|').take(4).map(|cell| cell.trim().split("<br>").collect()).collect();
-        if cells[1] == [""] {
-            lines.push(vec![""; 4]);
-        }
-        let height = cells.iter().map(Vec::len).max().unwrap_or(0);
-        lines.extend((0..height).map(|line| cells.iter().map(|cell| *cell.get(line).unwrap_or(&"")).collect()));
-    }
-    let [a, b, c] = [0, 1, 2].map(|column| lines.iter().map(|line| line[column].len()).max().unwrap_or(0));
-    let align = |line: &Vec<&str>| format!("{:a$}  {:b$}  {:c$}  {}", line[0], line[1], line[2], line[3]);
-    lines.iter().map(|line| align(line).trim_end().to_owned() + "\n").collect()
 }
 
 /// Checks the generated part of a page of the manual, or rewrites it if UPDATE_EXPECT is set.

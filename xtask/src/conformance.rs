@@ -1,8 +1,13 @@
-//! `cargo xtask conformance`: the same faults on real servers and in the simulator. See docs/conformance.md.
+//! `cargo xtask conformance`: the same faults on real servers, in the simulator and in `netsplit serve`, and other
+//! projects' test suites. See docs/conformance.md.
 
-use std::process::Command;
+use std::{
+    env,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
-use anyhow::{Context as _, anyhow};
+use anyhow::{Context as _, anyhow, ensure};
 
 use crate::{
     Args, root,
@@ -11,7 +16,12 @@ use crate::{
 };
 
 const PRODUCTS: [&str; 3] = ["etcd", "zookeeper", "consul"];
+const SERVED_PRODUCTS: [&str; 2] = ["etcd", "zookeeper"];
+const PARTS: [&str; 3] = ["model", "serve", "suites"];
 const DEFAULT_RUNS: u32 = 8;
+
+/// Names a `netsplit` that is already built.
+const PROGRAM: &str = "NETSPLIT_PROGRAM";
 
 pub fn conformance(mut args: Args) -> TaskResult {
     let record = args.flag("--record");
@@ -19,29 +29,82 @@ pub fn conformance(mut args: Args) -> TaskResult {
         Some(runs) => runs.parse().ok().filter(|runs| *runs > 0).context("--runs needs a positive integer")?,
         None => DEFAULT_RUNS,
     };
-    let product = args.positional();
+    let (only, suite, product) = (args.value("--only")?, args.value("--suite")?, args.positional());
     args.finish()?;
-    let products = match product.as_deref() {
-        None => PRODUCTS.to_vec(),
-        Some(product) if PRODUCTS.contains(&product) => vec![product],
-        Some(other) => return Err(anyhow!("unknown product `{other}`; expected one of {}", PRODUCTS.join(", "))),
+    let (parts, products) =
+        (select("part", only.as_deref(), &PARTS)?, select("product", product.as_deref(), &PRODUCTS)?);
+    ensure!(cfg!(target_os = "linux"), "the conformance experiments need Linux");
+    if let Some(suite) = suite {
+        return run_suites(&netsplit()?, &[&suite]);
+    }
+
+    let recorded = root().join("tests/data/conformance");
+    let results = if record { recorded.clone() } else { target().join("conformance") };
+    let served: Vec<&str> = products.iter().copied().filter(|product| SERVED_PRODUCTS.contains(product)).collect();
+    if parts.contains(&"model") {
+        run(runner("dev").arg("real").arg(&results).arg(runs.to_string()).args(&products))?;
+        let tests: Vec<String> = products.iter().map(|product| format!("conformance::{product}_")).collect();
+        run_tests(&tests, (!record).then_some(&results))?;
+    }
+    if served.is_empty() || parts == ["model"] {
+        ensure!(parts.contains(&"model"), "`netsplit serve` supports only {}", SERVED_PRODUCTS.join(" and "));
+        return Ok(());
+    }
+    let netsplit = netsplit()?;
+    if parts.contains(&"serve") {
+        let real = if parts.contains(&"model") { &results } else { &recorded };
+        let mut serve = runner("dev");
+        run(serve.env(PROGRAM, &netsplit).arg("serve").args([&results, real]).arg(runs.to_string()).args(&served))?;
+        if record {
+            run_tests(&["conformance::the_manual_shows_".to_owned()], None)?;
+        }
+    }
+    if parts.contains(&"suites") { run_suites(&netsplit, &served) } else { Ok(()) }
+}
+
+/// The one of `all` that was chosen, or else all of them.
+fn select(what: &str, chosen: Option<&str>, all: &[&'static str]) -> TaskResult<Vec<&'static str>> {
+    let Some(chosen) = chosen else { return Ok(all.to_vec()) };
+    let found = all.iter().find(|name| **name == chosen);
+    found
+        .map(|name| vec![*name])
+        .ok_or_else(|| anyhow!("unknown {what} `{chosen}`; expected one of {}", all.join(", ")))
+}
+
+fn run_suites(netsplit: &Path, names: &[&str]) -> TaskResult {
+    run(runner("dev").env(PROGRAM, netsplit).arg("suites").arg(target().join("conformance/suites")).args(names))
+}
+
+/// Runs tests of tests/it/conformance.rs on new results, or without them, rewrites the manual from the recorded ones.
+fn run_tests(filters: &[String], new_results: Option<&PathBuf>) -> TaskResult {
+    let mut tests = Command::new("cargo");
+    tests.arg("test").args(test::TESTED_PACKAGES).args(["--test", "it", "--", "--nocapture", "--test-threads=1"]);
+    match new_results {
+        Some(results) => tests.env("NETSPLIT_CONFORMANCE_RESULTS", results),
+        None => tests.env("UPDATE_EXPECT", "1").env_remove("NETSPLIT_CONFORMANCE_RESULTS"),
     };
-    if !cfg!(target_os = "linux") {
-        return Err(anyhow!("the conformance experiments need Linux"));
-    }
+    run(tests.args(filters).current_dir(root()))
+}
 
-    let results = if record { root().join("tests/data/conformance") } else { target().join("conformance") };
-    let mut real = Command::new("cargo");
-    real.args(["run", "--manifest-path", test::BASELINES, "--package", "conformance", "--"]);
-    run(real.arg(&results).arg(runs.to_string()).args(&products).current_dir(root()))?;
+/// Compares `netsplit serve etcd` with a real cluster.
+pub fn bench() -> TaskResult {
+    ensure!(cfg!(target_os = "linux"), "the benchmark of `netsplit serve` needs Linux");
+    run(runner("release").env(PROGRAM, netsplit()?).arg("bench"))
+}
 
-    let mut simulated = Command::new("cargo");
-    simulated.arg("test").args(test::TESTED_PACKAGES).args(["--test", "it", "--", "--nocapture", "--test-threads=1"]);
-    simulated.args(products.iter().map(|product| format!("conformance::{product}_")));
-    if record {
-        simulated.env("UPDATE_EXPECT", "1").env_remove("NETSPLIT_CONFORMANCE_RESULTS");
-    } else {
-        simulated.env("NETSPLIT_CONFORMANCE_RESULTS", &results);
+/// The program in baselines/conformance.
+fn runner(profile: &str) -> Command {
+    let mut cargo = Command::new("cargo");
+    cargo.args(["run", "--manifest-path", test::BASELINES, "--package", "conformance", "--profile", profile, "--"]);
+    cargo.current_dir(root());
+    cargo
+}
+
+/// The path of an optimised `netsplit`, which is built unless the environment names one.
+fn netsplit() -> TaskResult<PathBuf> {
+    if let Some(program) = env::var_os(PROGRAM) {
+        return std::fs::canonicalize(&program).with_context(|| format!("{PROGRAM} is {}", program.display()));
     }
-    run(simulated.current_dir(root()))
+    run(Command::new("cargo").args(["build", "--release", "--bin", "netsplit"]).current_dir(root()))?;
+    Ok(target().join("release/netsplit"))
 }

@@ -87,16 +87,16 @@ public class Recipes {
         closed.close();
         await("another participant leads after the leader closes", () -> leaders.call().size() == 1);
 
-        execute("crash n1\ncrash n2");
-        await("nobody leads without a quorum", () -> leaders.call().isEmpty());
-        execute("restart n1\nrestart n2\nuntil established");
-        await("one participant leads when the quorum is back", () -> leaders.call().size() == 1);
-
         // The client drops its session without closing it, so the server has to expire it.
         int leader = latches.indexOf(leaders.call().get(0));
         clients.get(leader).getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
         await("the other participant leads after the leader's session expires",
                 () -> leaders.call().size() == 1 && !latches.get(leader).hasLeadership());
+
+        execute("crash n1\ncrash n2");
+        await("nobody leads without a quorum", () -> leaders.call().isEmpty());
+        execute("restart n1\nrestart n2\nuntil established");
+        await("one participant leads when the quorum is back", () -> leaders.call().size() == 1);
     }
 
     private static CuratorFramework connect() throws Exception {

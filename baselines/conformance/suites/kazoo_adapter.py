@@ -1,8 +1,14 @@
 """A pytest plugin that gives kazoo's tests the cluster in place of the servers that its harness would start."""
 
-from kazoo.testing import harness
+import sys
+import types
 
 import control
+
+# The harness imports these only to make certificates for the servers that it would start.
+sys.modules.update({name: types.ModuleType(name) for name in ("jks", "OpenSSL")})
+
+from kazoo.testing import harness  # noqa: E402
 
 
 class Server:

@@ -19,11 +19,13 @@ struct Package {
 
 pub fn etcd3(context: &Context) -> Result {
     version_output(etcd::etcdctl().arg("version"), "Install it with `apt-get install etcd-client`")?;
-    run_suite(context, &ETCD3, "etcd", "tests")
+    run_suite(context, &ETCD3, "tests", &Served::start(&context.run, "etcd", &[])?)
 }
 
 pub fn kazoo(context: &Context) -> Result {
-    run_suite(context, &KAZOO, "zookeeper", "kazoo/tests")
+    // As in the servers that kazoo's harness starts.
+    let served = Served::start(&context.run, "zookeeper", &["--option", "read_only=on"])?;
+    run_suite(context, &KAZOO, "kazoo/tests", &served)
 }
 
 /// The pytest in `examples/`, which starts its own cluster.
@@ -35,9 +37,8 @@ pub fn example(context: &Context) -> Result {
     Ok(())
 }
 
-fn run_suite(context: &Context, package: &Package, system: &str, tests: &str) -> Result {
+fn run_suite(context: &Context, package: &Package, tests: &str, served: &Served) -> Result {
     let (mut pytest, sources) = (pytest(context)?, sources(context, package)?);
-    let served = Served::start(&context.run, system, &[])?;
     pytest.args(["-p", &format!("{}_adapter", package.name), "-p", "expectations", "--rootdir"]).arg(&sources);
     pytest.arg("--expectations").arg(adapters().join(format!("{}.txt", package.name))).arg(sources.join(tests));
     pytest.env("PYTHONPATH", env::join_paths([&adapters(), &sources])?);
