@@ -1,7 +1,8 @@
 //! Options, seeded bugs and milestones.
 
 use sim::{
-    InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices,
+    InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, Protocol, Roster, SeededBug, Settings, Span,
+    concat_slices,
 };
 use text::text;
 
@@ -11,6 +12,9 @@ use raft::Raft;
 const MAX_ELECTION_TIMEOUT: Span = Span::seconds(50);
 /// gRPC raises a shorter keepalive time to this (`KeepaliveMinPingTime`).
 const MIN_KEEPALIVE_TIME: Span = Span::seconds(10);
+
+/// A shorter period of auto-compaction is raised to this.
+const MIN_COMPACTION_PERIOD: Span = Span::millis(100);
 
 const ON_OFF: &[&str] = &["on", "off"];
 
@@ -54,7 +58,37 @@ const OWN_OPTIONS: &[OptionSpec] = &[
     ),
 ];
 
-pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, services::config::OPTIONS];
+/// The options for runs with real clients. They come last, because the fuzzer samples none from the first of them on.
+const SERVING_OPTIONS: &[OptionSpec] = &[
+    OptionSpec::number(
+        sim::EXTERNAL_CLIENTS,
+        "0",
+        0,
+        8,
+        "Number of external clients, which relay the requests of real applications",
+    ),
+    OptionSpec {
+        name: "progress_notify_interval",
+        title: "Interval of watch progress notifications (watch-progress-notify-interval)",
+        default: "10min",
+        range: OptionRange::Span { from: Span::millis(100), to: Span::seconds(3_600) },
+    },
+    OptionSpec {
+        name: "auto_compaction_period",
+        title: "Periodic auto-compaction: how long history is retained; 0s is off (auto-compaction-retention)",
+        default: "0s",
+        range: OptionRange::Span { from: Span::ZERO, to: Span::seconds(3_600) },
+    },
+    OptionSpec::number(
+        "auto_compaction_revisions",
+        "0",
+        0,
+        1_000_000_000,
+        "Auto-compaction every 5 minutes: how many revisions are retained; 0 is off (auto-compaction-mode=revision)",
+    ),
+];
+
+pub const OPTIONS: &[OptionSpec] = concat_slices![OWN_OPTIONS, services::config::OPTIONS, SERVING_OPTIONS];
 
 const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
@@ -148,11 +182,22 @@ pub struct Bugs {
     pub watch_resumes_from_now: bool,
 }
 
+/// How much history the leader retains (`--auto-compaction-mode`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum AutoCompaction {
+    Off,
+    Periodic(Span),
+    Revisions(u64),
+}
+
 /// The parsed options of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     pub raft: raft::Config,
     pub clients: u16,
+    /// The number of relays.
+    pub external_clients: u16,
+    first_relay: u16,
     pub quota: u64,
     /// The TTL that sessions request, in seconds.
     pub ttl: u64,
@@ -162,12 +207,14 @@ pub struct Config {
     pub keepalive_time: Span,
     pub keepalive_timeout: Span,
     pub strict_reconfig_check: bool,
+    pub progress_notify_interval: Span,
+    pub auto_compaction: AutoCompaction,
     pub services: services::Config,
     pub bugs: Bugs,
 }
 
 impl Config {
-    /// Members come first in the roster, then clients, the resource, and the nodes of the service.
+    /// Members come first in the roster, then clients, the resource, the nodes of the service, and the relays.
     pub fn new(settings: &Settings) -> Config {
         let raft_settings = settings.for_child(
             Raft::OPTIONS,
@@ -189,8 +236,23 @@ impl Config {
         raft.has_two_clusters = settings.is("initial_cluster_state", "new");
         raft.bugs.applied_ahead = settings.has_bug("applied_ahead");
         let clients = settings.number("clients") as u16;
+        let first_service_node = raft.server_count() + clients + u16::from(clients > 0);
+        let services = services::Config::new(settings, first_service_node);
+        let mut service_nodes = Roster::default();
+        services::add_to_roster(&mut service_nodes, &services, |role| role);
         Config {
-            services: services::Config::new(settings, raft.server_count() + clients + u16::from(clients > 0)),
+            services,
+            external_clients: settings.number(sim::EXTERNAL_CLIENTS) as u16,
+            first_relay: first_service_node + service_nodes.len() as u16,
+            progress_notify_interval: settings.span("progress_notify_interval"),
+            auto_compaction: match (
+                settings.span("auto_compaction_period"),
+                settings.number("auto_compaction_revisions"),
+            ) {
+                (Span::ZERO, 0) => AutoCompaction::Off,
+                (Span::ZERO, revisions) => AutoCompaction::Revisions(revisions),
+                (period, _) => AutoCompaction::Periodic(period.max(MIN_COMPACTION_PERIOD)),
+            },
             raft,
             clients,
             quota: settings.number("quota"),
@@ -216,6 +278,11 @@ impl Config {
         self.raft.heartbeat_interval.times(3 * self.raft.election_ticks() / 2).0.div_ceil(1_000_000)
     }
 
+    /// Whether a node of the roster is a relay.
+    pub fn is_relay(&self, id: NodeId) -> bool {
+        id.0 >= self.first_relay
+    }
+
     /// Returns the ID of the protected resource, which exists only if there are clients.
     pub fn resource(&self) -> NodeId {
         NodeId(self.raft.server_count() + self.clients)
@@ -224,6 +291,10 @@ impl Config {
 
 /// Rejects the settings with which etcd does not start (`embed.Config.Validate`).
 pub fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
+    if settings.span("auto_compaction_period") > Span::ZERO && settings.number("auto_compaction_revisions") > 0 {
+        let reason = text!("auto-compaction has one mode; set `auto_compaction_period` or `auto_compaction_revisions`");
+        return Err(InvalidSetting { option: "auto_compaction_revisions", reason });
+    }
     let (heartbeat, election) = (settings.span("heartbeat"), settings.span("election_timeout"));
     let (heartbeat_ms, election_ms) = (heartbeat.0 / 1_000, election.0 / 1_000);
     let reason = if election < heartbeat.times(5) {

@@ -21,7 +21,7 @@ use text::{Text, text};
 use super::client::Client;
 use super::client::lock::Phase;
 use super::server::Server;
-use super::{Etcd, Message, Node, Operation, Outcome, Timer, input};
+use super::{Etcd, Message, Node, Operation, Outcome, Timer, input, relay};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
     (
@@ -37,6 +37,7 @@ const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("watch", "A stream of all changes to a key or prefix, starting at a revision"),
     ("compaction", "Discards the history before a revision; watchers that still need it must list again"),
     ("quota", "The maximum DB size; reaching it raises the NOSPACE alarm, and puts are rejected"),
+    ("external client", "A real application that is connected to this cluster through `netsplit serve`"),
     ("leader", "The member that appends entries and replicates them during its term"),
     ("follower", "A member that replicates the leader's log"),
     ("learner", "A non-voting member that replicates the log, so it can catch up before it is promoted"),
@@ -66,6 +67,7 @@ impl ClusterView for Etcd {
         "database",
         "caller",
         "scaler",
+        "external",
     ];
     const ELECTION_RULE: &'static str = raft::describe::ELECTION_RULE;
 
@@ -136,6 +138,14 @@ impl Availability for Etcd {
                 let holder = locks::blocker(world, &lock.name, id);
                 waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
             }
+        }
+        for id in world.roster().ids() {
+            let Some(Node::Relay(relay)) = world.node(id) else { continue };
+            waits.extend(relay.rpcs.values().find_map(|rpc| {
+                let relay::RpcKind::Call { call, .. } = &rpc.kind else { return None };
+                let call = Text::verbatim(Operation::Call(call.clone()));
+                Some(WaitsFor::new(id, text!("a response to `{call}`"), [rpc.member]))
+            }));
         }
         waits.extend(cluster::server_waits(world));
         waits
@@ -214,7 +224,8 @@ impl Controls for Etcd {
         "two_lists",
         "known_for_ever"
     ];
-    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, services::COMMANDS];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
+        &[input::COMMANDS, services::COMMANDS, relay::COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] =
         &[("restart n1 --force-new-cluster", "Start a member as a one-member cluster that keeps its data")];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
@@ -264,6 +275,7 @@ impl FuzzHints for Etcd {
         is_one_cluster
             && settings.number("quota") > 100_000
             && settings.number("clients") > 0
+            && settings.number(sim::EXTERNAL_CLIENTS) == 0
             && has_enough_bandwidth(settings)
     }
 }

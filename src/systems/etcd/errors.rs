@@ -22,6 +22,7 @@ pub const MEMBER_NOT_LEARNER: &str = "etcdserver: can only promote a learner mem
 pub const LEARNER_NOT_READY: &str = "etcdserver: can only promote a learner member which is in sync with leader";
 pub const TOO_MANY_LEARNERS: &str = "etcdserver: too many learner members in cluster";
 pub const TOO_MANY_OPS: &str = "etcdserver: too many operations in txn request";
+pub const REQUEST_TOO_LARGE: &str = "etcdserver: request is too large";
 pub const TTL_TOO_LARGE: &str = "etcdserver: too large lease TTL";
 pub const PROPOSAL_DROPPED: &str = "raft proposal dropped";
 
@@ -30,6 +31,7 @@ pub const CANCELED: &str = "context canceled";
 pub const EOF: &str = "error reading from server: EOF";
 pub const CONNECTION_RESET: &str = "error reading from server: connection reset by peer";
 pub const CONNECTION_TIMED_OUT: &str = "error reading from server: connection timed out";
+pub const CONNECTION_REFUSED: &str = "connect: connection refused";
 pub const PING_FAILED: &str = "keepalive ping failed to receive ACK within timeout";
 pub const SESSION_EXPIRED: &str = "mutex: session is expired";
 
@@ -37,6 +39,11 @@ pub const SESSION_EXPIRED: &str = "mutex: session is expired";
 pub fn is_unavailable(error: &str) -> bool {
     [TIMEOUT, TIMEOUT_LEADER_FAIL, TIMEOUT_CONNECTION_LOST, LEADER_CHANGED, NO_LEADER, STOPPED, UNHEALTHY]
         .contains(&error)
+}
+
+/// Whether the error is that of a connection which broke or could not be opened, and not a member's response.
+pub fn is_transport(error: &str) -> bool {
+    [EOF, CONNECTION_RESET, CONNECTION_TIMED_OUT, CONNECTION_REFUSED].contains(&error)
 }
 
 /// Whether repeating a background request is pointless.

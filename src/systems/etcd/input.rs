@@ -2,16 +2,18 @@
 
 use std::fmt;
 
+use machines::Bytes;
 use machines::key_value::Word;
-use raft::members::ChangeStep;
+use raft::members::{ChangeStep, parse_server};
 use raft::{Call, Change};
 use sim::NodeId;
 use sim::random::below;
-use text::{Text, text};
+use text::Text;
 
-use super::store::{Keys, Range, Request, Selection, Store};
+use super::relay::{self, WatchOptions, WatchRequest};
+use super::store::{Keys, Put, Range, Request, Selection, Store};
 
-const REQUIRE_LEADER: &str = "--require-leader";
+pub const REQUIRE_LEADER: &str = "--require-leader";
 
 /// A script command for a client or a member.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -24,24 +26,25 @@ pub enum Input {
     /// Puts a key under the session lease. With an empty value, the client registers its own name under the prefix
     /// `key`.
     Register {
-        key: Word,
-        value: Word,
+        key: Bytes,
+        value: Bytes,
     },
     Watch {
         keys: Keys,
         /// The start revision; 0 starts after the current one.
         from: u64,
+        options: WatchOptions,
         require_leader: bool,
     },
     /// Keeps a local copy of a prefix: list, then watch.
-    Cache(Word),
-    Lock(Word),
-    Unlock(Word),
-    Campaign(Word),
-    Resign(Word),
+    Cache(Bytes),
+    Lock(Bytes),
+    Unlock(Bytes),
+    Campaign(Bytes),
+    Resign(Bytes),
     /// Writes to the resource with a lock's fencing token.
     Write {
-        lock: Word,
+        lock: Bytes,
         value: Word,
     },
     /// Replaces the client's endpoints (`SetEndpoints`).
@@ -51,6 +54,7 @@ pub enum Input {
     Stop,
     /// The member was started with `--force-new-cluster`.
     ForceNewCluster,
+    Relay(relay::Input),
 }
 
 /// Commands of the store and its client library. The services list their own.
@@ -68,9 +72,14 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 watch x", "Watch a key"),
     ("c1 watch app/ --prefix --rev=2", "Watch a prefix, starting at a revision"),
     ("c1 watch x --require-leader", "Watch a key; the member cancels the watch if it has no leader"),
+    ("c1 watch x --prev-kv", "Watch a key; each event has the previous value"),
+    ("c1 watch x --no-put", "Watch only the deletions of a key (or only its puts, with `--no-delete`)"),
+    ("c1 watch x --progress-notify", "Watch a key; the member reports its revision while there are no events"),
     ("c1 cache app/", "Keep a local cache of a prefix (list, then watch)"),
     ("c1 lease grant 10", "Create a lease with a TTL in seconds"),
     ("c1 lease revoke 1", "Revoke a lease and delete its keys"),
+    ("c1 lease timetolive 1 --keys", "Show a lease's remaining time and its keys"),
+    ("c1 lease list", "List the leases"),
     ("c1 register web", "Register this client for a service, under its session lease"),
     ("c1 register web/1 a", "Write a key under the session lease"),
     ("c1 lookup web", "List the registered instances of a service"),
@@ -86,6 +95,7 @@ pub const COMMANDS: &[(&str, &str)] = &[
     ("c1 snapshot save", "Back up the store"),
     ("c1 snapshot restore", "Restore the backup on all members"),
     ("c1 snapshot restore --bump-revision", "Restore the backup with a higher revision, marked as compacted"),
+    ("c1 endpoint status", "Show a member's leader, term, Raft index and DB size"),
     ("c1 member list", "List the members"),
     ("c1 member add n4", "Add a voting member"),
     ("c1 member learn n4", "Add a learner (also `member add n4 --learner`)"),
@@ -106,63 +116,69 @@ impl Input {
             return input.map(Input::Service);
         }
         let mut words: Vec<&str> = text.split_whitespace().collect();
-        let server = raft::members::parse_server;
+        if let Some(input) = relay::Input::parse(&words) {
+            return input.map(Input::Relay);
+        }
         match words[..] {
-            ["register", name] => Ok(Input::Register { key: format!("{name}/").into(), value: "".into() }),
+            ["register", name] => Ok(Input::Register { key: directory(name)?, value: Bytes::default() }),
             ["lookup", name] => {
-                Ok(unary_input(Request::Range(Range::new(Keys::with_prefix(&format!("{name}/")), Selection::All))))
+                Ok(unary_input(Request::Range(Range::new(Keys::with_prefix(directory(name)?), Selection::All))))
             }
-            ["register", key, value] => Ok(Input::Register { key: key.into(), value: value.into() }),
-            ["cache", prefix] => Ok(Input::Cache(prefix.into())),
-            ["lock", name] => Ok(Input::Lock(name.into())),
-            ["unlock", name] => Ok(Input::Unlock(name.into())),
-            ["campaign", name] => Ok(Input::Campaign(name.into())),
-            ["resign", name] => Ok(Input::Resign(name.into())),
-            ["write", lock, value] => Ok(Input::Write { lock: lock.into(), value: value.into() }),
+            ["register", key, value] => Ok(Input::Register { key: Bytes::parse(key)?, value: Bytes::parse(value)? }),
+            ["cache", prefix] => Bytes::parse(prefix).map(Input::Cache),
+            ["lock", name] => Bytes::parse(name).map(Input::Lock),
+            ["unlock", name] => Bytes::parse(name).map(Input::Unlock),
+            ["campaign", name] => Bytes::parse(name).map(Input::Campaign),
+            ["resign", name] => Bytes::parse(name).map(Input::Resign),
+            ["write", lock, value] => Ok(Input::Write { lock: Bytes::parse(lock)?, value: value.into() }),
             ["use", ref members @ ..] if !members.is_empty() => {
-                Ok(Input::Use(members.iter().map(|member| server(member)).collect::<Result<_, _>>()?))
-            }
-            ["watch", key, ref flags @ ..] => {
-                let (mut keys, mut from, mut require_leader) = (Keys::exact(key), 0, false);
-                for flag in flags {
-                    match (*flag, flag.strip_prefix("--rev=")) {
-                        (_, Some(start)) => {
-                            from = start.parse().map_err(|_| text!("invalid revision `{from}`", from = start))?;
-                        }
-                        ("--prefix", _) => keys.is_prefix = true,
-                        (REQUIRE_LEADER, _) => require_leader = true,
-                        (other, _) => {
-                            return Err(text!(
-                                "unknown flag `{other}`; expected `--prefix`, `--rev=5` or `--require-leader`"
-                            ));
-                        }
-                    }
-                }
-                Ok(Input::Watch { keys, from, require_leader })
+                Ok(Input::Use(members.iter().map(|member| parse_server(member)).collect::<Result<_, _>>()?))
             }
             _ => {
                 let require_leader = words.contains(&REQUIRE_LEADER);
                 words.retain(|word| *word != REQUIRE_LEADER);
-                let call = match words[..] {
-                    ["transfer" | "move-leader", member] => Call::Transfer(server(member)?),
-                    ["member", "add", member, "--learner"] => {
-                        Call::Change(Change(vec![ChangeStep::AddLearner(server(member)?)]))
+                match words[..] {
+                    ["watch", ref rest @ ..] if !rest.is_empty() => {
+                        let WatchRequest { keys, from, options, .. } = WatchRequest::parse(rest)?;
+                        Ok(Input::Watch { keys, from, options, require_leader })
                     }
-                    ["member"] | ["member", "add" | "learn" | "remove", ..] => {
-                        Call::Change(Change::parse(&words[1..].join(" "))?)
-                    }
-                    _ => to_call(Request::parse(&words.join(" "))?),
-                };
-                Ok(Input::Call { call, require_leader })
+                    _ => Ok(Input::Call { call: parse_call(&words)?, require_leader }),
+                }
             }
         }
     }
 }
 
-/// Serializable reads and defragmentation are served by the member itself; all other requests involve the leader.
-fn to_call(request: Request) -> Call<Store> {
-    let is_local = matches!(&request, Request::Range(Range { is_serializable: true, .. }) | Request::Defragment);
-    if is_local { Call::Local(request) } else { Call::Execute(request) }
+/// The prefix of the keys that are registered under a name.
+fn directory(name: &str) -> Result<Bytes, Text> {
+    Ok([&*Bytes::parse(name)?, b"/"].concat().into())
+}
+
+/// Parses the words of a unary request.
+pub fn parse_call(words: &[&str]) -> Result<Call<Store>, Text> {
+    Ok(match words {
+        ["transfer" | "move-leader", member] => Call::Transfer(parse_server(member)?),
+        ["member", "list", "--consistency=s"] => Call::Local(Request::MemberList),
+        ["member", "add", member, "--learner"] => {
+            Call::Change(Change(vec![ChangeStep::AddLearner(parse_server(member)?)]))
+        }
+        ["member"] | ["member", "add" | "learn" | "remove", ..] => Call::Change(Change::parse(&words[1..].join(" "))?),
+        _ => to_call(Request::parse(&words.join(" "))?),
+    })
+}
+
+/// Writes a unary request as [`parse_call`] reads it. The alternate form shortens long values.
+pub fn write_call(call: &Call<Store>, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    match call {
+        Call::Local(Request::MemberList) => f.write_str("member list --consistency=s"),
+        Call::Execute(request) | Call::Local(request) => fmt::Display::fmt(request, f),
+        call => fmt::Display::fmt(call, f),
+    }
+}
+
+/// A request is local if the member serves it without the Raft log and without a read index.
+pub fn to_call(request: Request) -> Call<Store> {
+    if request.is_local() { Call::Local(request) } else { Call::Execute(request) }
 }
 
 fn unary_input(request: Request) -> Input {
@@ -173,21 +189,22 @@ impl fmt::Display for Input {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Input::Call { call, require_leader } => {
-                match call {
-                    Call::Local(request) => request.fmt(f)?,
-                    call => call.fmt(f)?,
-                }
+                write_call(call, f)?;
                 f.write_str(if *require_leader { " --require-leader" } else { "" })
             }
-            Input::Register { key, value } if value.is_empty() => write!(f, "register {}", key.trim_end_matches('/')),
+            Input::Register { key, value } if value.is_empty() && key.ends_with(b"/") => {
+                write!(f, "register {}", Bytes::from(&key[..key.len() - 1]))
+            }
             Input::Register { key, value } => write!(f, "register {key} {value}"),
-            Input::Watch { keys, from, require_leader } => {
+            Input::Watch { keys, from, options, require_leader } => {
                 write!(f, "watch {keys}")?;
                 if *from > 0 {
                     write!(f, " --rev={from}")?;
                 }
+                options.fmt(f)?;
                 f.write_str(if *require_leader { " --require-leader" } else { "" })
             }
+            Input::Cache(prefix) if prefix.is_empty() => f.write_str("cache "),
             Input::Cache(prefix) => write!(f, "cache {prefix}"),
             Input::Lock(name) => write!(f, "lock {name}"),
             Input::Unlock(name) => write!(f, "unlock {name}"),
@@ -201,6 +218,7 @@ impl fmt::Display for Input {
             Input::Stop => f.write_str("stop"),
             Input::ForceNewCluster => f.write_str("--force-new-cluster"),
             Input::Service(input) => input.fmt(f),
+            Input::Relay(input) => input.fmt(f),
         }
     }
 }
@@ -218,33 +236,39 @@ pub const WORKLOADS: &[(&str, &str)] = &[
 
 /// Returns a client's `ordinal`-th command, sampled with the random `bits`, or `None` if `kind` is unknown.
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
-    let key: Word = ["x", "y", "z"][below(bits, 3) as usize].into();
-    let value: Word = format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8)).into();
+    let key = ["x", "y", "z"][below(bits, 3) as usize];
+    let value = format!("{}{ordinal}", char::from(b'a' + (client.0 % 26) as u8));
     let get = |key: &str| Range::new(Keys::exact(key), Selection::All);
-    let put = |key: Word, value: Word| unary_input(Request::Put { key, value, lease: None });
+    let put = |key: &str, value: String| unary_input(Request::Put(Put::new(key, value, None)));
+    let watch = |key: &str, from| Input::Watch {
+        keys: Keys::exact(key),
+        from,
+        options: WatchOptions::default(),
+        require_leader: false,
+    };
     Some(match kind {
         "writes" => put(key, value),
-        "reads" => unary_input(Request::Range(get(&key))),
-        "mixed" if bits & 1 == 0 => unary_input(Request::Range(get(&key))),
+        "reads" => unary_input(Request::Range(get(key))),
+        "mixed" if bits & 1 == 0 => unary_input(Request::Range(get(key))),
         "mixed" => put(key, value),
         "locks" => match ordinal % 6 {
             1 => Input::Lock("printer".into()),
             0 => Input::Unlock("printer".into()),
-            _ => Input::Write { lock: "printer".into(), value },
+            _ => Input::Write { lock: "printer".into(), value: value.into() },
         },
         "watched" if ordinal == 1 => Input::Cache("".into()),
         "watched" => {
             // A single client creates two revisions per round; the compaction and the watch start at the delete.
             let revision = ordinal.div_ceil(4) * 2 + 1;
             match ordinal % 4 {
-                2 => put("x".into(), value),
-                3 => unary_input(Request::Delete(Keys::exact("x"))),
+                2 => put("x", value),
+                3 => unary_input(Request::delete(Keys::exact("x"))),
                 0 => unary_input(Request::Compact { revision, drops_tombstone: false }),
-                _ => Input::Watch { keys: Keys::exact("x"), from: revision - 2, require_leader: false },
+                _ => watch("x", revision - 2),
             }
         }
         "registered" => Input::Register { key: format!("web/{value}").into(), value: "here".into() },
-        "watches" if ordinal % 2 == 1 => Input::Watch { keys: Keys::exact(&key), from: 0, require_leader: false },
+        "watches" if ordinal % 2 == 1 => watch(key, 0),
         "watches" => put(key, value),
         _ => return None,
     })
@@ -262,6 +286,7 @@ mod tests {
             "register web",
             "register web/1 a",
             "watch web/ --prefix --rev=4 --require-leader",
+            "watch a c --prev-kv --progress-notify --no-put --no-delete",
             "cache web/",
             "lock printer",
             "unlock printer",
@@ -272,6 +297,10 @@ mod tests {
             "use n1 n3",
             "put x 1 --require-leader",
             "member list",
+            "member list --consistency=s",
+            "endpoint status",
+            "lease timetolive 1 --keys",
+            "rpc 1 n2 put x 1 --require-leader",
             "transfer n3",
             "member learn n4",
             "rate 100",

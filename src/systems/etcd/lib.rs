@@ -1,7 +1,8 @@
 //! etcd: a key-value store replicated by Raft, with leases and watches, and its client library clientv3.
 //!
 //! [`Etcd`] is the system. Each of its nodes is a [`server::Server`] (a member: Raft over the MVCC [`store::Store`]), a
-//! [`client::Client`], or the [`resource::Resource`] that a distributed lock protects.
+//! [`client::Client`], or the [`resource::Resource`] that a distributed lock protects. A [`relay::Relay`]
+//! stands for a real application.
 //!
 //! # Invariants
 //!
@@ -31,6 +32,7 @@ mod input;
 pub mod properties;
 mod message;
 mod node;
+pub mod relay;
 pub mod resource;
 pub mod server;
 pub mod store;
@@ -39,6 +41,7 @@ mod tests;
 
 use std::fmt;
 
+use machines::Bytes;
 use machines::key_value::Word;
 use raft::{Call, Raft};
 use services::Services;
@@ -54,6 +57,7 @@ pub use ghost::{Ghost, Output};
 pub use input::Input;
 pub use message::Message;
 pub use node::Node;
+use relay::{StreamRequest, StreamResponse};
 use store::{Response, Store};
 
 /// Raft with the store as its state machine.
@@ -71,6 +75,8 @@ pub enum Role {
     Resource,
     /// A client that also takes part in a service.
     Service(services::Role),
+    /// An external client.
+    Relay,
 }
 
 /// The timers of all roles.
@@ -98,6 +104,10 @@ pub enum Timer {
     KeepAlive,
     /// Client: the check whether the lease has gone unrenewed for its TTL.
     LeaseDeadline,
+    /// Member: the next progress notification on a client's watch stream.
+    Progress(NodeId, u64),
+    /// Member: the next check of auto-compaction.
+    Compactor,
 }
 
 /// An operation in a client's history.
@@ -105,13 +115,13 @@ pub enum Timer {
 pub enum Operation {
     Call(Call<Store>),
     /// Registers the client itself under this prefix.
-    Register(Word),
-    Lock(Word),
-    Unlock(Word),
-    Campaign(Word),
-    Resign(Word),
+    Register(Bytes),
+    Lock(Bytes),
+    Unlock(Bytes),
+    Campaign(Bytes),
+    Resign(Bytes),
     Write {
-        lock: Word,
+        lock: Bytes,
         value: Word,
     },
     Service(services::Operation),
@@ -127,11 +137,12 @@ pub enum Outcome {
     Ok,
 }
 
+/// Long values are shortened.
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let input = match self.clone() {
-            Operation::Call(call) => Input::Call { call, require_leader: false },
-            Operation::Register(key) => Input::Register { key, value: Word::default() },
+            Operation::Call(call) => return write!(f, "{:#}", Input::Call { call, require_leader: false }),
+            Operation::Register(key) => Input::Register { key, value: Bytes::default() },
             Operation::Lock(name) => Input::Lock(name),
             Operation::Unlock(name) => Input::Unlock(name),
             Operation::Campaign(name) => Input::Campaign(name),
@@ -185,20 +196,14 @@ impl ProtocolTypes for Etcd {
         match message {
             Message::Raft(message) => message.route(),
             Message::Service(message) => <Services as ProtocolTypes>::route(message),
-            Message::Renew { .. } | Message::Renewed { .. } | Message::Promote { .. } | Message::PeerResp { .. } => {
-                Route::Stream(message::PEER_CHANNEL)
-            }
+            _ if message.is_between_members() => Route::Stream(message::PEER_CHANNEL),
             Message::Write { .. } | Message::Written { .. } => Route::Datagram,
             _ => Route::Stream(raft::message::CLIENT_CHANNEL),
         }
     }
 
     fn size(message: &Message) -> u32 {
-        match message {
-            Message::Raft(message) => message.size(),
-            Message::Events { changes, .. } => 64 + 48 * changes.len() as u32,
-            _ => 64,
-        }
+        message.size()
     }
 
     fn is_routine(message: &Message) -> bool {
@@ -211,6 +216,12 @@ impl ProtocolTypes for Etcd {
             | Message::Ping
             | Message::PingAck => true,
             Message::KeepAliveResp { ttl, .. } | Message::Renewed { ttl, .. } => *ttl > 0,
+            Message::StreamRequest { request, .. } => {
+                matches!(request, StreamRequest::KeepAlive { .. } | StreamRequest::Progress)
+            }
+            Message::StreamResponse { response, .. } => {
+                matches!(response, StreamResponse::KeepAlive { ttl: 1.., .. } | StreamResponse::Progress { .. })
+            }
             _ => false,
         }
     }
@@ -237,6 +248,8 @@ impl ProtocolTypes for Etcd {
             Timer::Ping(member) => format!("ping n{}", member.0 + 1),
             Timer::LeaseDeadline => "lease deadline".to_owned(),
             Timer::KeepAlive => "keepalive".to_owned(),
+            Timer::Progress(..) => "progress".to_owned(),
+            Timer::Compactor => "compactor".to_owned(),
         }
     }
 }
@@ -303,6 +316,9 @@ impl Protocol for Etcd {
             roster.add(NodeKind::Resource, Role::Resource);
         }
         services::add_to_roster(&mut roster, &config.services, Role::Service);
+        for _ in 0..config.external_clients {
+            roster.add(NodeKind::Client, Role::Relay);
+        }
         roster
     }
 
@@ -339,6 +355,10 @@ impl Protocol for Etcd {
 
     fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
         input::workload(kind, client, ordinal, bits)
+    }
+
+    fn is_external(output: &Output) -> bool {
+        matches!(output, Output::External(_))
     }
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {

@@ -2,14 +2,24 @@
 
 use machines::key_value::Word;
 use raft::Call;
+use raft::log::Command;
+use raft::message::Reply;
 use sim::{NodeId, concat_slices};
 use text::Inspect;
 
 use super::StoreRaft;
-use super::store::{Change, Keys, Store};
+use super::relay::{Header, StreamKind, StreamRequest, StreamResponse};
+use super::store::{Change, Event, Keys, ResponseBody, Store};
 
-/// The channel on which a member forwards lease renewals and promotions to the leader (peer HTTP).
+/// The channel on which a member forwards lease renewals, lease lookups and promotions to the leader (peer HTTP).
 pub const PEER_CHANNEL: u8 = 5;
+
+/// The nominal size of a message, and of an event in it. They cover small keys and values.
+const MESSAGE_BYTES: u32 = 64;
+const EVENT_BYTES: u32 = 48;
+/// The keys and values of a request, or of a response, add to the nominal size if they exceed this.
+const MAX_SMALL_REQUEST_BYTES: u64 = 1 << 10;
+const MAX_SMALL_RESPONSE_BYTES: u64 = 64 << 10;
 
 /// A message between any two nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -21,7 +31,7 @@ pub enum Message {
         xid: u64,
         call: Call<Store>,
     },
-    /// The client has canceled a unary request.
+    /// The client has canceled a unary request, or closed a stream that it opened with `OpenStream`.
     RstStream {
         xid: u64,
     },
@@ -88,7 +98,7 @@ pub enum Message {
         id: u64,
         learner: NodeId,
     },
-    /// The response to `Promote`, or to a `Renew` that failed.
+    /// The response to `Promote`, or to a `Renew` or `TimeToLive` that failed.
     PeerResp {
         id: u64,
         error: Option<&'static str>,
@@ -103,6 +113,31 @@ pub enum Message {
         number: u64,
         /// The resource's highest token, if it rejected the write.
         refused: Option<u64>,
+    },
+    /// Opens a stream. The member responds only if it refuses.
+    OpenStream {
+        id: u64,
+        kind: StreamKind,
+        require_leader: bool,
+    },
+    StreamRequest {
+        id: u64,
+        request: StreamRequest,
+    },
+    StreamResponse {
+        id: u64,
+        header: Header,
+        response: StreamResponse,
+    },
+    /// Member to leader: look up a lease (`leasehttp.TimeToLiveHTTP`).
+    TimeToLive {
+        id: u64,
+        lease: u64,
+        with_keys: bool,
+    },
+    TimeToLiveResp {
+        id: u64,
+        body: ResponseBody,
     },
 }
 
@@ -131,19 +166,94 @@ const OWN_MESSAGES: &[&str] = &[
     "GoAway",
 ];
 
+/// These follow the services' messages, because a message's kind keys the random stream of its latency.
+const LATER_MESSAGES: &[&str] = &["OpenStream", "StreamRequest", "StreamResponse", "TimeToLive", "TimeToLiveResp"];
+
 /// The message names, indexed by [`Message::kind`].
-pub const MESSAGES: &[&str] = concat_slices![RAFT_MESSAGES, OWN_MESSAGES, services::message::MESSAGES];
+pub const MESSAGES: &[&str] = concat_slices![RAFT_MESSAGES, OWN_MESSAGES, services::message::MESSAGES, LATER_MESSAGES];
 
 /// The index of the first of [`OWN_MESSAGES`].
 const FIRST_OWN_KIND: u8 = RAFT_MESSAGES.len() as u8;
 const FIRST_SERVICE_KIND: u8 = FIRST_OWN_KIND + OWN_MESSAGES.len() as u8;
+const FIRST_LATER_KIND: u8 = FIRST_SERVICE_KIND + services::message::MESSAGES.len() as u8;
 
 impl Message {
+    /// A unary request.
+    pub fn request(xid: u64, call: Call<Store>, require_leader: bool) -> Message {
+        if require_leader {
+            Message::RequireLeader { xid, call }
+        } else {
+            Message::Raft(raft::Message::ClientRequest { xid, call })
+        }
+    }
+
+    /// Whether this is a call that a member forwards to the leader, or the response to one.
+    pub fn is_between_members(&self) -> bool {
+        matches!(
+            self,
+            Message::Renew { .. }
+                | Message::Renewed { .. }
+                | Message::Promote { .. }
+                | Message::PeerResp { .. }
+                | Message::TimeToLive { .. }
+                | Message::TimeToLiveResp { .. }
+        )
+    }
+
+    /// The simulated size in bytes.
+    pub fn size(&self) -> u32 {
+        let nominal = match self {
+            Message::Raft(message) => message.size(),
+            Message::Events { changes, .. } => MESSAGE_BYTES + EVENT_BYTES * changes.len() as u32,
+            Message::StreamResponse { response: StreamResponse::Events { events, .. }, .. } => {
+                MESSAGE_BYTES + EVENT_BYTES * events.len() as u32
+            }
+            _ => MESSAGE_BYTES,
+        };
+        u32::try_from(u64::from(nominal) + self.large_payload_bytes()).unwrap_or(u32::MAX)
+    }
+
+    fn large_payload_bytes(&self) -> u64 {
+        let above = |limit: u64, bytes: u64| if bytes > limit { bytes } else { 0 };
+        let of_command = |command: &Command<Store>| match command {
+            Command::Execute(request) => above(MAX_SMALL_REQUEST_BYTES, request.payload_bytes()),
+            Command::Change(_) => 0,
+        };
+        let of_event = |Event { kv, prev, .. }: &Event| {
+            let bytes = prev.iter().chain([kv]).map(|pair| (pair.key.len() + pair.value.len()) as u64).sum();
+            above(MAX_SMALL_REQUEST_BYTES, bytes)
+        };
+        match self {
+            Message::Raft(raft::Message::ClientRequest { call: Call::Execute(request), .. })
+            | Message::RequireLeader { call: Call::Execute(request), .. } => {
+                above(MAX_SMALL_REQUEST_BYTES, request.payload_bytes())
+            }
+            Message::Raft(raft::Message::Prop(request)) => of_command(&request.command),
+            Message::Raft(raft::Message::App { entries, .. }) => entries
+                .iter()
+                .filter_map(|entry| entry.request.as_ref())
+                .map(|request| of_command(&request.command))
+                .sum(),
+            Message::Raft(raft::Message::ClientResponse { reply: Reply::Done { response, .. }, .. }) => {
+                above(MAX_SMALL_RESPONSE_BYTES, response.payload_bytes())
+            }
+            Message::StreamResponse { response: StreamResponse::Events { events, .. }, .. } => {
+                events.iter().map(of_event).sum()
+            }
+            _ => 0,
+        }
+    }
+
     /// Returns the index of the message's name.
     pub fn kind(&self) -> u8 {
         let offset = match self {
             Message::Raft(message) => return message.kind(),
             Message::Service(message) => return FIRST_SERVICE_KIND + message.kind(),
+            Message::OpenStream { .. } => return FIRST_LATER_KIND,
+            Message::StreamRequest { .. } => return FIRST_LATER_KIND + 1,
+            Message::StreamResponse { .. } => return FIRST_LATER_KIND + 2,
+            Message::TimeToLive { .. } => return FIRST_LATER_KIND + 3,
+            Message::TimeToLiveResp { .. } => return FIRST_LATER_KIND + 4,
             Message::Watch { .. } => 0,
             Message::Unwatch { .. } => 1,
             Message::Events { .. } => 2,

@@ -3,12 +3,14 @@
 use raft::embedding::RaftSystem;
 use services::{Application, ServiceSystem};
 use sim::{Event, NodeId};
+use text::Text;
 
 use super::client::Client;
+use super::relay::Relay;
 use super::resource::Resource;
 use super::server::{Replica, Server};
 use super::store::Store;
-use super::{Config, Ctx, Etcd, Ghost, Role, Stable};
+use super::{Config, Ctx, Etcd, Ghost, Input, Role, Stable};
 
 /// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -16,6 +18,7 @@ pub enum Node {
     Server(Box<Server>),
     Client(Box<Client>),
     Resource(Box<Resource>),
+    Relay(Box<Relay>),
 }
 
 impl Node {
@@ -29,6 +32,7 @@ impl Node {
                 Node::Client(Box::new(client))
             }
             Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
+            Role::Relay => Node::Relay(Box::new(Relay::boot(config, ctx))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
                 client.start_application(role, ctx);
@@ -49,10 +53,15 @@ impl Node {
     }
 
     pub fn step(&mut self, event: Event<Etcd>, ctx: &mut Ctx<'_>) {
-        match self {
-            Node::Server(server) => server.step(event, ctx),
-            Node::Client(client) => client.step(event, ctx),
-            Node::Resource(resource) => resource.step(event, ctx),
+        match (self, event) {
+            (Node::Relay(relay), event) => relay.step(event, ctx),
+            (_, Event::Input(Input::Relay(input))) => ctx.note(
+                "{0} is not an external client and ignores `{1}`",
+                [ctx.me().into(), Text::verbatim(format!("{input:#}")).into()],
+            ),
+            (Node::Server(server), event) => server.step(event, ctx),
+            (Node::Client(client), event) => client.step(event, ctx),
+            (Node::Resource(resource), event) => resource.step(event, ctx),
         }
     }
 }

@@ -34,7 +34,7 @@ fn caches_converge(world: &World<Etcd>) -> PropertyResult {
         for watch in &client.watches {
             let WatchKind::Cache(cache) = &watch.kind else { continue };
             result = PropertyResult::Holds;
-            let expected = leader.machine.key_values().filter(|pair| watch.keys.contains(&pair.key));
+            let expected = leader.machine.key_values_in(&watch.keys);
             if !expected
                 .map(|pair| (pair.key, pair.value))
                 .eq(cache.iter().map(|(key, value)| (key.clone(), value.clone())))

@@ -1,13 +1,13 @@
 //! `concurrency.Mutex` and `concurrency.Election`. Each contender creates a key under its lease, and the key with the
 //! lowest create revision wins. Every other contender waits for the deletion of the key just ahead of its own.
 
-use machines::key_value::Word;
+use machines::Bytes;
 use raft::Call;
 use sim::{Completion, OperationId};
 use text::Text;
 
 use super::{Client, Purpose};
-use crate::store::{Compare, CompareTarget, KeyValue, Keys, Range, Request, Response, ResponseBody, Selection};
+use crate::store::{Compare, KeyValue, Keys, Operand, Operator, Range, Request, Response, ResponseBody, Selection};
 use crate::{Ctx, Operation, Outcome, Output, config, errors};
 
 /// The value of every key in a lock's queue.
@@ -18,10 +18,10 @@ pub const LOCK_VALUE: &str = "held";
 pub struct Lock {
     /// Identifies this attempt, so that responses to an earlier one are ignored.
     pub id: u64,
-    pub name: Word,
+    pub name: Bytes,
     pub is_election: bool,
     /// This client's key, and the lease that it is attached to.
-    pub key: Word,
+    pub key: Bytes,
     lease: Option<u64>,
     /// The key's create revision, which is the fencing token.
     pub create_revision: u64,
@@ -52,12 +52,12 @@ fn range_request(keys: Keys, pick: Selection) -> Request {
 
 impl Lock {
     fn prefix(&self) -> Keys {
-        Keys::with_prefix(&format!("{}/", self.name))
+        Keys::with_prefix([&self.name[..], b"/"].concat())
     }
 }
 
 impl Client {
-    pub(super) fn lock(&mut self, name: Word, is_election: bool, ctx: &mut Ctx<'_>) {
+    pub(super) fn lock(&mut self, name: Bytes, is_election: bool, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(if is_election { Operation::Campaign } else { Operation::Lock }(name.clone()));
         if self.locks.iter().any(|lock| lock.name == name) {
             return ctx.complete(operation, Completion::Failed("lock already held or requested"));
@@ -74,21 +74,23 @@ impl Client {
             }
             self.ensure_session(ctx);
             let (Some(lease), lock) = (self.session.lease, &mut self.locks[position]) else { return };
-            let key: Word = format!("{}/{lease}", lock.name).into();
-            let unlock = Call::Execute(Request::Delete(Keys::exact(&key)));
+            let key = Bytes::from([&lock.name[..], format!("/{lease}").as_bytes()].concat());
+            let unlock = Call::Execute(Request::delete(Keys::exact(key.clone())));
             if self.rpcs.iter().any(|rpc| rpc.call == unlock) {
                 continue;
             }
             (lock.key, lock.lease, lock.phase) = (key.clone(), Some(lease), Phase::Enqueuing);
-            let (own_key, owner) =
-                (range_request(Keys::exact(&key), Selection::All), range_request(lock.prefix(), Selection::First));
+            let (own_key, owner) = (
+                range_request(Keys::exact(key.clone()), Selection::All),
+                range_request(lock.prefix(), Selection::First),
+            );
             let request = Request::Txn {
-                when: vec![Compare { target: CompareTarget::Create, key: key.clone(), number: 0 }],
-                then: vec![
-                    Request::Put { key, value: LOCK_VALUE.into(), lease: Some(lease) },
-                    own_key.clone(),
-                    owner.clone(),
-                ],
+                when: vec![Compare {
+                    keys: Keys::exact(key.clone()),
+                    operator: Operator::Equal,
+                    operand: Operand::Create(0),
+                }],
+                then: vec![Request::put(key, LOCK_VALUE, Some(lease)), own_key.clone(), owner.clone()],
                 otherwise: vec![own_key, owner],
             };
             let purpose = Purpose::Enqueue(lock.id);
@@ -102,28 +104,28 @@ impl Client {
         match (lock.phase, response.body) {
             (Phase::Enqueuing, ResponseBody::Txn { responses, .. }) => {
                 let mut results = responses.into_iter().filter_map(|response| match response {
-                    ResponseBody::Range(pairs) => pairs.into_iter().next(),
+                    ResponseBody::Range(result) => result.pairs.into_iter().next(),
                     _ => None,
                 });
                 let (own_key, owner) = (results.next(), results.next());
                 lock.create_revision = own_key.as_ref().map_or(0, |own_key| own_key.create_revision);
                 if own_key == owner { self.acquire(id, revision, ctx) } else { self.find_predecessor(id, ctx) }
             }
-            (Phase::FindingPredecessor, ResponseBody::Range(pairs)) => match pairs.first() {
+            (Phase::FindingPredecessor, ResponseBody::Range(result)) => match result.pairs.first() {
                 Some(KeyValue { key, .. }) => {
                     lock.phase = Phase::Waiting;
-                    self.watch_predecessor(id, key, revision);
+                    self.watch_predecessor(id, key.clone(), revision);
                 }
                 // Unlike `Mutex.Lock`, `Election.Campaign` does not check that its own key still exists.
                 None if lock.is_election || self.config.bugs.skips_own_key_check => self.acquire(id, revision, ctx),
                 None => {
                     lock.phase = Phase::Checking;
-                    let own_key = range_request(Keys::exact(&lock.key), Selection::All);
+                    let own_key = range_request(Keys::exact(lock.key.clone()), Selection::All);
                     self.request(own_key, Purpose::Lock(id), ctx);
                 }
             },
             (Phase::Checking, ResponseBody::Range(own_key))
-                if own_key.first().is_some_and(|own_key| own_key.create_revision == lock.create_revision) =>
+                if own_key.pairs.first().is_some_and(|own_key| own_key.create_revision == lock.create_revision) =>
             {
                 self.acquire(id, revision, ctx);
             }
@@ -175,7 +177,7 @@ impl Client {
     /// did.
     pub(super) fn fail_lock(&mut self, id: u64, failure: Completion<Outcome>, ctx: &mut Ctx<'_>) {
         if let Some(lock) = self.remove_lock(id, failure, ctx).filter(|lock| lock.phase == Phase::Waiting) {
-            self.request(Request::Delete(Keys::exact(&lock.key)), Purpose::Deletion, ctx);
+            self.request(Request::delete(Keys::exact(lock.key)), Purpose::Deletion, ctx);
         }
     }
 
@@ -185,7 +187,7 @@ impl Client {
         }
     }
 
-    pub(super) fn unlock(&mut self, command: Operation, name: &Word, ctx: &mut Ctx<'_>) {
+    pub(super) fn unlock(&mut self, command: Operation, name: &Bytes, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(command);
         let id = self.locks.iter().find(|lock| lock.name == *name).map(|lock| lock.id);
         let Some(lock) = id.and_then(|id| self.remove_lock(id, Completion::Failed(errors::CANCELED), ctx)) else {
@@ -195,7 +197,7 @@ impl Client {
         if lock.phase == Phase::Starting {
             ctx.complete(operation, Completion::Ok(Outcome::Ok));
         } else {
-            self.request(Request::Delete(Keys::exact(&lock.key)), Purpose::Command(operation), ctx);
+            self.request(Request::delete(Keys::exact(lock.key)), Purpose::Command(operation), ctx);
         }
     }
 }

@@ -7,6 +7,7 @@ pub mod session;
 pub mod unary;
 pub mod watch;
 
+use machines::Bytes;
 use machines::key_value::Word;
 use raft::Call;
 use services::{Application, ServiceHost};
@@ -110,7 +111,9 @@ impl Client {
     fn on_input(&mut self, input: Input, ctx: &mut Ctx<'_>) {
         let is_server = |id: &NodeId| self.config.raft.is_server(*id);
         let are_servers_known = match &input {
-            Input::Call { call: Call::Execute(Request::MemberPromote(member)), .. } => is_server(member),
+            Input::Call {
+                call: Call::Execute(Request::MemberPromote(member) | Request::MemberUpdate(member)), ..
+            } => is_server(member),
             Input::Call { call, .. } => self.config.raft.knows_servers(call),
             Input::Use(members) => members.iter().all(is_server),
             _ => true,
@@ -129,18 +132,18 @@ impl Client {
             Input::Register { key, value } if value.is_empty() => {
                 let name = crate::Etcd::roster(&self.config).name(ctx.me()).to_owned();
                 let purpose = Purpose::Command(ctx.invoke(Operation::Register(key.clone())));
-                self.register(format!("{key}{name}").into(), name.into(), purpose, ctx);
+                self.register([&key[..], name.as_bytes()].concat().into(), name.into(), purpose, ctx);
             }
             Input::Register { key, value } => self.register(key, value, Purpose::Registration, ctx),
-            Input::Watch { keys, from, require_leader } => self.watch(keys, from, require_leader),
-            Input::Cache(prefix) => self.cache(&prefix, ctx),
+            Input::Watch { keys, from, options, require_leader } => self.watch(keys, from, options, require_leader),
+            Input::Cache(prefix) => self.cache(prefix, ctx),
             Input::Lock(name) => self.lock(name, false, ctx),
             Input::Campaign(name) => self.lock(name, true, ctx),
             Input::Unlock(name) => self.unlock(Operation::Unlock(name.clone()), &name, ctx),
             Input::Resign(name) => self.unlock(Operation::Resign(name.clone()), &name, ctx),
             Input::Write { lock, value } => self.write(lock, value, ctx),
             Input::Use(members) => self.set_endpoints(&members, ctx),
-            Input::ForceNewCluster => {}
+            Input::ForceNewCluster | Input::Relay(_) => {}
             Input::Service(_) => ctx.note(
                 "{0} is not a caller or an instance and ignores `{1}`",
                 [ctx.me().into(), Text::verbatim(&input).into()],
@@ -168,6 +171,7 @@ impl Client {
             Message::Created { id, revision } => self.on_watch_created(id, revision, ctx),
             Message::Events { id, revision, changes } => self.on_events(id, revision, changes, ctx),
             Message::Cancelled { id, compacted } => self.on_compacted(id, compacted, ctx),
+            Message::StreamResponse { id, header, response } => self.on_stream_response(id, header, response, ctx),
             Message::Written { number, refused } => {
                 let completion = match refused {
                     Some(_) => Completion::Failed("stale fencing token"),
@@ -206,7 +210,7 @@ impl Client {
         }
     }
 
-    fn write(&mut self, lock: Word, value: Word, ctx: &mut Ctx<'_>) {
+    fn write(&mut self, lock: Bytes, value: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Write { lock: lock.clone(), value: value.clone() });
         let held = self.locks.iter().find(|held| held.name == lock && held.phase == Phase::Held);
         let Some(token) = held.map(|held| held.create_revision) else {

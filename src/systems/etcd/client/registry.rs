@@ -1,7 +1,7 @@
 //! The client of a service node. An instance registers under its session lease, and a caller discovers instances
 //! through a list-watch cache.
 
-use machines::key_value::Word;
+use machines::Bytes;
 use services::{Address, Application, Role, ServiceHost};
 
 use super::watch::WatchKind;
@@ -13,11 +13,11 @@ use crate::{Ctx, Etcd};
 const PREFIX: &str = "app/";
 
 /// The instance that a key registers.
-pub fn instance_address(key: &str) -> Option<Address> {
-    Address::parse(key.strip_prefix(PREFIX)?)
+pub fn instance_address(key: &Bytes) -> Option<Address> {
+    Address::parse(key.as_str()?.strip_prefix(PREFIX)?)
 }
 
-fn instance_key(address: Address) -> Word {
+fn instance_key(address: Address) -> Bytes {
     format!("{PREFIX}{address}").into()
 }
 
@@ -29,9 +29,9 @@ impl ServiceHost for Client {
     }
 
     fn register_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
-        let value: Word = self.config.services.weight(address.instance).to_string().into();
+        let value: Bytes = self.config.services.weight(address.instance).to_string().into();
         if self.config.services.bugs.registers_for_good {
-            let request = Request::Put { key: instance_key(address), value, lease: None };
+            let request = Request::put(instance_key(address), value, None);
             self.request(request, Purpose::Registration, ctx);
         } else {
             self.register(instance_key(address), value, Purpose::Registration, ctx);
@@ -41,7 +41,7 @@ impl ServiceHost for Client {
     fn deregister_instance(&mut self, address: Address, ctx: &mut Ctx<'_>) {
         self.session.cancel_put(&instance_key(address));
         self.cancel_rpcs(&|purpose| purpose == Purpose::Registration, ctx);
-        self.request(Request::Delete(Keys::exact(&instance_key(address))), Purpose::Deletion, ctx);
+        self.request(Request::delete(Keys::exact(instance_key(address))), Purpose::Deletion, ctx);
     }
 
     /// The lease is no longer renewed, so any keys that are left expire with it.
@@ -56,7 +56,7 @@ impl Client {
     pub fn start_application(&mut self, role: Role, ctx: &mut Ctx<'_>) {
         self.boot_application(role, self.config.services, ctx);
         if role == Role::Caller {
-            self.cache(PREFIX, ctx);
+            self.cache(PREFIX.into(), ctx);
         }
         self.send_pending(ctx);
     }
@@ -79,8 +79,7 @@ impl Client {
             WatchKind::Cache(cache) if watch.keys == Keys::with_prefix(PREFIX) => Some(cache),
             _ => None,
         });
-        let instances =
-            cache.into_iter().flat_map(|cache| cache.keys()).filter_map(|key| instance_address(key)).collect();
+        let instances = cache.into_iter().flat_map(|cache| cache.keys()).filter_map(instance_address).collect();
         self.set_instances(instances, ctx);
     }
 }

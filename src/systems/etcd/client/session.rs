@@ -3,7 +3,7 @@
 //! The loop keeps one stream to one member. A renewal is due a third of the TTL after the last response, and is sent
 //! every 500 ms until a response arrives. A stream that fails is reopened on the next endpoint.
 
-use machines::key_value::Word;
+use machines::Bytes;
 use sim::{Completion, NodeId, Span, Time};
 use text::Text;
 
@@ -49,7 +49,7 @@ pub struct Session {
     /// A keep-alive has been sent since the last response.
     is_awaiting_response: bool,
     /// The puts that wait for the lease.
-    pending_puts: Vec<(Word, Word, Purpose)>,
+    pending_puts: Vec<(Bytes, Bytes, Purpose)>,
 }
 
 impl Session {
@@ -69,7 +69,7 @@ impl Session {
     }
 
     /// Drops a put that still waits for the lease.
-    pub(super) fn cancel_put(&mut self, key: &Word) {
+    pub(super) fn cancel_put(&mut self, key: &Bytes) {
         self.pending_puts.retain(|(pending_puts, ..)| pending_puts != key);
     }
 
@@ -89,15 +89,15 @@ impl Client {
     /// Requests a lease, unless the client has one or is waiting for one.
     pub(super) fn ensure_session(&mut self, ctx: &mut Ctx<'_>) {
         if self.session.lease.is_none() && !self.rpcs.iter().any(|rpc| rpc.purpose == Purpose::Grant) {
-            self.request(Request::Grant { ttl: self.config.ttl }, Purpose::Grant, ctx);
+            self.request(Request::Grant { ttl: self.config.ttl, id: None }, Purpose::Grant, ctx);
         }
     }
 
     /// Puts a key under the session lease.
-    pub(super) fn register(&mut self, key: Word, value: Word, purpose: Purpose, ctx: &mut Ctx<'_>) {
+    pub(super) fn register(&mut self, key: Bytes, value: Bytes, purpose: Purpose, ctx: &mut Ctx<'_>) {
         self.ensure_session(ctx);
         match self.session.lease {
-            Some(lease) => self.request(Request::Put { key, value, lease: Some(lease) }, purpose, ctx),
+            Some(lease) => self.request(Request::put(key, value, Some(lease)), purpose, ctx),
             None => self.session.pending_puts.push((key, value, purpose)),
         }
     }

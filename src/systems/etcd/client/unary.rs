@@ -83,6 +83,12 @@ impl Rpc {
                     | Request::MemberList
                     | Request::AlarmList
                     | Request::AlarmDisarm
+                    | Request::AlarmRaise(_)
+                    | Request::AlarmClear(_)
+                    | Request::Status
+                    | Request::TimeToLive { .. }
+                    | Request::LeaseList
+                    | Request::MemberUpdate(_)
                     | Request::Save
             ),
             Call::Transfer(_) => true,

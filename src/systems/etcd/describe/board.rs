@@ -7,9 +7,10 @@ use sim::{NodeId, Span, World};
 use text::{Text, text};
 
 use super::{clients, locks, newest_member};
+use crate::client::lock::LOCK_VALUE;
 use crate::client::watch::Watch;
 use crate::server::Server;
-use crate::store::KeyValue;
+use crate::store::{AlarmKind, KeyValue};
 use crate::{Etcd, Node};
 
 const MAX_ROWS: usize = 8;
@@ -25,15 +26,40 @@ pub fn board(world: &World<Etcd>) -> Vec<Section> {
     sections
 }
 
+/// The rows that fit of a table with `total` rows. The others are counted, and never built.
+fn first_rows(rows: impl Iterator<Item = TableRow>, total: u64) -> Vec<TableRow> {
+    if total <= MAX_ROWS as u64 {
+        return rows.collect();
+    }
+    let count = total + 1 - MAX_ROWS as u64;
+    let rest = TableRow::new([Cell::text(text!("{count} more"))]).dimmed_if(true);
+    rows.take(MAX_ROWS - 1).chain([rest]).collect()
+}
+
+/// An ID that a client has chosen can be too large for a number cell.
+fn lease_cell(lease: u64) -> Cell {
+    if lease <= u64::from(u32::MAX) { Cell::number(lease) } else { Cell::code(lease) }
+}
+
 fn keys(world: &World<Etcd>, server: Option<&Server>) -> Section {
     let row = |pair: KeyValue| {
         // Real etcd's lock keys have no value.
-        let value = if locks::parse_lock_key(&pair).is_some() { Cell::Empty } else { Cell::code(&pair.value) };
+        let is_blank = pair.value.is_empty()
+            || *pair.value == *LOCK_VALUE.as_bytes() && locks::parse_lock_key(world, &pair).is_some();
+        let value = if is_blank { Cell::Empty } else { Cell::code(pair.value.brief()) };
         let (created, modified) = (Cell::number(pair.create_revision), Cell::number(pair.mod_revision));
-        TableRow::new([Cell::code(&pair.key), value, created, modified, pair.lease.map_or(Cell::Empty, Cell::number)])
+        TableRow::new([
+            Cell::code(pair.key.brief()),
+            value,
+            created,
+            modified,
+            pair.lease.map_or(Cell::Empty, lease_cell),
+        ])
     };
-    let rows = server.into_iter().flat_map(|server| server.raft.machine.key_values()).map(row).collect();
-    let section = Section::table("Keys", &["key", "value", "create rev", "mod rev", "lease"], rows).truncated(MAX_ROWS);
+    let rows = server.map_or_else(Vec::new, |server| {
+        first_rows(server.raft.machine.key_values().map(row), server.raft.machine.key_count())
+    });
+    let section = Section::table("Keys", &["key", "value", "create rev", "mod rev", "lease"], rows);
     let Some(server) = server else { return section.or_else("no member is running") };
     let store = &server.raft.machine;
     let member = Text::data(world.roster().name(server.raft.me));
@@ -45,22 +71,20 @@ fn keys(world: &World<Etcd>, server: Option<&Server>) -> Section {
 }
 
 fn leases(world: &World<Etcd>, server: Option<&Server>) -> Section {
-    let mut rows = Vec::new();
-    if let Some(server) = server {
+    let rows = server.map_or_else(Vec::new, |server| {
         let store = &server.raft.machine;
-        for (&lease, &ttl) in &store.leases {
-            rows.push(TableRow::new([
+        let row = |(&lease, &ttl): (&u64, &u64)| {
+            TableRow::new([
                 Cell::code(lease),
                 locks::lease_owner(world, lease).map_or(Cell::Empty, Cell::node),
-                Cell::number(store.key_values().filter(|pair| pair.lease == Some(lease)).count()),
+                Cell::number(store.lease_keys(lease).len()),
                 Cell::code(Span::seconds(ttl)),
                 locks::lease_gauge(world, server, lease).as_ref().map_or(Cell::Empty, Cell::countdown),
-            ]));
-        }
-    }
-    Section::table("Leases", &["lease", "client", "keys", "TTL", "expires in"], rows)
-        .truncated(MAX_ROWS)
-        .or_else("no leases")
+            ])
+        };
+        first_rows(store.leases.iter().map(row), store.leases.len() as u64)
+    });
+    Section::table("Leases", &["lease", "client", "keys", "TTL", "expires in"], rows).or_else("no leases")
 }
 
 fn watches(world: &World<Etcd>) -> Section {
@@ -72,7 +96,18 @@ fn watches(world: &World<Etcd>) -> Section {
             watch.next_revision.checked_sub(1).map_or(Cell::Empty, Cell::number),
         ])
     };
-    let rows = clients(world).flat_map(|(id, client)| client.watches.iter().map(move |watch| row(id, watch))).collect();
+    let mut rows: Vec<TableRow> =
+        clients(world).flat_map(|(id, client)| client.watches.iter().map(move |watch| row(id, watch))).collect();
+    // Only the members know the watches of external clients.
+    for member in world.config().raft.server_ids() {
+        let Some(Node::Server(server)) = world.node(member) else { continue };
+        for stream in server.streams.iter().filter(|stream| world.config().is_relay(stream.client)) {
+            rows.extend(stream.watchers.iter().map(|watcher| {
+                let seen = Cell::number(watcher.next_revision.saturating_sub(1));
+                TableRow::new([Cell::node(stream.client), Cell::code(&watcher.keys), Cell::node(member), seen])
+            }));
+        }
+    }
     Section::table("Watches", &["client", "key", "member", "seen up to rev"], rows)
         .truncated(MAX_ROWS)
         .or_else("no watches")
@@ -98,7 +133,11 @@ fn endpoint_status(world: &World<Etcd>) -> Section {
         ])
     };
     let rows = world.config().raft.server_ids().map(row).collect();
-    let has_alarm = newest_member(world).is_some_and(|server| !server.raft.machine.alarms.is_empty());
-    Section::table("Endpoint status", &["member", "term", "Raft index", "applied", "revision"], rows)
-        .with_note(if has_alarm { text!("NOSPACE alarm") } else { Text::default() })
+    let alarms = newest_member(world).map_or(&[][..], |server| &server.raft.machine.alarms);
+    let note = match alarms.iter().map(|alarm| alarm.kind).max() {
+        Some(AlarmKind::NoSpace) => text!("NOSPACE alarm"),
+        Some(AlarmKind::Corrupt) => text!("CORRUPT alarm"),
+        None => Text::default(),
+    };
+    Section::table("Endpoint status", &["member", "term", "Raft index", "applied", "revision"], rows).with_note(note)
 }

@@ -4,7 +4,7 @@ use checker_types::Value;
 use describe::{CheckerOp, StoreGuarantee, StoreMode};
 use raft::Call;
 
-use crate::store::{Keys, Range, Request, ResponseBody, Selection};
+use crate::store::{Delete, Keys, Put, Range, RangeEnd, Request, ResponseBody, Selection};
 use crate::{Operation, Outcome};
 
 const CLUSTER: &[(&str, &str)] = &[("members", "5"), ("clients", "4")];
@@ -21,16 +21,21 @@ pub const STORES: &[StoreMode] = &[
 /// Maps puts, deletes and current reads of a single key to register operations, and all others to `None`.
 pub fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
     let Operation::Call(Call::Execute(request) | Call::Local(request)) = operation else { return None };
-    let pair = |key: &str, value: Value| Value::list([Value::text(key), value]);
+    let pair = |key: &machines::Bytes, value: Value| Value::list([Value::text(&key.to_string()), value]);
     let (function, value) = match request {
-        Request::Put { key, value, lease: None } => ("put", pair(key, Value::text(value))),
-        Request::Delete(Keys { key, is_prefix: false }) => ("delete", pair(key, Value::Nil)),
+        Request::Put(Put { key, value, lease: None, .. }) => ("put", pair(key, Value::text(&value.to_string()))),
+        Request::Delete(Delete { keys: Keys { key, end: RangeEnd::Exact }, .. }) => ("delete", pair(key, Value::Nil)),
         Request::Range(Range {
-            keys: Keys { key, is_prefix: false }, revision: None, pick: Selection::All, ..
+            keys: Keys { key, end: RangeEnd::Exact },
+            revision: None,
+            pick: Selection::All,
+            ..
         }) => {
             let value_read = match response {
                 Some(Outcome::Store(response)) => match &response.body {
-                    ResponseBody::Range(pairs) => pairs.first().map(|pair| Value::text(&pair.value)),
+                    ResponseBody::Range(result) => {
+                        result.pairs.first().map(|pair| Value::text(&pair.value.to_string()))
+                    }
                     _ => None,
                 },
                 _ => None,

@@ -1,19 +1,26 @@
 //! Leases and locks, according to the store and according to the clients.
 
 use describe::{BelievedLock, Certainty, Gauge, Holder, LockView};
+use machines::Bytes;
 use sim::{NodeId, Span, World};
 use text::text;
 
 use super::{clients, newest_member};
-use crate::Etcd;
 use crate::client::Client;
 use crate::client::lock::{LOCK_VALUE, Phase};
 use crate::server::Server;
 use crate::store::KeyValue;
+use crate::{Etcd, Node};
 
 /// The running client whose session has this lease.
-pub fn lease_owner(world: &World<Etcd>, lease: u64) -> Option<NodeId> {
+fn session_owner(world: &World<Etcd>, lease: u64) -> Option<NodeId> {
     clients(world).find(|(_, client)| client.session.lease == Some(lease)).map(|(id, _)| id)
+}
+
+/// The running client, simulated or external, that holds this lease.
+pub fn lease_owner(world: &World<Etcd>, lease: u64) -> Option<NodeId> {
+    let is_owner = |id: &NodeId| matches!(world.node(*id), Some(Node::Relay(relay)) if relay.owns_lease(lease));
+    session_owner(world, lease).or_else(|| world.roster().ids().find(is_owner))
 }
 
 /// A lease's remaining time. Only the leader knows it.
@@ -23,19 +30,27 @@ pub fn lease_gauge(world: &World<Etcd>, server: &Server, lease: u64) -> Option<G
     Some(Gauge { label: text!("lease {lease}"), ends_at: world.now() + end.since(now), span: Span::seconds(*ttl) })
 }
 
-/// The lock and the lease of a key that a client created to join a lock's queue, `LOCK/LEASE`.
-pub fn parse_lock_key(pair: &KeyValue) -> Option<(&str, u64)> {
-    let lease = pair.lease.filter(|_| &*pair.value == LOCK_VALUE)?;
-    let (name, suffix) = pair.key.rsplit_once('/')?;
-    (suffix.parse() == Ok(lease)).then_some((name, lease))
+/// The lock and the lease of a key that a client created to join a lock's queue, `LOCK/LEASE`. Real applications write
+/// the lease in hexadecimal.
+pub fn parse_lock_key(world: &World<Etcd>, pair: &KeyValue) -> Option<(Bytes, u64)> {
+    let lease = pair.lease?;
+    let (name, suffix) = pair.key.as_str()?.rsplit_once('/')?;
+    let is_simulated = *pair.value == *LOCK_VALUE.as_bytes() && suffix.parse() == Ok(lease);
+    let is_external = || {
+        world.config().external_clients > 0
+            && i64::from_str_radix(suffix, 16) == Ok(lease.cast_signed())
+            && session_owner(world, lease).is_none()
+    };
+    (is_simulated || is_external()).then(|| (name.into(), lease))
 }
 
 /// The lock queues in a member's store, each in the order of its keys' create revisions.
 pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockView> {
-    let mut leased: Vec<KeyValue> = server.raft.machine.key_values().filter(|pair| pair.lease.is_some()).collect();
+    let store = &server.raft.machine;
+    let mut leased: Vec<KeyValue> = store.leased_keys().filter_map(|(_, key)| store.get(key)).collect();
     leased.sort_unstable_by_key(|pair| pair.create_revision);
     LockView::from_fifo(leased.iter().filter_map(|pair| {
-        let (lock, lease) = parse_lock_key(pair)?;
+        let (lock, lease) = parse_lock_key(world, pair)?;
         let node = lease_owner(world, lease);
         let holder = Holder {
             name: node.map_or_else(|| format!("lease {lease}"), |id| world.roster().name(id).to_owned()),
@@ -44,7 +59,7 @@ pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockView> {
             certainty: Certainty::Settled,
             gauge: lease_gauge(world, server, lease),
         };
-        Some((lock.to_owned(), holder))
+        Some((lock.to_string(), holder))
     }))
 }
 
@@ -65,7 +80,7 @@ pub fn beliefs(world: &World<Etcd>, id: NodeId, client: &Client) -> Vec<Believed
     let held = client.locks.iter().filter(|lock| lock.phase == Phase::Held);
     held.map(|lock| {
         let store = newest_member(world).map(|server| &server.raft.machine);
-        let has_key = store.is_none_or(|store| store.key_values().any(|pair| pair.key == lock.key));
+        let has_key = store.is_none_or(|store| store.get(&lock.key).is_some());
         BelievedLock {
             resource: lock.name.to_string(),
             token: Some(format!("#{}", lock.create_revision)),
@@ -77,7 +92,8 @@ pub fn beliefs(world: &World<Etcd>, id: NodeId, client: &Client) -> Vec<Believed
 }
 
 /// The holder of a lock according to the servers, unless it is `waiter` itself.
-pub fn blocker(world: &World<Etcd>, lock: &str, waiter: NodeId) -> Option<NodeId> {
+pub fn blocker(world: &World<Etcd>, lock: &Bytes, waiter: NodeId) -> Option<NodeId> {
+    let lock = lock.to_string();
     let queue = queues(world).into_iter().find(|queue| queue.resource == lock)?;
     queue.holders.first()?.node.filter(|holder| *holder != waiter)
 }

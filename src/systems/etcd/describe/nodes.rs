@@ -11,8 +11,10 @@ use crate::client::Client;
 use crate::client::balancer::State;
 use crate::client::lock::Phase;
 use crate::client::watch::WatchKind;
+use crate::relay::{ConnectionState, Relay, RpcKind, StreamKind};
 use crate::resource::Resource;
 use crate::server::Server;
+use crate::store::{Alarm, AlarmKind};
 use crate::{Etcd, Node, Role};
 
 /// The maximum number of cached keys that the inspector lists.
@@ -23,10 +25,12 @@ pub fn node_view(world: &World<Etcd>, id: NodeId) -> NodeView {
         Some(Node::Server(server)) => member_view(world, server),
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, id, resource),
+        Some(Node::Relay(relay)) => relay_view(world, relay),
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
             Role::Client => NodeView::of_role("client"),
             Role::Resource => NodeView::of_role("resource"),
+            Role::Relay => external_client_view(),
             Role::Service(role) => services::describe::role_view(role),
         },
     }
@@ -40,9 +44,8 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
         "DB size",
         text!("{size} of {quota}", size = byte_size(server.backend.size), quota = byte_size(world.config().quota)),
     ));
-    let alarm = |member: &NodeId| Text::verbatim(format!("NOSPACE {}", world.roster().name(*member)));
-    rows.extend(store.alarms.iter().map(|member| Row::new("alarm", alarm(member))));
-    rows.push(Row::new("keys", store.key_values().count()));
+    rows.extend(store.alarms.iter().map(|alarm| Row::new("alarm", alarm_text(alarm))));
+    rows.push(Row::new("keys", store.key_count()));
     rows.append(&mut view.rows);
     let is_leader = leader(world).is_some_and(|leader| leader.me == server.raft.me);
     NodeView {
@@ -50,12 +53,18 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
         detail: match server.shutdown {
             Some(_) => text!("shutting down"),
             None if store.alarms.is_empty() => view.detail,
-            None => text!("NOSPACE alarm"),
+            None if store.alarms.iter().all(|alarm| alarm.kind == AlarmKind::NoSpace) => text!("NOSPACE alarm"),
+            None => text!("CORRUPT alarm"),
         },
         queues: if is_leader { locks::queues_at(world, server) } else { Vec::new() },
         rows,
         ..view
     }
+}
+
+fn alarm_text(alarm: &Alarm) -> Text {
+    let kind = if alarm.kind == AlarmKind::NoSpace { "NOSPACE" } else { "CORRUPT" };
+    Text::verbatim(alarm.member.map_or_else(|| kind.to_owned(), |id| format!("{kind} n{}", u32::from(id.0) + 1)))
 }
 
 /// Formats a size in the largest binary unit that divides it exactly.
@@ -99,6 +108,33 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
         }
     }
     NodeView { label: text!("client"), role: role.to_owned(), beliefs, rows, ..NodeView::default() }
+}
+
+fn external_client_view() -> NodeView {
+    NodeView { label: text!("external client"), role: "external".to_owned(), ..NodeView::default() }
+}
+
+fn relay_view(world: &World<Etcd>, relay: &Relay) -> NodeView {
+    let mut rows = Vec::new();
+    for (member, connection) in &relay.connections {
+        let state = match connection.state {
+            ConnectionState::Connecting => "CONNECTING",
+            ConnectionState::Ready => "READY",
+            ConnectionState::Draining => "DRAINING",
+        };
+        let member = Text::data(world.roster().name(*member));
+        rows.push(Row::new(text!("endpoint {member}"), Text::verbatim(state)));
+    }
+    let streams = |kind| relay.rpcs.values().filter(|rpc| rpc.kind == RpcKind::Stream(kind)).count();
+    let (watches, keep_alives) = (streams(StreamKind::Watch), streams(StreamKind::KeepAlive));
+    rows.extend([
+        Row::new("RPCs started", relay.started),
+        Row::new("pending requests", relay.rpcs.len() - watches - keep_alives),
+        Row::new("watch streams", watches),
+        Row::new("keep-alive streams", keep_alives),
+    ]);
+    let detail = if relay.connections.is_empty() { text!("not connected") } else { Text::default() };
+    NodeView { detail, rows, ..external_client_view() }
 }
 
 fn resource_view(world: &World<Etcd>, id: NodeId, resource: &Resource) -> NodeView {

@@ -1,6 +1,7 @@
-//! Calls that only the leader can serve and that bypass the Raft log: lease renewals (`LeaseRenew`) and the check
-//! before a promotion (`PromoteMember`). A member waits for a leader, forwards the call, and retries until the request
-//! timeout. A call to a leader that is silent stays there until that timeout, even if another leader is elected.
+//! Calls that only the leader can serve and that bypass the Raft log: lease renewals and lookups (`LeaseRenew`,
+//! `LeaseTimeToLive`) and the check before a promotion (`PromoteMember`). A member waits for a leader, forwards the
+//! call, and retries until the request timeout. A call to a leader that is silent stays there until that timeout, even
+//! if another leader is elected.
 
 use raft::members::ChangeStep;
 use raft::{Call, Change};
@@ -9,6 +10,7 @@ use sim::{NodeId, Span, Time};
 use super::Server;
 use super::requests::reject;
 use crate::message::{Message, PEER_CHANNEL};
+use crate::store::ResponseBody;
 use crate::{Ctx, Timer, errors};
 
 /// The pause after a failed attempt.
@@ -19,12 +21,24 @@ const RETRY_WAIT: Span = Span::millis(50);
 pub enum LeaderOp {
     Renew(u64),
     Promote(NodeId),
+    TimeToLive { lease: u64, with_keys: bool },
 }
+
+/// The result of a [`LeaderOp`] that succeeded.
+enum LeaderReply {
+    /// The TTL, or 0 if the lease was not found.
+    Renewed(u64),
+    Promotable,
+    TimeToLive(ResponseBody),
+}
+
+type LeaderResult = Result<LeaderReply, &'static str>;
 
 /// The receiver of a call's result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Origin {
     KeepAlive { client: NodeId },
+    Stream { client: NodeId, id: u64 },
     Request { client: NodeId, xid: u64 },
     Peer { member: NodeId, id: u64 },
 }
@@ -33,7 +47,9 @@ impl Origin {
     /// Returns the client, or `None` for a call that another member forwarded.
     pub fn client(self) -> Option<NodeId> {
         match self {
-            Origin::KeepAlive { client } | Origin::Request { client, .. } => Some(client),
+            Origin::KeepAlive { client } | Origin::Stream { client, .. } | Origin::Request { client, .. } => {
+                Some(client)
+            }
             Origin::Peer { .. } => None,
         }
     }
@@ -112,22 +128,28 @@ impl Server {
         self.forwarding.calls.push(LeaderCall { id, origin, op, deadline, state: State::Ready });
     }
 
-    pub(super) fn on_peer_message(&mut self, member: NodeId, body: &Message, ctx: &mut Ctx<'_>) {
-        let (id, result) = match *body {
+    pub(super) fn on_peer_message(&mut self, member: NodeId, body: Message, ctx: &mut Ctx<'_>) {
+        let (id, result) = match body {
             Message::Renew { id, lease } => {
                 return self.call_leader(Origin::Peer { member, id }, LeaderOp::Renew(lease), ctx);
             }
             Message::Promote { id, learner } => {
                 return self.call_leader(Origin::Peer { member, id }, LeaderOp::Promote(learner), ctx);
             }
-            Message::Renewed { lease, ttl: 0, .. } if self.config.bugs.stale_leader_expires => {
+            Message::TimeToLive { id, lease, with_keys } => {
+                return self.call_leader(Origin::Peer { member, id }, LeaderOp::TimeToLive { lease, with_keys }, ctx);
+            }
+            Message::Renewed { id, lease, ttl: 0 }
+                if self.config.bugs.stale_leader_expires && !self.is_for_stream(id) =>
+            {
                 for stream in self.keep_alives.iter().filter(|stream| stream.lease == lease) {
                     ctx.send(stream.client, Message::KeepAliveResp { lease, ttl: 0 });
                 }
                 return;
             }
-            Message::Renewed { id, ttl, .. } => (id, Ok(ttl)),
-            Message::PeerResp { id, error } => (id, error.map_or(Ok(0), Err)),
+            Message::Renewed { id, ttl, .. } => (id, Ok(LeaderReply::Renewed(ttl))),
+            Message::TimeToLiveResp { id, body } => (id, Ok(LeaderReply::TimeToLive(body))),
+            Message::PeerResp { id, error } => (id, error.map_or(Ok(LeaderReply::Promotable), Err)),
             _ => return,
         };
         let calls = &mut self.forwarding.calls;
@@ -142,13 +164,22 @@ impl Server {
         }
     }
 
+    fn is_for_stream(&self, id: u64) -> bool {
+        self.forwarding.calls.iter().any(|call| call.id == id && matches!(call.origin, Origin::Stream { .. }))
+    }
+
     pub(super) fn poll_leader_calls(&mut self, ctx: &mut Ctx<'_>) {
-        for mut call in std::mem::take(&mut self.forwarding.calls) {
-            match self.poll_call(&mut call, ctx) {
-                Some(result) => self.finish_call(call, result, ctx),
-                None => self.forwarding.calls.push(call),
+        let mut waiting = Vec::new();
+        // A finished renewal starts the next one of its stream.
+        while !self.forwarding.calls.is_empty() {
+            for mut call in std::mem::take(&mut self.forwarding.calls) {
+                match self.poll_call(&mut call, ctx) {
+                    Some(result) => self.finish_call(call, result, ctx),
+                    None => waiting.push(call),
+                }
             }
         }
+        self.forwarding.calls = waiting;
         let wakeup = self.forwarding.calls.iter().map(LeaderCall::next_wakeup).min();
         if std::mem::replace(&mut self.forwarding.wakeup, wakeup) != wakeup {
             match wakeup {
@@ -163,8 +194,8 @@ impl Server {
         self.forwarding.wakeup = None;
     }
 
-    /// Advances a call, and returns its result once it has one. The result of a renewal is the TTL.
-    fn poll_call(&mut self, call: &mut LeaderCall, ctx: &mut Ctx<'_>) -> Option<Result<u64, &'static str>> {
+    /// Advances a call, and returns its result once it has one.
+    fn poll_call(&mut self, call: &mut LeaderCall, ctx: &mut Ctx<'_>) -> Option<LeaderResult> {
         let now = ctx.monotonic();
         match call.state {
             State::NoLeader(_) if now >= call.deadline => return Some(Err(errors::NO_LEADER)),
@@ -182,9 +213,14 @@ impl Server {
         call.state = State::Ready;
         match (self.raft.lead, call.op) {
             _ if self.raft.is_leader() && !self.lessor.is_primary() => {}
-            (_, LeaderOp::Renew(lease)) if self.raft.is_leader() => return self.renew(lease, ctx).map(Ok),
+            (_, LeaderOp::Renew(lease)) if self.raft.is_leader() => {
+                return self.renew(lease, ctx).map(|ttl| Ok(LeaderReply::Renewed(ttl)));
+            }
+            (_, LeaderOp::TimeToLive { lease, with_keys }) if self.raft.is_leader() => {
+                return self.time_to_live(lease, with_keys, ctx).map(|body| Ok(LeaderReply::TimeToLive(body)));
+            }
             (_, LeaderOp::Promote(learner)) if self.raft.is_leader() => {
-                return Some(self.may_promote_member(learner).map(|()| 0));
+                return Some(self.may_promote_member(learner).map(|()| LeaderReply::Promotable));
             }
             _ if call.origin.client().is_none() => return Some(Err(errors::NOT_LEADER)),
             (Some(leader), _) => self.forward(call, leader, ctx),
@@ -202,19 +238,30 @@ impl Server {
         let body = match call.op {
             LeaderOp::Renew(lease) => Message::Renew { id: call.id, lease },
             LeaderOp::Promote(learner) => Message::Promote { id: call.id, learner },
+            LeaderOp::TimeToLive { lease, with_keys } => Message::TimeToLive { id: call.id, lease, with_keys },
         };
         ctx.send(leader, body);
     }
 
-    fn finish_call(&mut self, call: LeaderCall, result: Result<u64, &'static str>, ctx: &mut Ctx<'_>) {
+    fn finish_call(&mut self, call: LeaderCall, result: LeaderResult, ctx: &mut Ctx<'_>) {
         match (call.origin, call.op, result) {
-            (Origin::Peer { member, id }, LeaderOp::Renew(lease), Ok(ttl)) => {
+            (Origin::Peer { member, id }, LeaderOp::Renew(lease), Ok(LeaderReply::Renewed(ttl))) => {
                 ctx.send(member, Message::Renewed { id, lease, ttl });
             }
-            (Origin::Peer { member, id }, ..) => ctx.send(member, Message::PeerResp { id, error: result.err() }),
+            (Origin::Peer { member, id }, _, Ok(LeaderReply::TimeToLive(body))) => {
+                ctx.send(member, Message::TimeToLiveResp { id, body });
+            }
+            (Origin::Stream { client, id }, _, Err(error)) => self.end_stream(client, id, Some(error), ctx),
+            (Origin::Stream { client, id }, _, Ok(LeaderReply::Renewed(ttl))) => {
+                self.on_stream_renewed(client, id, ttl, ctx);
+            }
+            (Origin::Request { client, xid }, _, Ok(LeaderReply::TimeToLive(body))) => {
+                self.respond(client, xid, body, ctx);
+            }
+            (Origin::Peer { member, id }, _, result) => ctx.send(member, Message::PeerResp { id, error: result.err() }),
             (Origin::KeepAlive { client }, _, Err(error)) => self.end_keep_alive(client, error, ctx),
             (Origin::Request { client, xid }, _, Err(error)) => reject(client, xid, error, ctx),
-            (Origin::KeepAlive { client }, LeaderOp::Renew(lease), Ok(ttl)) => {
+            (Origin::KeepAlive { client }, LeaderOp::Renew(lease), Ok(LeaderReply::Renewed(ttl))) => {
                 ctx.send(client, Message::KeepAliveResp { lease, ttl });
             }
             (Origin::Request { client, xid }, LeaderOp::Promote(learner), Ok(_)) => {

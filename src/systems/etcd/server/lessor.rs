@@ -2,11 +2,12 @@
 //! leader gives every lease its full TTL again, so a lease can outlive its TTL but never expires early.
 
 use litemap::LiteMap;
+use raft::Machine;
 use sim::{Span, Time};
 
-use super::requests::InternalRead;
+use super::requests::InternalRequest;
 use super::{Server, report_to_ghost};
-use crate::store::Request;
+use crate::store::{Request, ResponseBody};
 use crate::{Ctx, Output, config};
 
 /// The interval at which the leader looks for expired leases.
@@ -25,6 +26,8 @@ pub struct Lessor {
     pub expiry: LiteMap<u64, Time>,
     /// When each expired lease's revocation was last proposed.
     revoking: LiteMap<u64, Time>,
+    /// The store's digest of its leases when `expiry` was last brought in line with them.
+    synced_digest: Option<u64>,
 }
 
 impl Lessor {
@@ -50,7 +53,8 @@ impl Server {
                 ctx.mark(config::LEASES_RESET);
             }
         }
-        if is_primary {
+        let digest = raft.machine.leases_digest;
+        if is_primary && self.lessor.synced_digest.replace(digest) != Some(digest) {
             self.lessor.expiry.retain(|lease, _| leases.contains_key(lease));
             self.lessor.revoking.retain(|lease, _| leases.contains_key(lease));
             for (lease, ttl) in leases {
@@ -66,12 +70,12 @@ impl Server {
         let stall = now.since(std::mem::replace(&mut self.last_step, now));
         let is_inactive = stall > self.config.raft.heartbeat_interval.times(INACTIVE_TICKS);
         if is_inactive && !self.lessor.expiry.is_empty() && !self.config.bugs.stale_leader_expires {
-            self.start_internal_read(InternalRead::EnsureLeadership, ctx);
+            self.start_internal_read(InternalRequest::EnsureLeadership, ctx);
         }
     }
 
     fn is_confirming_leadership(&self) -> bool {
-        self.internal_reads.iter().any(|(_, purpose)| *purpose == InternalRead::EnsureLeadership)
+        self.internal_requests.iter().any(|(_, purpose)| *purpose == InternalRequest::EnsureLeadership)
     }
 
     /// Renews a lease at the primary and returns its TTL, or 0 if it does not exist (`lessor.Renew`).
@@ -98,6 +102,18 @@ impl Server {
             ctx,
         );
         Some(0)
+    }
+
+    /// Looks up a lease at the primary (`leaseTimeToLive`). Returns `None` until it has applied all committed entries.
+    pub(super) fn time_to_live(&self, lease: u64, with_keys: bool, ctx: &Ctx<'_>) -> Option<ResponseBody> {
+        if self.raft.applied < self.raft.committed {
+            return None;
+        }
+        let mut body = self.raft.machine.read(&Request::TimeToLive { lease, with_keys }).body;
+        if let ResponseBody::TimeToLive { ttl, .. } = &mut body {
+            *ttl = self.lessor.expiry.get(&lease).map(|expiry| expiry.since(ctx.monotonic()).0 / 1_000_000);
+        }
+        Some(body)
     }
 
     pub(super) fn revoke_expired_leases(&mut self, ctx: &mut Ctx<'_>) {

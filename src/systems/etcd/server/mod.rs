@@ -1,5 +1,6 @@
 //! A member: Raft over the store, and the state that is not replicated: watches, lease deadlines and the DB size.
 
+mod compactor;
 mod forwarding;
 mod keep_alive;
 mod lessor;
@@ -7,6 +8,7 @@ mod membership;
 mod quota;
 mod requests;
 mod shutdown;
+mod streams;
 mod watches;
 
 use std::cell::RefCell;
@@ -16,15 +18,18 @@ use raft::message::CLIENT_CHANNEL;
 use sim::{Event, NodeId, Span, Time};
 use text::Text;
 
+use self::compactor::Compactor;
 use self::forwarding::Forwarding;
 use self::keep_alive::KeepAliveStream;
 use self::lessor::Lessor;
 use self::quota::Backend;
-use self::requests::InternalRead;
+use self::requests::InternalRequest;
 use self::shutdown::Shutdown;
+use self::streams::Stream;
 use self::watches::Watcher;
 use super::disk::{DB_FILE, Stable};
 use super::message::{Message, PEER_CHANNEL};
+use super::relay::Header;
 use super::store::{Change, Request, Store};
 use super::{Config, Ctx, Etcd, Input, Output, StoreRaft, Timer, config, errors};
 
@@ -43,8 +48,12 @@ pub struct Server {
     pub backend: Backend,
     pub watchers: Vec<Watcher>,
     keep_alives: Vec<KeepAliveStream>,
+    pub streams: Vec<Stream>,
+    /// The revision up to which the watchers of `streams` have been served.
+    synced_revision: u64,
+    compactor: Compactor,
     forwarding: Forwarding,
-    internal_reads: Vec<(u64, InternalRead)>,
+    internal_requests: Vec<(u64, InternalRequest)>,
     /// The connected clients.
     clients: Vec<NodeId>,
     pub shutdown: Option<Shutdown>,
@@ -81,8 +90,11 @@ impl Server {
             backend: Backend::recover(stable.db_size),
             watchers: Vec::new(),
             keep_alives: Vec::new(),
+            streams: Vec::new(),
+            synced_revision: raft.machine.revision,
+            compactor: Compactor::default(),
             forwarding: Forwarding::default(),
-            internal_reads: Vec::new(),
+            internal_requests: Vec::new(),
             clients: Vec::new(),
             shutdown: None,
             is_exiting: false,
@@ -94,6 +106,7 @@ impl Server {
             restores: raft.machine.restores,
             raft,
         };
+        server.run_compactor(ctx);
         server.after_step(ctx);
         server
     }
@@ -112,6 +125,8 @@ impl Server {
             Event::Timer(Timer::MonitorLeader) => self.monitor_leader(ctx),
             Event::Timer(Timer::Shutdown) => self.on_shutdown_timer(ctx),
             Event::Timer(Timer::Forward) => self.on_forward_timer(),
+            Event::Timer(Timer::Progress(client, id)) => self.notify_progress(client, id, ctx),
+            Event::Timer(Timer::Compactor) => self.run_compactor(ctx),
             Event::Timer(_) | Event::Durable { file: DB_FILE, .. } => {}
             Event::Durable { file, upto } => self.step_raft(Event::Durable { file, upto }, ctx),
             Event::Connected { peer, channel: PEER_CHANNEL } => self.forwarding.on_connected(peer),
@@ -125,7 +140,7 @@ impl Server {
             }
             Event::Disconnected { peer, channel, reason } => {
                 if channel == CLIENT_CHANNEL {
-                    self.remove_client(peer);
+                    self.remove_client(peer, ctx);
                 }
                 self.step_raft(Event::Disconnected { peer, channel, reason }, ctx);
             }
@@ -147,7 +162,7 @@ impl Server {
         match body {
             Message::Raft(raft::Message::ClientRequest { xid, call }) => self.on_request(from, xid, call, false, ctx),
             Message::RequireLeader { xid, call } => self.on_request(from, xid, call, true, ctx),
-            Message::RstStream { xid } => self.cancel_request(from, xid),
+            Message::RstStream { xid } => self.cancel_request(from, xid, ctx),
             Message::Raft(body) => self.step_raft(Event::Message { from, body }, ctx),
             Message::Ping => ctx.send(from, Message::PingAck),
             Message::Watch { id, keys, from: next_revision, require_leader } => {
@@ -155,14 +170,15 @@ impl Server {
             }
             Message::Unwatch { id } => self.watchers.retain(|watcher| (watcher.client, watcher.id) != (from, id)),
             Message::KeepAlive { stream, lease, opens } => self.on_keep_alive(from, stream, lease, opens, ctx),
-            Message::Renew { .. } | Message::Renewed { .. } | Message::Promote { .. } | Message::PeerResp { .. } => {
-                self.on_peer_message(from, &body, ctx);
-            }
+            Message::OpenStream { id, kind, require_leader } => self.open_stream(from, id, kind, require_leader, ctx),
+            Message::StreamRequest { id, request } => self.on_stream_request(from, id, request, ctx),
+            body if body.is_between_members() => self.on_peer_message(from, body, ctx),
             _ => ctx.expect(false, "a member received a message meant for another role"),
         }
     }
 
-    fn remove_client(&mut self, client: NodeId) {
+    fn remove_client(&mut self, client: NodeId, ctx: &mut Ctx<'_>) {
+        self.end_streams(&|stream| stream.client == client, None, ctx);
         self.clients.retain(|other| *other != client);
         self.watchers.retain(|watcher| watcher.client != client);
         self.keep_alives.retain(|stream| stream.client != client);
@@ -206,13 +222,23 @@ impl Server {
         self.last_id
     }
 
+    /// The last applied entry.
+    fn last_applied(&self) -> raft::log::EntryId {
+        let index = self.raft.applied;
+        raft::log::EntryId { term: self.raft.log.term_at(index).unwrap_or_default(), index }
+    }
+
+    fn header(&self) -> Header {
+        Header { member: self.raft.me, revision: self.raft.machine.revision, term: self.last_applied().term }
+    }
+
     fn is_learner(&self) -> bool {
         self.raft.members.learners.contains(&self.raft.me)
     }
 
     /// Brings everything that depends on Raft's state up to date.
     fn after_step(&mut self, ctx: &mut Ctx<'_>) {
-        self.finish_internal_reads(ctx);
+        self.finish_internal_requests(ctx);
         self.update_backend(ctx);
         self.update_lessor(ctx);
         self.poll_leader_calls(ctx);
@@ -221,8 +247,10 @@ impl Server {
             self.restores = self.raft.machine.restores;
             report_to_ghost(self.config, Output::Restored, ctx);
             self.cancel_watchers(|_| true, errors::STOPPED, ctx);
+            self.end_streams(&|_| true, Some(errors::STOPPED), ctx);
         }
         self.send_events(ctx);
+        self.sync_streams(ctx);
         if self.raft.lead.is_none() && self.no_leader_count.is_none() {
             self.no_leader_count = Some(0);
             let interval = self.config.raft.election_timeout.0;
@@ -244,6 +272,7 @@ impl Server {
             ctx.mark_as(config::WATCH_CANCELED, "watch of {0} canceled: no leader", [watcher.client.into()]);
         }
         self.cancel_watchers(|watcher| watcher.require_leader, errors::NO_LEADER, ctx);
+        self.end_streams(&|stream| stream.require_leader, Some(errors::NO_LEADER), ctx);
         while let Some(stream) = self.keep_alives.first() {
             self.end_keep_alive(stream.client, errors::NO_LEADER, ctx);
         }

@@ -3,7 +3,7 @@
 
 use super::Server;
 use crate::disk::{DB_FILE, DbSize, Record};
-use crate::store::Request;
+use crate::store::{Alarm, Request};
 use crate::{Ctx, config};
 
 /// A member's DB file, of which only the size is modelled.
@@ -29,7 +29,7 @@ impl Server {
 
     /// Returns the request that raises this member's alarm.
     pub(super) fn raise_alarm(&self, ctx: &mut Ctx<'_>) -> Request {
-        if !self.raft.machine.alarms.contains(&self.raft.me) {
+        if !self.raft.machine.alarms.contains(&Alarm::no_space(self.raft.me)) {
             ctx.note("the DB of {0} has reached its quota", [ctx.me().into()]);
             ctx.mark(config::NO_SPACE);
         }

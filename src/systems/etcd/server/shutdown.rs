@@ -58,7 +58,7 @@ impl Server {
             Some(Shutdown::Draining) => {
                 while let Some(&peer) = self.clients.first() {
                     ctx.close(peer, CLIENT_CHANNEL);
-                    self.remove_client(peer);
+                    self.remove_client(peer, ctx);
                     self.step_raft(
                         Event::Disconnected { peer, channel: CLIENT_CHANNEL, reason: DisconnectReason::Closed },
                         ctx,

@@ -3,64 +3,64 @@
 //! Each request that changes keys, including a whole transaction, increments the revision once. Old versions stay until
 //! they are compacted, so that clients can read earlier revisions and watchers can catch up.
 
+mod chunked_map;
+mod display;
+mod error;
+mod history;
+mod keys;
+mod kv;
+mod parse;
+mod request;
 mod response;
 mod snapshot;
-mod request;
 #[cfg(test)]
 mod tests;
+mod trace_format;
+mod validate;
 
 use std::sync::Arc;
 
 use litemap::LiteMap;
-use machines::Machine;
-use machines::key_value::Word;
+use machines::{Bytes, Machine};
 use sim::NodeId;
 use sim::fingerprint::hash_of;
-use text::Inspect;
 
-pub use request::{Compare, CompareTarget, Keys, Range, Request, Selection};
-pub use response::{Change, KeyValue, Member, Response, ResponseBody, StoreError};
+pub use self::error::StoreError;
+use self::history::{History, Record, Version};
+pub use self::keys::{Keys, RangeEnd};
+use self::kv::{NEWEST, WriteTxn, follow_path};
+pub use self::request::{Compare, Delete, Operand, Operator, Put, Range, Request, Selection, SortOrder, SortTarget};
+pub use self::response::{
+    Alarm, AlarmKind, Change, Deletion, Event, KeyValue, Member, RangeResult, Response, ResponseBody, Status,
+};
+pub use self::validate::{MAX_REQUEST_BYTES, MAX_TXN_OPS};
 
 /// The amount that `snapshot restore --bump-revision` adds to the revision.
 const REVISION_BUMP: u64 = 1_000_000;
 /// The bytes that a version needs in addition to its key and value.
 const VERSION_OVERHEAD_BYTES: u64 = 32;
-
-/// A key's state from a revision on. A version without a value is a tombstone.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-struct Version {
-    revision: u64,
-    /// Its position among the changes of that revision.
-    sub: u64,
-    value: Option<Value>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-struct Value {
-    text: Word,
-    created: u64,
-    version: u64,
-    lease: Option<u64>,
-}
+/// The digest hashes this many leases one by one, and uses [`Store::leases_digest`] for more.
+const MAX_HASHED_LEASES: usize = 64;
 
 /// Raft's state machine: the versions of all keys, the leases and the alarms. An empty store is at revision 1.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Store {
     pub revision: u64,
     /// The history before this revision has been discarded.
     pub compacted: u64,
-    keys: LiteMap<Word, Vec<Version>>,
+    history: History,
     /// The TTL of each lease in seconds. The deadlines are in the leader's lessor.
     pub leases: LiteMap<u64, u64>,
+    /// The sum of the hashes of all leases, which changes whenever they do.
+    pub leases_digest: u64,
+    /// The last ID that the store has chosen for a lease.
     last_lease: u64,
-    /// The members that have raised the NOSPACE alarm. While there is one, requests that need space are rejected.
-    pub alarms: Vec<NodeId>,
+    /// The raised alarms, sorted.
+    pub alarms: Vec<Alarm>,
     /// The added members that have announced that they are running.
     pub started: Vec<NodeId>,
     /// The total size of all versions.
     pub bytes: u64,
-    /// The sum of the hashes of all versions.
-    checksum: u64,
     /// The snapshot that an operator has saved.
     saved: Option<Arc<Store>>,
     /// How many times a snapshot was restored.
@@ -76,13 +76,13 @@ impl Default for Store {
         Store {
             revision: 1,
             compacted: 0,
-            keys: LiteMap::new(),
+            history: History::default(),
             leases: LiteMap::new(),
+            leases_digest: 0,
             last_lease: 0,
             alarms: Vec::new(),
             started: Vec::new(),
             bytes: 0,
-            checksum: 0,
             saved: None,
             restores: 0,
             new_changes: Vec::new(),
@@ -91,185 +91,166 @@ impl Default for Store {
     }
 }
 
-/// The revision that a request creates if it changes a key, and its number of changes so far.
-struct WriteTxn {
-    revision: u64,
-    changes: u64,
-}
-
 impl Store {
-    fn add_version(&mut self, key: &Word, version: Version) {
-        self.bytes += version_size(key, &version);
-        self.checksum = self.checksum.wrapping_add(hash_of(&(key, &version)));
-        self.keys.entry(key.clone()).or_default().push(version);
+    /// A key's current value.
+    pub fn get(&self, key: &[u8]) -> Option<KeyValue> {
+        self.history.get(key, NEWEST)?.to_key_value()
     }
 
-    /// The current version of a key, unless it is deleted.
-    fn current_value(&self, key: &str) -> Option<(&Version, &Value)> {
-        let version = self.keys.get(key)?.last()?;
-        Some((version, version.value.as_ref()?))
+    /// The number of keys that exist now.
+    pub fn key_count(&self) -> u64 {
+        self.history.key_count
     }
 
     /// The current key-value pairs, in key order.
     pub fn key_values(&self) -> impl Iterator<Item = KeyValue> {
-        self.keys.iter().filter_map(|(key, versions)| to_key_value(key, versions.last()?))
+        self.history.newest().filter_map(Record::to_key_value)
     }
 
-    fn check_revision(&self, range: &Range) -> Option<StoreError> {
-        match range.revision? {
-            revision if revision > self.revision => Some(StoreError::FutureRevision),
-            revision if revision < self.compacted => Some(StoreError::Compacted),
-            _ => None,
-        }
+    /// The current key-value pairs of a range, in key order.
+    pub fn key_values_in<'a>(&'a self, keys: &'a Keys) -> impl Iterator<Item = KeyValue> + 'a {
+        self.history.range(keys, NEWEST).filter_map(Record::to_key_value)
     }
 
-    fn range(&self, range: &Range) -> ResponseBody {
-        if let Some(error) = self.check_revision(range) {
-            return ResponseBody::Refused(error);
-        }
-        // A transaction sees its own changes.
-        let revision = range.revision.unwrap_or(u64::MAX);
-        let matching = self.keys.iter().filter(|(key, _)| range.keys.contains(key));
-        let pairs = matching.filter_map(|(key, versions)| {
-            to_key_value(key, versions.iter().rfind(|version| version.revision <= revision)?)
-        });
-        ResponseBody::Range(match range.pick {
-            Selection::All => pairs.collect(),
-            Selection::First => pairs.min_by_key(|pair| pair.create_revision).into_iter().collect(),
-            Selection::LastBefore(end) => pairs
-                .filter(|pair| pair.create_revision < end)
-                .max_by_key(|pair| pair.create_revision)
-                .into_iter()
-                .collect(),
-        })
+    /// The keys that are attached to a lease, with its ID, ordered by lease and key.
+    pub fn leased_keys(&self) -> impl Iterator<Item = &(u64, Bytes)> {
+        self.history.leased_from(0)
     }
 
-    fn put(&mut self, key: &Word, text: &Word, lease: Option<u64>, txn: &mut WriteTxn) -> ResponseBody {
-        let (created, version) = self
-            .current_value(key)
-            .map_or((txn.revision, 1), |(_, current_value)| (current_value.created, current_value.version + 1));
-        let current_value = Some(Value { text: text.clone(), created, version, lease });
-        self.write_version(key, current_value, txn);
-        ResponseBody::Done
+    /// The keys that are attached to this lease, in order.
+    pub fn lease_keys(&self, lease: u64) -> Vec<Bytes> {
+        self.history.leased_from(lease).take_while(|(other, _)| *other == lease).map(|(_, key)| key.clone()).collect()
     }
 
-    fn write_version(&mut self, key: &Word, current_value: Option<Value>, txn: &mut WriteTxn) {
-        let text = current_value.as_ref().map(|current_value| current_value.text.clone());
-        self.new_changes.push(Change { revision: txn.revision, key: key.clone(), value: text });
-        self.add_version(key, Version { revision: txn.revision, sub: txn.changes, value: current_value });
-        txn.changes += 1;
+    /// The key of each change from a revision on, in order.
+    pub fn changed_keys(&self, from: u64) -> impl Iterator<Item = &Bytes> {
+        self.history.since(from).map(|record| &record.key)
     }
 
-    fn delete(&mut self, matches_key: impl Fn(&Word, &Value) -> bool, txn: &mut WriteTxn) -> ResponseBody {
-        let existing = self
-            .keys
-            .keys()
-            .filter(|key| self.current_value(key).is_some_and(|(_, current_value)| matches_key(key, current_value)));
-        let keys: Vec<Word> = existing.cloned().collect();
-        for key in &keys {
-            self.write_version(key, None, txn);
-        }
-        ResponseBody::Deleted(keys.len() as u64)
+    /// The changes to some keys from a revision on, in order.
+    pub fn changes(&self, keys: &Keys, from: u64) -> Vec<Change> {
+        let change = |Record { key, version: Version { revision, value, .. }, .. }: &Record| Change {
+            revision: *revision,
+            key: key.clone(),
+            value: value.as_ref().map(|value| value.text.clone()),
+        };
+        self.history.since(from).filter(|record| keys.contains(&record.key)).map(change).collect()
     }
 
-    fn compare(&self, Compare { target, key, number }: &Compare) -> bool {
-        let current = self.current_value(key).map_or((0, 0, 0), |(version, current_value)| {
-            (current_value.created, version.revision, current_value.version)
-        });
-        *number
-            == match target {
-                CompareTarget::Create => current.0,
-                CompareTarget::Mod => current.1,
-                CompareTarget::Version => current.2,
+    /// Like [`Store::changes`], with the metadata of each key, and its previous value if `with_prev`.
+    pub fn events(&self, keys: &Keys, from: u64, with_prev: bool) -> Vec<Event> {
+        let event = |record: &Record| {
+            let (pair, mod_revision) = (record.to_key_value(), record.version.revision);
+            let previous = (with_prev && mod_revision > self.compacted).then(|| self.history.previous(record));
+            Event {
+                is_delete: pair.is_none(),
+                kv: pair.unwrap_or_else(|| KeyValue { key: record.key.clone(), mod_revision, ..KeyValue::default() }),
+                prev: previous.flatten().and_then(Record::to_key_value),
             }
+        };
+        self.history.since(from).filter(|record| keys.contains(&record.key)).map(event).collect()
     }
 
-    /// Evaluates a transaction's comparisons and returns their result with the requests to execute.
-    fn select_branch<'a>(
-        &self,
-        when: &[Compare],
-        then: &'a [Request],
-        otherwise: &'a [Request],
-    ) -> Result<(bool, &'a [Request]), StoreError> {
-        let succeeded = when.iter().all(|compare| self.compare(compare));
-        let requests = if succeeded { then } else { otherwise };
-        self.check_requests(requests).map_or(Ok((succeeded, requests)), Err)
+    /// Rejects a request that a raised alarm forbids (`applierV3Corrupt`, `applierV3Capped`).
+    fn check_alarms(&self, request: &Request) -> Result<(), StoreError> {
+        let is_raised = |kind| self.alarms.iter().any(|alarm| alarm.kind == kind);
+        let changes_data = matches!(
+            request,
+            Request::Put(_)
+                | Request::Delete(_)
+                | Request::Txn { .. }
+                | Request::Compact { .. }
+                | Request::Grant { .. }
+                | Request::Revoke { .. }
+        );
+        if changes_data && is_raised(AlarmKind::Corrupt) {
+            Err(StoreError::Corrupt)
+        } else if is_raised(AlarmKind::NoSpace) && request.cost() > 0 {
+            Err(StoreError::NoSpace)
+        } else {
+            Ok(())
+        }
     }
 
-    /// Executes a read-only request.
+    /// Executes a read-only request other than a transaction.
     fn query(&self, request: &Request) -> ResponseBody {
-        match request {
-            Request::Range(range) => self.range(range),
-            Request::Txn { when, then, otherwise } => match self.select_branch(when, then, otherwise) {
-                Ok((succeeded, requests)) => ResponseBody::Txn {
-                    succeeded,
-                    responses: requests.iter().map(|request| self.query(request)).collect(),
-                },
-                Err(error) => ResponseBody::Refused(error),
-            },
+        match *request {
+            Request::Range(ref range) => ResponseBody::Range(self.range(range)),
             Request::AlarmList => ResponseBody::Alarms(self.alarms.clone()),
+            Request::LeaseList => ResponseBody::Leases(self.leases.keys().copied().collect()),
+            Request::TimeToLive { lease, with_keys } => {
+                let ttl = self.leases.get(&lease).copied();
+                let keys = if with_keys { self.lease_keys(lease) } else { Vec::new() };
+                ResponseBody::TimeToLive { lease, ttl, granted_ttl: ttl.unwrap_or_default(), keys }
+            }
             _ => ResponseBody::Done,
         }
     }
 
-    /// Returns the error of the first request that is invalid in the current state.
-    fn check_requests(&self, requests: &[Request]) -> Option<StoreError> {
-        requests.iter().find_map(|request| match request {
-            Request::Put { lease: Some(lease), .. } if !self.leases.contains_key(lease) => {
-                Some(StoreError::LeaseNotFound)
-            }
-            Request::Range(range) => self.check_revision(range),
-            _ => None,
-        })
-    }
-
+    /// Executes any request other than a transaction.
     fn execute(&mut self, request: &Request, txn: &mut WriteTxn) -> ResponseBody {
-        match request {
-            Request::Range(range) => self.range(range),
-            Request::Put { key, value: current_value, lease } => self.put(key, current_value, *lease, txn),
-            Request::Delete(keys) => self.delete(|key, _| keys.contains(key), txn),
-            Request::Txn { when, then, otherwise } => match self.select_branch(when, then, otherwise) {
-                Ok((succeeded, requests)) => ResponseBody::Txn {
-                    succeeded,
-                    responses: requests.iter().map(|request| self.execute(request, txn)).collect(),
-                },
-                Err(error) => ResponseBody::Refused(error),
-            },
-            Request::Compact { revision, drops_tombstone } => self.compact(*revision, *drops_tombstone),
-            Request::Grant { ttl } => {
-                self.last_lease += 1;
-                self.leases.insert(self.last_lease, *ttl);
-                ResponseBody::Granted { lease: self.last_lease, ttl: *ttl }
-            }
-            Request::Revoke { lease } => {
-                if self.leases.remove(lease).is_none() {
-                    return ResponseBody::Refused(StoreError::LeaseNotFound);
-                }
-                self.delete(|_, current_value| current_value.lease == Some(*lease), txn);
-                ResponseBody::Revoked { lease: *lease }
-            }
+        match *request {
+            Request::Put(ref put) => self.put(put, txn),
+            Request::Delete(ref delete) => ResponseBody::Deleted(self.delete(delete, txn)),
+            Request::Compact { revision, drops_tombstone } => self.compact(revision, drops_tombstone),
+            Request::Grant { ttl, id } => self.grant(ttl, id),
+            Request::Revoke { lease } => self.revoke(lease, txn),
             Request::AlarmActivate(member) => {
-                insert_sorted(&mut self.alarms, *member);
+                insert_sorted(&mut self.alarms, Alarm::no_space(member));
                 ResponseBody::Refused(StoreError::NoSpace)
+            }
+            Request::AlarmRaise(alarm) => {
+                insert_sorted(&mut self.alarms, alarm);
+                ResponseBody::Alarms(vec![alarm])
+            }
+            Request::AlarmClear(alarm) => {
+                ResponseBody::Alarms(self.alarms.extract_if(.., |raised| *raised == alarm).collect())
             }
             Request::AlarmDisarm => {
                 self.alarms.clear();
                 ResponseBody::Done
             }
             Request::Publish(member) => {
-                insert_sorted(&mut self.started, *member);
+                insert_sorted(&mut self.started, member);
                 ResponseBody::Done
-            }
-            Request::AlarmList | Request::MemberList | Request::MemberPromote(_) | Request::Defragment => {
-                self.query(request)
             }
             Request::Save => {
                 let copy = Store { saved: None, new_changes: Vec::new(), last_cost: 0, ..self.clone() };
                 self.saved = Some(Arc::new(copy));
                 ResponseBody::Done
             }
-            Request::Restore { bumps_revision } => self.restore(*bumps_revision),
+            Request::Restore { bumps_revision } => self.restore(bumps_revision),
+            _ => self.query(request),
         }
+    }
+
+    fn grant(&mut self, ttl: u64, id: Option<u64>) -> ResponseBody {
+        let lease = id.unwrap_or_else(|| {
+            self.last_lease += 1;
+            while self.leases.contains_key(&self.last_lease) {
+                self.last_lease += 1;
+            }
+            self.last_lease
+        });
+        if self.leases.contains_key(&lease) {
+            return ResponseBody::Refused(StoreError::LeaseExists);
+        }
+        self.add_lease(lease, ttl);
+        ResponseBody::Granted { lease, ttl }
+    }
+
+    fn add_lease(&mut self, lease: u64, ttl: u64) {
+        self.leases.insert(lease, ttl);
+        self.leases_digest = self.leases_digest.wrapping_add(hash_of(&(lease, ttl)));
+    }
+
+    fn revoke(&mut self, lease: u64, txn: &mut WriteTxn) -> ResponseBody {
+        let Some(ttl) = self.leases.remove(&lease) else { return ResponseBody::Refused(StoreError::LeaseNotFound) };
+        self.leases_digest = self.leases_digest.wrapping_sub(hash_of(&(lease, ttl)));
+        for key in self.lease_keys(lease) {
+            self.write_version(&key, None, txn);
+        }
+        ResponseBody::Revoked { lease }
     }
 
     /// Replaces the keys, leases and alarms with those of the saved snapshot.
@@ -294,61 +275,23 @@ impl Store {
             return ResponseBody::Refused(StoreError::FutureRevision);
         }
         self.compacted = revision;
-        for (key, versions) in std::mem::take(&mut self.keys) {
-            let newest = versions.iter().rposition(|version| version.revision <= revision);
-            for (position, version) in versions.into_iter().enumerate() {
-                let is_obsolete_tombstone = version.value.is_none() && (version.revision < revision || drops_tombstone);
-                let is_kept = version.revision > revision || (Some(position) == newest && !is_obsolete_tombstone);
-                if is_kept {
-                    self.keys.entry(key.clone()).or_default().push(version);
-                } else {
-                    self.bytes -= version_size(&key, &version);
-                    self.checksum = self.checksum.wrapping_sub(hash_of(&(&key, &version)));
-                }
+        self.history.compact(revision);
+        if drops_tombstone {
+            let mut kept = Vec::new();
+            for (key, versions) in self.history.by_key() {
+                let others = versions.into_iter().filter(|old| old.value.is_some() || old.revision != revision);
+                kept.extend(others.map(|version| (key.clone(), version.clone())));
             }
+            self.history = History::from_versions(kept);
         }
         ResponseBody::Done
     }
+}
 
-    /// The changes to some keys from a revision on, in order.
-    pub fn changes(&self, keys: &Keys, from: u64) -> Vec<Change> {
-        let mut changes = Vec::new();
-        for (key, versions) in self.keys.iter().filter(|(key, _)| keys.contains(key)) {
-            for Version { revision, sub, value: current_value } in
-                versions.iter().rev().take_while(|old| old.revision >= from)
-            {
-                let current_value = current_value.as_ref().map(|current_value| current_value.text.clone());
-                changes
-                    .push(((*revision, *sub), Change { revision: *revision, key: key.clone(), value: current_value }));
-            }
-        }
-        changes.sort_unstable_by_key(|(order, _)| *order);
-        changes.into_iter().map(|(_, write_version)| write_version).collect()
+fn insert_sorted<T: Ord>(items: &mut Vec<T>, item: T) {
+    if let Err(position) = items.binary_search(&item) {
+        items.insert(position, item);
     }
-}
-
-fn insert_sorted(members: &mut Vec<NodeId>, member: NodeId) {
-    if let Err(position) = members.binary_search(&member) {
-        members.insert(position, member);
-    }
-}
-
-fn version_size(key: &Word, version: &Version) -> u64 {
-    let text = version.value.as_ref().map_or(0, |value| value.text.len());
-    VERSION_OVERHEAD_BYTES + (key.len() + text) as u64
-}
-
-fn to_key_value(key: &Word, version: &Version) -> Option<KeyValue> {
-    let Value { text, created, version: count, lease } = version.value.as_ref()?;
-    let (key, value) = (key.clone(), text.clone());
-    Some(KeyValue {
-        key,
-        value,
-        create_revision: *created,
-        mod_revision: version.revision,
-        version: *count,
-        lease: *lease,
-    })
 }
 
 impl Machine for Store {
@@ -356,46 +299,51 @@ impl Machine for Store {
     type Response = Response;
 
     fn apply(&mut self, request: &Request) -> Response {
-        let error = match request {
-            _ if !self.alarms.is_empty() && request.cost() > 0 => Some(StoreError::NoSpace),
-            Request::Put { .. } => self.check_requests(std::slice::from_ref(request)),
-            _ => request.check_duplicates().err(),
+        let (mut txn, mut path) = (WriteTxn { revision: self.revision + 1, changes: 0 }, Vec::new());
+        let checked = self.check_alarms(request).and_then(|()| request.validate());
+        let body = match checked.and_then(|()| self.plan(request, &mut path)) {
+            Ok(()) => follow_path(request, &mut path.iter(), &mut |request| self.execute(request, &mut txn)),
+            Err(error) => ResponseBody::Refused(error),
         };
-        let mut txn = WriteTxn { revision: self.revision + 1, changes: 0 };
-        let body = error.map_or_else(|| self.execute(request, &mut txn), ResponseBody::Refused);
         if txn.changes > 0 {
             self.revision = txn.revision;
         }
+        self.bytes = self.history.bytes;
         if request.cost() > 0 && !matches!(body, ResponseBody::Refused(_)) {
             self.last_cost = request.cost();
         }
         Response { revision: self.revision, body }
     }
 
+    /// As in etcd, a transaction that contains another goes through the log even if it only reads (`IsTxnReadonly`).
     fn is_read(request: &Request) -> bool {
         match request {
-            Request::Range(_) | Request::AlarmList | Request::MemberList | Request::Defragment => true,
-            Request::Txn { then, otherwise, .. } => then.iter().chain(otherwise).all(Store::is_read),
-            _ => false,
+            Request::Txn { then, otherwise, .. } => {
+                then.iter().chain(otherwise).all(|inner| matches!(inner, Request::Range(_)))
+            }
+            Request::Range(_) | Request::AlarmList | Request::MemberList => true,
+            _ => request.is_local(),
         }
     }
 
     fn read(&self, request: &Request) -> Response {
-        Response { revision: self.revision, body: self.query(request) }
+        let mut path = Vec::new();
+        let body = match request.validate().and_then(|()| self.plan(request, &mut path)) {
+            Ok(()) => follow_path(request, &mut path.iter(), &mut |request| self.query(request)),
+            Err(error) => ResponseBody::Refused(error),
+        };
+        Response { revision: self.revision, body }
     }
 
     fn digest(&self) -> u64 {
-        hash_of(&(
-            self.checksum,
-            self.revision,
-            self.compacted,
-            &self.leases,
-            self.last_lease,
-            &self.alarms,
-            &self.started,
-            self.restores,
-            self.saved.as_ref().map(|saved| saved.digest()),
-        ))
+        let keys = (self.history.checksum, self.revision, self.compacted);
+        let saved = self.saved.as_ref().map(|saved| saved.digest());
+        let rest = (self.last_lease, &self.alarms, &self.started, self.restores, saved);
+        if self.leases.len() <= MAX_HASHED_LEASES {
+            hash_of(&(keys, &self.leases, rest))
+        } else {
+            hash_of(&(keys, self.leases_digest, rest))
+        }
     }
 
     fn encode(&self) -> Vec<u8> {

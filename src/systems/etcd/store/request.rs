@@ -1,35 +1,12 @@
-//! Requests to the store, in the syntax of `etcdctl`.
+//! Requests to the store. The fields are those of etcd's `rpc.proto`.
 
-use std::fmt;
-
-use machines::key_value::Word;
+use machines::Bytes;
 use sim::NodeId;
-use text::{Inspect, Text, text};
+use text::Inspect;
 
-use super::{StoreError, VERSION_OVERHEAD_BYTES};
+use super::{Alarm, Keys, VERSION_OVERHEAD_BYTES};
 
-/// One key, or all keys with a prefix.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
-pub struct Keys {
-    pub key: Word,
-    pub is_prefix: bool,
-}
-
-impl Keys {
-    pub fn exact(key: &str) -> Keys {
-        Keys { key: key.into(), is_prefix: false }
-    }
-
-    pub fn with_prefix(prefix: &str) -> Keys {
-        Keys { key: prefix.into(), is_prefix: true }
-    }
-
-    pub fn contains(&self, key: &str) -> bool {
-        if self.is_prefix { key.starts_with(&*self.key) } else { *key == *self.key }
-    }
-}
-
-/// Which of the matching keys a range request returns.
+/// The reads of the lock recipe, which return at most one of the matching keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub enum Selection {
     #[default]
@@ -40,8 +17,24 @@ pub enum Selection {
     LastBefore(u64),
 }
 
-/// A read of one key or of a prefix (`RangeRequest`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
+pub enum SortOrder {
+    Ascend,
+    Descend,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
+pub enum SortTarget {
+    #[default]
+    Key,
+    Version,
+    Create,
+    Mod,
+    Value,
+}
+
+/// A read of one key or of a range (`RangeRequest`).
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Range {
     pub keys: Keys,
     /// The revision to read; the current one if `None`.
@@ -49,43 +42,107 @@ pub struct Range {
     pub pick: Selection,
     /// Served from the member's own state, which may be stale (`--consistency=s`).
     pub is_serializable: bool,
+    /// The most keys to return; at least 1.
+    pub limit: Option<u64>,
+    pub order: Option<SortOrder>,
+    pub sort_by: SortTarget,
+    pub keys_only: bool,
+    pub count_only: bool,
+    /// The four filters are inclusive bounds, and 0 is no bound.
+    pub min_mod_revision: i64,
+    pub max_mod_revision: i64,
+    pub min_create_revision: i64,
+    pub max_create_revision: i64,
 }
 
 impl Range {
     /// Creates a linearizable read of the current revision.
     pub fn new(keys: Keys, pick: Selection) -> Range {
-        Range { keys, revision: None, pick, is_serializable: false }
+        Range { keys, pick, ..Range::default() }
+    }
+
+    /// The revision filters with their flags.
+    pub(super) fn filters(&self) -> [(&'static str, i64); 4] {
+        [
+            ("--min-mod-rev", self.min_mod_revision),
+            ("--max-mod-rev", self.max_mod_revision),
+            ("--min-create-rev", self.min_create_revision),
+            ("--max-create-rev", self.max_create_revision),
+        ]
+    }
+
+    /// Whether a revision filter is set.
+    pub fn is_filtered(&self) -> bool {
+        self.filters().iter().any(|(_, bound)| *bound != 0)
     }
 }
 
-/// The field that a comparison reads: the create revision, the mod revision or the version. All are 0 for a missing
-/// key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum CompareTarget {
-    Create,
-    Mod,
-    Version,
+/// A write of one key (`PutRequest`).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Inspect)]
+pub struct Put {
+    pub key: Bytes,
+    pub value: Bytes,
+    pub lease: Option<u64>,
+    /// Returns the key's previous value.
+    pub prev_kv: bool,
+    /// Keeps the key's current value.
+    pub ignore_value: bool,
+    /// Keeps the key's current lease.
+    pub ignore_lease: bool,
 }
 
-/// An equality test in a transaction, such as `create x = 0`.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+impl Put {
+    pub fn new(key: impl Into<Bytes>, value: impl Into<Bytes>, lease: Option<u64>) -> Put {
+        Put { key: key.into(), value: value.into(), lease, ..Put::default() }
+    }
+}
+
+/// A deletion of one key or of a range (`DeleteRangeRequest`).
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Delete {
+    pub keys: Keys,
+    /// Returns the deleted keys with their values.
+    pub prev_kv: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
+pub enum Operator {
+    #[default]
+    Equal,
+    NotEqual,
+    Less,
+    Greater,
+}
+
+/// The field that a comparison reads, and what it is compared with. The numbers are 0 for a missing key, and any
+/// comparison of a missing key's value is false.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub enum Operand {
+    Create(i64),
+    Mod(i64),
+    Version(i64),
+    Value(Bytes),
+    Lease(i64),
+}
+
+/// A condition of a transaction, such as `create x = 0`. It must hold for every existing key of a range.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Compare {
-    pub target: CompareTarget,
-    pub key: Word,
-    pub number: u64,
+    pub keys: Keys,
+    pub operator: Operator,
+    pub operand: Operand,
 }
 
-/// A request to the store.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+/// A request to the store. `Display` writes the `etcdctl` command that [`Request::parse`] reads.
+///
+/// The order of the variants is part of the hash of a log entry, so new ones go at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Inspect)]
 pub enum Request {
     Range(Range),
-    Put {
-        key: Word,
-        value: Word,
-        lease: Option<u64>,
-    },
-    Delete(Keys),
-    /// Executes `then` if all comparisons hold and `otherwise` if not, in one revision.
+    Put(Put),
+    Delete(Delete),
+    /// Executes `then` if all comparisons hold and `otherwise` if not, in one revision. A branch holds ranges, puts,
+    /// deletes and transactions.
     Txn {
         when: Vec<Compare>,
         then: Vec<Request>,
@@ -96,9 +153,10 @@ pub enum Request {
         /// Seeded bug: also drops a tombstone at exactly this revision (etcd #18089).
         drops_tombstone: bool,
     },
-    /// Creates a lease with a TTL in seconds.
+    /// Creates a lease with a TTL in seconds. Without an ID, it gets the next free one.
     Grant {
         ttl: u64,
+        id: Option<u64>,
     },
     Revoke {
         lease: u64,
@@ -124,265 +182,69 @@ pub enum Request {
         /// (`--bump-revision`, `--mark-compacted`).
         bumps_revision: bool,
     },
-}
-
-/// Splits a command into its arguments and its flags.
-fn split_flags(text: &str) -> (Vec<&str>, Vec<&str>) {
-    text.split_whitespace().partition(|word| !word.starts_with("--"))
-}
-
-fn number(text: &str) -> Result<u64, Text> {
-    text.parse().map_err(|_| text!("invalid number `{text}`"))
+    /// Raises an alarm at a client's request. The response lists it.
+    AlarmRaise(Alarm),
+    /// Clears one alarm. The response lists it if it was raised.
+    AlarmClear(Alarm),
+    /// Served by the receiving member.
+    Status,
+    /// The store answers with the full TTL, and the leader replaces that by the remaining time.
+    TimeToLive {
+        lease: u64,
+        with_keys: bool,
+    },
+    LeaseList,
+    /// Changes a member's peer URLs, which are not modelled.
+    MemberUpdate(NodeId),
 }
 
 impl Request {
-    /// Parses an `etcdctl` command.
-    ///
-    /// # Errors
-    /// A message that names the expected syntax.
-    pub fn parse(text: &str) -> Result<Request, Text> {
-        let (words, flags) = split_flags(text);
-        if words.first() == Some(&"txn") {
-            return Request::parse_txn(text);
-        }
-        let flag_value = |name: &str| flags.iter().find_map(|flag| flag.strip_prefix(name)?.strip_prefix('='));
-        let allow_flags = |names: &[&str]| {
-            let unknown = flags.iter().find(|flag| !names.contains(&flag.split('=').next().unwrap_or(flag)));
-            unknown.map_or(Ok(()), |flag| {
-                Err(text!(
-                    "unknown flag `{flag}`; expected {flags}",
-                    flags = Text::list(names.iter().map(Text::verbatim))
-                ))
-            })
-        };
-        let keys = |key: &str| Keys { key: key.into(), is_prefix: flags.contains(&"--prefix") };
-        match words[..] {
-            ["put", key, put_value] => {
-                allow_flags(&["--lease"])?;
-                Ok(Request::Put {
-                    key: key.into(),
-                    value: put_value.into(),
-                    lease: flag_value("--lease").map(number).transpose()?.filter(|lease| *lease > 0),
-                })
-            }
-            ["get", key] => {
-                allow_flags(&["--prefix", "--rev", "--consistency"])?;
-                let revision = flag_value("--rev").map(number).transpose()?.filter(|revision| *revision > 0);
-                let is_serializable = match flag_value("--consistency") {
-                    None | Some("l") => false,
-                    Some("s") => true,
-                    Some(other) => return Err(text!("unknown consistency `{other}`; expected `l` or `s`")),
-                };
-                Ok(Request::Range(Range { keys: keys(key), revision, pick: Selection::All, is_serializable }))
-            }
-            ["del", key] => {
-                allow_flags(&["--prefix"])?;
-                Ok(Request::Delete(keys(key)))
-            }
-            ["compact" | "compaction", revision] => {
-                Ok(Request::Compact { revision: number(revision)?, drops_tombstone: false })
-            }
-            ["lease", "grant", ttl] => Ok(Request::Grant { ttl: number(ttl)? }),
-            ["lease", "revoke", lease] => Ok(Request::Revoke { lease: number(lease)? }),
-            ["alarm", "disarm"] => Ok(Request::AlarmDisarm),
-            ["alarm", "list"] => Ok(Request::AlarmList),
-            ["member", "list"] => Ok(Request::MemberList),
-            ["member", "promote", member] => Ok(Request::MemberPromote(raft::members::parse_server(member)?)),
-            ["defrag"] => Ok(Request::Defragment),
-            ["snapshot", "save"] => Ok(Request::Save),
-            ["snapshot", "restore"] => {
-                allow_flags(&["--bump-revision"])?;
-                Ok(Request::Restore { bumps_revision: !flags.is_empty() })
-            }
-            _ => Err(text!(
-                "unknown command or wrong arguments in `{text}`; try `put x 1`, `get x`, `watch x` or `lock printer`, or see `netsplit list etcd`"
-            )),
-        }
+    pub fn put(key: impl Into<Bytes>, value: impl Into<Bytes>, lease: Option<u64>) -> Request {
+        Request::Put(Put::new(key, value, lease))
     }
 
-    /// `txn create x = 0, mod y = 4 then put x 1, del y else get x`
-    fn parse_txn(text: &str) -> Result<Request, Text> {
-        let rest = text.trim_start().trim_start_matches("txn");
-        let (when, rest) =
-            rest.split_once(" then ").ok_or("a txn needs `then`, as in `txn create x = 0 then put x 1`")?;
-        let (then, otherwise) = rest.split_once(" else ").unwrap_or((rest, ""));
-        let parts = |text: &str| -> Vec<String> {
-            text.split(',')
-                .map(|application| application.trim().to_owned())
-                .filter(|application| !application.is_empty())
-                .collect()
-        };
-        let compare = |text: &String| match text.split_whitespace().collect::<Vec<_>>()[..] {
-            [target, key, "=", operand] => {
-                let target = match target {
-                    "create" => CompareTarget::Create,
-                    "mod" => CompareTarget::Mod,
-                    "version" => CompareTarget::Version,
-                    other => {
-                        return Err(text!(
-                            "unknown comparison target `{other}`; expected `create`, `mod` or `version`"
-                        ));
-                    }
-                };
-                Ok(Compare { target, key: key.into(), number: number(operand)? })
-            }
-            _ => Err(text!("invalid comparison `{text}`; expected one such as `create x = 0`")),
-        };
-        let requests = |text: &str| {
-            parts(text).iter().map(|application| Request::parse(application)).collect::<Result<Vec<_>, _>>()
-        };
-        let when = parts(when).iter().map(compare).collect::<Result<Vec<_>, _>>()?;
-        let (then, otherwise) = (requests(then)?, requests(otherwise)?);
-        if then.iter().chain(&otherwise).any(|request| !request.is_allowed_in_txn()) {
-            return Err(text!("a txn can contain only `put`, `get` and `del`"));
-        }
-        Ok(Request::Txn { when, then, otherwise })
+    pub fn delete(keys: Keys) -> Request {
+        Request::Delete(Delete { keys, prev_kv: false })
     }
 
-    fn is_allowed_in_txn(&self) -> bool {
-        matches!(self, Request::Range(_) | Request::Put { .. } | Request::Delete(_))
+    /// Whether the receiving member serves the request without a linearizable read or a log entry. That includes a
+    /// transaction whose operations are all serializable reads (`IsTxnSerializable`).
+    pub fn is_local(&self) -> bool {
+        let is_serializable = |request: &Request| matches!(request, Request::Range(range) if range.is_serializable);
+        match self {
+            Request::Txn { then, otherwise, .. } => then.iter().chain(otherwise).all(is_serializable),
+            Request::Defragment | Request::Status | Request::TimeToLive { .. } | Request::LeaseList => true,
+            _ => is_serializable(self),
+        }
     }
 
     /// The bytes that count against the quota (`BackendQuota.Cost`); 0 for a request that needs no space.
     pub fn cost(&self) -> u64 {
         let total = |requests: &[Request]| requests.iter().map(Request::cost).sum::<u64>();
         match self {
-            Request::Put { key, value, .. } => VERSION_OVERHEAD_BYTES + (key.len() + value.len()) as u64,
-            Request::Grant { .. } => VERSION_OVERHEAD_BYTES,
+            Request::Put(_) | Request::Grant { .. } => VERSION_OVERHEAD_BYTES + self.payload_bytes(),
             Request::Txn { then, otherwise, .. } => total(then).max(total(otherwise)),
             _ => 0,
         }
     }
 
-    /// Checks that neither branch of a transaction writes a key twice (`checkIntervals`).
-    ///
-    /// # Errors
-    /// [`StoreError::DuplicateKey`] if one does.
-    pub fn check_duplicates(&self) -> Result<(), StoreError> {
+    /// The total length of the keys and values in the request.
+    pub fn payload_bytes(&self) -> u64 {
         match self {
-            Request::Txn { then, otherwise, .. } if has_duplicates(then) || has_duplicates(otherwise) => {
-                Err(StoreError::DuplicateKey)
-            }
-            _ => Ok(()),
-        }
-    }
-}
-
-fn has_duplicates(requests: &[Request]) -> bool {
-    let mut put: Vec<&Word> = Vec::new();
-    for request in requests {
-        if let Request::Put { key, .. } = request {
-            if put.contains(&key) {
-                return true;
-            }
-            put.push(key);
-        }
-    }
-    let deleted =
-        |key: &Word| requests.iter().any(|other| matches!(other, Request::Delete(keys) if keys.contains(key)));
-    put.into_iter().any(deleted)
-}
-
-impl fmt::Display for Keys {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", self.key, if self.is_prefix { " --prefix" } else { "" })
-    }
-}
-
-fn join_requests(requests: &[Request]) -> String {
-    requests.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
-}
-
-impl fmt::Display for Request {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Request::Range(Range { keys, revision, pick, is_serializable }) => {
-                write!(f, "get {keys}")?;
-                revision.map_or(Ok(()), |revision| write!(f, " --rev={revision}"))?;
-                match pick {
-                    Selection::All => {}
-                    Selection::First => write!(f, " --first")?,
-                    Selection::LastBefore(revision) => write!(f, " --last-before={revision}")?,
-                }
-                f.write_str(if *is_serializable { " --consistency=s" } else { "" })
-            }
-            Request::Put { key, value, lease } => {
-                write!(f, "put {key} {value}")?;
-                lease.map_or(Ok(()), |lease| write!(f, " --lease={lease}"))
-            }
-            Request::Delete(keys) => write!(f, "del {keys}"),
+            Request::Range(Range { keys, .. }) | Request::Delete(Delete { keys, .. }) => keys.payload_bytes(),
+            Request::Put(Put { key, value, .. }) => (key.len() + value.len()) as u64,
             Request::Txn { when, then, otherwise } => {
-                let compared = when.iter().map(|Compare { target, key, number }| {
-                    let target = match target {
-                        CompareTarget::Create => "create",
-                        CompareTarget::Mod => "mod",
-                        CompareTarget::Version => "version",
-                    };
-                    format!("{target} {key} = {number}")
-                });
-                write!(f, "txn {} then {}", compared.collect::<Vec<_>>().join(", "), join_requests(then))?;
-                if otherwise.is_empty() { Ok(()) } else { write!(f, " else {}", join_requests(otherwise)) }
+                let compared = when.iter().map(Compare::payload_bytes);
+                compared.chain(then.iter().chain(otherwise).map(Request::payload_bytes)).sum()
             }
-            Request::Compact { revision, .. } => write!(f, "compact {revision}"),
-            Request::Grant { ttl } => write!(f, "lease grant {ttl}"),
-            Request::Revoke { lease } => write!(f, "lease revoke {lease}"),
-            Request::AlarmActivate(member) => write!(f, "alarm NOSPACE n{}", member.0 + 1),
-            Request::AlarmDisarm => f.write_str("alarm disarm"),
-            Request::AlarmList => f.write_str("alarm list"),
-            Request::Publish(member) => write!(f, "publish n{}", member.0 + 1),
-            Request::MemberList => f.write_str("member list"),
-            Request::MemberPromote(member) => write!(f, "member promote n{}", member.0 + 1),
-            Request::Defragment => f.write_str("defrag"),
-            Request::Save => f.write_str("snapshot save"),
-            Request::Restore { bumps_revision } => {
-                write!(f, "snapshot restore{}", if *bumps_revision { " --bump-revision" } else { "" })
-            }
+            _ => 0,
         }
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn requests_round_trip() {
-        for text in [
-            "put x 1",
-            "put x 1 --lease=3",
-            "get x",
-            "get app/ --prefix --rev=4",
-            "get x --consistency=s",
-            "del app/ --prefix",
-            "txn create x = 0, mod y = 4 then put x 1, del y else get x",
-            "txn version x = 2 then get x",
-            "compact 5",
-            "lease grant 10",
-            "lease revoke 1",
-            "alarm disarm",
-            "alarm list",
-            "member list",
-            "member promote n4",
-            "defrag",
-            "snapshot save",
-            "snapshot restore --bump-revision",
-        ] {
-            assert_eq!(Request::parse(text).expect(text).to_string(), text);
-        }
-        for invalid in [
-            "",
-            "put x",
-            "get",
-            "get x --rev=now",
-            "get x --sort",
-            "get x --consistency=eventual",
-            "txn put x 1",
-            "txn size x = 1 then get x",
-            "txn create x = 0 then compact 3",
-            "lease",
-            "compact all",
-        ] {
-            assert!(Request::parse(invalid).is_err(), "{invalid}");
-        }
+impl Compare {
+    pub(super) fn payload_bytes(&self) -> u64 {
+        let operand = if let Operand::Value(value) = &self.operand { value.len() } else { 0 };
+        self.keys.payload_bytes() + operand as u64
     }
 }

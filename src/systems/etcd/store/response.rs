@@ -2,16 +2,21 @@
 
 use std::fmt;
 
-use machines::key_value::Word;
+use machines::Bytes;
 use sim::NodeId;
 use text::{Inspect, Text, text};
 
+use super::StoreError;
+
+/// The most items of a list that the text of a response shows.
+const MAX_SHOWN_ITEMS: usize = 200;
+
 /// A key with its value and metadata (`mvccpb.KeyValue`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 #[inspect(name = "Pair")]
 pub struct KeyValue {
-    pub key: Word,
-    pub value: Word,
+    pub key: Bytes,
+    pub value: Bytes,
     /// The revision of the put that created the key.
     #[inspect(name = "created")]
     pub create_revision: u64,
@@ -27,8 +32,81 @@ pub struct KeyValue {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Change {
     pub revision: u64,
-    pub key: Word,
-    pub value: Option<Word>,
+    pub key: Bytes,
+    pub value: Option<Bytes>,
+}
+
+/// A watch event with the key's metadata (`mvccpb.Event`).
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
+pub struct Event {
+    /// For a deletion, only the key and the mod revision are set.
+    pub kv: KeyValue,
+    pub is_delete: bool,
+    /// The key before the change, if that was asked for and is not compacted.
+    pub prev: Option<KeyValue>,
+}
+
+/// The keys that a range request found (`RangeResponse`).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct RangeResult {
+    pub pairs: Vec<KeyValue>,
+    /// The number of keys in the range, before the limit and the revision filters.
+    pub count: u64,
+    /// The limit has left out some keys.
+    pub more: bool,
+    pub keys_only: bool,
+    pub count_only: bool,
+}
+
+/// The keys that a delete request removed (`DeleteRangeResponse`).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Deletion {
+    pub count: u64,
+    /// Empty unless the request had `prev_kv`.
+    pub previous: Vec<KeyValue>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum AlarmKind {
+    /// Requests that need space are rejected.
+    #[default]
+    NoSpace,
+    /// All changes to keys and leases are rejected. Only a client can raise it here.
+    Corrupt,
+}
+
+/// A raised alarm (`AlarmMember`).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Alarm {
+    /// `None` if a client has raised it without naming a member.
+    pub member: Option<NodeId>,
+    pub kind: AlarmKind,
+}
+
+impl Alarm {
+    pub fn no_space(member: NodeId) -> Alarm {
+        Alarm { member: Some(member), kind: AlarmKind::NoSpace }
+    }
+}
+
+impl fmt::Display for Alarm {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.member.map_or(Ok(()), |member| write!(f, "memberID:n{} ", member.0 + 1))?;
+        write!(f, "alarm:{}", self.kind)
+    }
+}
+
+/// One member's view of the cluster (`StatusResponse`).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
+pub struct Status {
+    pub leader: Option<NodeId>,
+    pub term: u32,
+    pub committed: u64,
+    pub applied: u64,
+    pub db_size: u64,
+    pub db_size_in_use: u64,
+    pub is_learner: bool,
+    pub alarms: Vec<Alarm>,
 }
 
 /// An entry of `member list`.
@@ -46,20 +124,6 @@ impl fmt::Display for Member {
     }
 }
 
-/// The reason for which the store rejects a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
-pub enum StoreError {
-    Compacted,
-    #[inspect(name = "NotYet")]
-    FutureRevision,
-    #[inspect(name = "Duplicate")]
-    DuplicateKey,
-    #[inspect(name = "NoLease")]
-    LeaseNotFound,
-    NoSpace,
-    NoSnapshot,
-}
-
 /// The response to a [`Request`](super::Request).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 #[inspect(name = "Answer")]
@@ -74,11 +138,9 @@ pub struct Response {
 pub enum ResponseBody {
     #[default]
     Done,
-    /// The matching keys of a range request, in key order.
     #[inspect(name = "Got")]
-    Range(Vec<KeyValue>),
-    /// The number of deleted keys.
-    Deleted(u64),
+    Range(RangeResult),
+    Deleted(Deletion),
     Txn {
         succeeded: bool,
         #[inspect(name = "answers")]
@@ -92,51 +154,81 @@ pub enum ResponseBody {
     Revoked {
         lease: u64,
     },
-    /// The members with a NOSPACE alarm.
-    Alarms(Vec<NodeId>),
+    Alarms(Vec<Alarm>),
     Members(Vec<Member>),
     Refused(StoreError),
+    /// A put with `prev_kv` has replaced this value. Any other put responds with `Done`.
+    Replaced(Box<KeyValue>),
+    Status(Box<Status>),
+    TimeToLive {
+        lease: u64,
+        /// The remaining seconds; `None` if the lease does not exist.
+        ttl: Option<u64>,
+        granted_ttl: u64,
+        keys: Vec<Bytes>,
+    },
+    Leases(Vec<u64>),
 }
 
-impl StoreError {
-    /// The error that clients receive.
-    pub fn message(self) -> &'static str {
-        match self {
-            StoreError::Compacted => "etcdserver: mvcc: required revision has been compacted",
-            StoreError::FutureRevision => "etcdserver: mvcc: required revision is a future revision",
-            StoreError::DuplicateKey => "etcdserver: duplicate key given in txn request",
-            StoreError::LeaseNotFound => "etcdserver: requested lease not found",
-            StoreError::NoSpace => "etcdserver: mvcc: database space exceeded",
-            StoreError::NoSnapshot => self.short_message(),
-        }
+impl Response {
+    /// The total length of the keys and values in the response.
+    pub fn payload_bytes(&self) -> u64 {
+        self.body.payload_bytes()
     }
+}
 
-    /// The error without its prefixes.
-    pub fn short_message(self) -> &'static str {
-        match self {
-            StoreError::Compacted => "required revision has been compacted",
-            StoreError::FutureRevision => "required revision is a future revision",
-            StoreError::DuplicateKey => "duplicate key given in txn request",
-            StoreError::LeaseNotFound => "requested lease not found",
-            StoreError::NoSpace => "database space exceeded",
-            StoreError::NoSnapshot => "no snapshot was saved",
-        }
+/// Lists the first [`MAX_SHOWN_ITEMS`] of `count` items.
+fn shortened_list(items: impl Iterator<Item = String>, count: usize) -> Text {
+    let shown = Text::list(items.take(MAX_SHOWN_ITEMS));
+    if count > MAX_SHOWN_ITEMS { text!("{shown} and {count} more", count = count - MAX_SHOWN_ITEMS) } else { shown }
+}
+
+fn list_pairs(pairs: &[KeyValue]) -> Text {
+    shortened_list(pairs.iter().map(|pair| format!("{:#} {:#}", pair.key, pair.value)), pairs.len())
+}
+
+impl RangeResult {
+    fn text(&self) -> Text {
+        let found = match &self.pairs[..] {
+            _ if self.count_only => return text!("count {count}", count = self.count),
+            [] => text!("not found"),
+            pairs if self.keys_only => shortened_list(pairs.iter().map(|pair| format!("{:#}", pair.key)), pairs.len()),
+            [pair] if self.count == 1 => Text::data(pair.value.brief()),
+            pairs => list_pairs(pairs),
+        };
+        if self.more { text!("{found} (more; count {count})", count = self.count) } else { found }
     }
 }
 
 impl ResponseBody {
+    fn payload_bytes(&self) -> u64 {
+        let total = |pairs: &[KeyValue]| pairs.iter().map(|pair| (pair.key.len() + pair.value.len()) as u64).sum();
+        match self {
+            ResponseBody::Range(RangeResult { pairs, .. })
+            | ResponseBody::Deleted(Deletion { previous: pairs, .. }) => total(pairs),
+            ResponseBody::Replaced(pair) => total(std::slice::from_ref(&**pair)),
+            ResponseBody::Txn { responses, .. } => responses.iter().map(ResponseBody::payload_bytes).sum(),
+            ResponseBody::TimeToLive { keys, .. } => keys.iter().map(|key| key.len() as u64).sum(),
+            _ => 0,
+        }
+    }
+
     /// Formats the response on one line, with the metadata of each key, as in the recording of a real server.
     pub fn to_record_line(&self) -> String {
+        let list = |pairs: &[KeyValue]| {
+            let fields = pairs.iter().map(|KeyValue { key, value, create_revision, mod_revision, version, lease }| {
+                format!("{key}={value} {create_revision} {mod_revision} {version} {}", lease.unwrap_or_default())
+            });
+            format!("[{}]", fields.collect::<Vec<_>>().join(", "))
+        };
         match self {
-            ResponseBody::Range(pairs) => {
-                let fields =
-                    pairs.iter().map(|KeyValue { key, value, create_revision, mod_revision, version, lease }| {
-                        format!(
-                            "{key}={value} {create_revision} {mod_revision} {version} {}",
-                            lease.unwrap_or_default()
-                        )
-                    });
-                format!("[{}]", fields.collect::<Vec<_>>().join(", "))
+            ResponseBody::Range(RangeResult { pairs, count, more, .. }) if *count != pairs.len() as u64 => {
+                format!("{} of {count}{}", list(pairs), if *more { ", more" } else { "" })
+            }
+            ResponseBody::Range(RangeResult { pairs, .. }) => list(pairs),
+            ResponseBody::Replaced(pair) => format!("ok {}", list(std::slice::from_ref(&**pair))),
+            ResponseBody::Deleted(Deletion { count, previous }) if !previous.is_empty() => {
+                format!("deleted {count} {}", list(previous))
             }
             ResponseBody::Txn { succeeded, responses } => {
                 let responses: Vec<String> = responses.iter().map(ResponseBody::to_record_line).collect();
@@ -150,15 +242,15 @@ impl ResponseBody {
     pub fn text(&self) -> Text {
         match self {
             ResponseBody::Done | ResponseBody::Revoked { .. } => text!("ok"),
-            ResponseBody::Alarms(members) if members.is_empty() => text!("no alarms"),
-            ResponseBody::Alarms(members) => {
-                Text::list(members.iter().map(|id| Text::verbatim(format!("memberID:n{} alarm:NOSPACE", id.0 + 1))))
-            }
+            ResponseBody::Alarms(alarms) if alarms.is_empty() => text!("no alarms"),
+            ResponseBody::Alarms(alarms) => Text::list(alarms.iter().map(Text::verbatim)),
             ResponseBody::Members(members) => Text::list(members.iter().map(Text::verbatim)),
-            ResponseBody::Range(pairs) if pairs.is_empty() => text!("not found"),
-            ResponseBody::Range(pairs) if pairs.len() == 1 => Text::data(&pairs[0].value),
-            ResponseBody::Range(pairs) => Text::list(pairs.iter().map(|pair| format!("{} {}", pair.key, pair.value))),
-            ResponseBody::Deleted(count) => text!("deleted {count}"),
+            ResponseBody::Range(result) => result.text(),
+            ResponseBody::Replaced(pair) => text!("ok, was {value}", value = pair.value.brief()),
+            ResponseBody::Deleted(Deletion { count, previous }) if previous.is_empty() => text!("deleted {count}"),
+            ResponseBody::Deleted(Deletion { count, previous }) => {
+                text!("deleted {count}: {pairs}", pairs = list_pairs(previous))
+            }
             ResponseBody::Txn { succeeded, responses } => {
                 match (succeeded, Text::list(responses.iter().map(ResponseBody::text))) {
                     (true, _) if responses.is_empty() => text!("then"),
@@ -168,6 +260,19 @@ impl ResponseBody {
                 }
             }
             ResponseBody::Granted { lease, ttl } => text!("lease {lease} for {ttl} s"),
+            ResponseBody::TimeToLive { lease, ttl: None, .. } => text!("lease {lease} already expired"),
+            ResponseBody::TimeToLive { lease, ttl: Some(ttl), granted_ttl, keys } => {
+                let time = text!("lease {lease} has {ttl} s of {granted_ttl} s left");
+                let listed = shortened_list(keys.iter().map(|key| format!("{key:#}")), keys.len());
+                if keys.is_empty() { time } else { text!("{time}; attached keys: {listed}") }
+            }
+            ResponseBody::Leases(leases) if leases.is_empty() => text!("no leases"),
+            ResponseBody::Leases(leases) => shortened_list(leases.iter().map(u64::to_string), leases.len()),
+            ResponseBody::Status(status) => {
+                let Status { leader, term, committed, applied, db_size, .. } = **status;
+                let leader = leader.map_or_else(|| text!("no leader"), |id| text!("leader n{id}", id = id.0 + 1));
+                text!("{leader}, term {term}, Raft index {committed}, applied index {applied}, DB size {db_size} B")
+            }
             ResponseBody::Refused(error) => error.short_message().into(),
         }
     }

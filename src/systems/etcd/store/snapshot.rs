@@ -1,13 +1,15 @@
-//! The store's snapshot format: a header line, then one line per alarm, started member, lease and version.
+//! The store's snapshot format: a header line, then one line per alarm, started member, lease and version. Keys
+//! and values are spelled as in scripts.
 //!
 //! The bytes are sent in Raft's snapshot chunks, so the format determines simulated sizes and trace hashes.
 
 use std::sync::Arc;
 
-use machines::key_value::Word;
+use machines::Bytes;
 use sim::NodeId;
 
-use super::{Store, Value, Version};
+use super::history::{History, Value, Version};
+use super::{Alarm, AlarmKind, Request, Store};
 
 /// The prefix of each line of the saved snapshot.
 const SAVED_PREFIX: &str = "> ";
@@ -15,15 +17,19 @@ const SAVED_PREFIX: &str = "> ";
 pub fn encode(store: &Store) -> Vec<u8> {
     let Store { revision, compacted, last_lease, restores, .. } = store;
     let mut text = format!("store {revision} {compacted} {last_lease} {restores}\n");
-    for (name, members) in [("alarm", &store.alarms), ("started", &store.started)] {
-        for member in members {
-            text += &format!("{name} {}\n", member.0);
-        }
+    for alarm in &store.alarms {
+        text += &match *alarm {
+            Alarm { member: Some(member), kind: AlarmKind::NoSpace } => format!("alarm {}\n", member.0),
+            alarm => format!("{}\n", Request::AlarmRaise(alarm)),
+        };
+    }
+    for member in &store.started {
+        text += &format!("started {}\n", member.0);
     }
     for (lease, ttl) in &store.leases {
         text += &format!("lease {lease} {ttl}\n");
     }
-    for (key, versions) in &store.keys {
+    for (key, versions) in store.history.by_key() {
         for Version { revision, sub, value } in versions {
             text += &match value {
                 Some(Value { text, created, version, lease }) => {
@@ -52,7 +58,7 @@ pub fn decode(bytes: &[u8]) -> Store {
         (store.revision, store.compacted) = (*revision, *compacted);
         (store.last_lease, store.restores) = (*last_lease, *restores);
     }
-    let mut saved = String::new();
+    let (mut saved, mut versions) = (String::new(), Vec::new());
     for line in lines {
         if let Some(line) = line.strip_prefix(SAVED_PREFIX) {
             saved += line;
@@ -61,14 +67,23 @@ pub fn decode(bytes: &[u8]) -> Store {
         }
         let words: Vec<&str> = line.split(' ').collect();
         let version = match words[..] {
-            [name @ ("alarm" | "started"), member] => {
-                let members = if name == "alarm" { &mut store.alarms } else { &mut store.started };
-                members.extend(member.parse().map(NodeId));
+            ["alarm", "activate", ..] => {
+                if let Ok(Request::AlarmRaise(alarm)) = Request::parse(line) {
+                    store.alarms.push(alarm);
+                }
+                continue;
+            }
+            ["alarm", member] => {
+                store.alarms.extend(member.parse().map(NodeId).map(Alarm::no_space));
+                continue;
+            }
+            ["started", member] => {
+                store.started.extend(member.parse().map(NodeId));
                 continue;
             }
             ["lease", lease, ttl] => {
                 if let Some([lease, ttl]) = numbers(&[lease, ttl]).as_deref() {
-                    store.leases.insert(*lease, *ttl);
+                    store.add_lease(*lease, *ttl);
                 }
                 continue;
             }
@@ -76,18 +91,20 @@ pub fn decode(bytes: &[u8]) -> Store {
                 numbers(&[revision, sub]).map(|n| Version { revision: n[0], sub: n[1], value: None })
             }
             ["put", _, revision, sub, created, version, lease, text] => {
-                numbers(&[revision, sub, created, version, lease]).map(|n| {
+                numbers(&[revision, sub, created, version, lease]).zip(Bytes::parse(text).ok()).map(|(n, text)| {
                     let lease = Some(n[4]).filter(|lease| *lease > 0);
-                    let value = Value { text: text.into(), created: n[2], version: n[3], lease };
+                    let value = Value { text, created: n[2], version: n[3], lease };
                     Version { revision: n[0], sub: n[1], value: Some(value) }
                 })
             }
             _ => None,
         };
         if let Some(version) = version {
-            store.add_version(&Word::from(words[1]), version);
+            versions.extend(Bytes::parse(words[1]).map(|key| (key, version)));
         }
     }
+    store.history = History::from_versions(versions);
+    store.bytes = store.history.bytes;
     store.saved = (!saved.is_empty()).then(|| Arc::new(decode(saved.as_bytes())));
     store
 }
@@ -108,9 +125,14 @@ mod tests {
             "del x",
             "snapshot save",
             "put y 3",
+            "put $'a\\x20b\\n' $'\\x00\\xff'",
+            "put empty $''",
             "compact 3",
+            "alarm activate NOSPACE",
+            "alarm activate NOSPACE n2",
+            "alarm activate CORRUPT n3",
         ]);
-        (store.alarms, store.started) = (vec![NodeId(1)], vec![NodeId(3)]);
+        store.started = vec![NodeId(3)];
         (store.new_changes, store.last_cost) = (Vec::new(), 0);
         let bytes = store.encode();
         assert_eq!(Store::decode(&bytes), store);

@@ -42,7 +42,7 @@ fn requests_return_responses_and_revisions() {
         let response = store.apply(&Request::parse(line).expect(line));
         assert_eq!((response.to_string().as_str(), response.revision), (expected, revision), "{line}");
     }
-    let x = store.key_values().find(|pair| &*pair.key == "x").expect("x exists");
+    let x = store.get(b"x").expect("x exists");
     assert_eq!((x.create_revision, x.mod_revision, x.version), (8, 8, 1), "a deletion resets the version");
 }
 

@@ -5,6 +5,9 @@ mod members;
 mod recorded;
 mod requests;
 mod registry;
+mod relay;
+mod relay_script;
+mod streams;
 mod watches;
 
 use raft::embedding::leader;
@@ -45,7 +48,7 @@ fn store(run: &Run) -> &Store {
 }
 
 fn has_key(run: &Run, key: &str) -> bool {
-    store(run).key_values().any(|pair| *pair.key == *key)
+    store(run).get(key.as_bytes()).is_some()
 }
 
 /// Gives a client a command without waiting for it.

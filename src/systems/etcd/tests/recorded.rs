@@ -33,7 +33,7 @@ fn responses_match_a_real_server() {
             watch_events(&store, request)
         } else {
             let response = store.apply(&match Request::parse(request).expect(request) {
-                Request::Grant { ttl } => Request::Grant { ttl: ttl.max(min_ttl) },
+                Request::Grant { ttl, id } => Request::Grant { ttl: ttl.max(min_ttl), id },
                 request => request,
             });
             format!("{}: {}", response.revision, response.body.to_record_line())

@@ -42,6 +42,6 @@ fn only_a_watch_that_requires_a_leader_ends_after_quorum_loss() {
         run.crash(N2, CrashKind::Process);
         run.crash(N3, CrashKind::Process);
         assert_between(run_until(&mut run, |run| client(run, 1).watches.len() == 1), 2_900, 5_000);
-        assert_eq!(&*client(&run, 1).watches[0].keys.key, "plain");
+        assert_eq!(&*client(&run, 1).watches[0].keys.key, b"plain");
     }
 }
