@@ -28,6 +28,11 @@ pub trait HistoryChecking: Protocol {
     fn checker_op(_operation: &Self::Operation, _response: Option<&Self::Response>) -> Option<CheckerOp> {
         None
     }
+
+    /// Replaces [`HistoryChecking::checker_op`] in a run with external clients, whose requests may need another model.
+    fn external_checker_op(operation: &Self::Operation, response: Option<&Self::Response>) -> Option<CheckerOp> {
+        Self::checker_op(operation, response)
+    }
 }
 
 /// The consistency guarantee that the client history must satisfy.

@@ -161,6 +161,7 @@ impl<P: Describe> Observer<P> for RecordingObserver<'_, P> {
         }
         // A live run checks no history.
         let is_checked = self.recorder.live.is_none();
+        let to_checker_op = if self.recorder.has_external_clients { P::external_checker_op } else { P::checker_op };
         let mut emit = |event: ErasedEvent| self.recorder.observe(&ErasedEntry { number, cause, time, node, event });
         match event {
             TraceEvent::Booted => emit(ErasedEvent::Booted),
@@ -187,7 +188,7 @@ impl<P: Describe> Observer<P> for RecordingObserver<'_, P> {
             TraceEvent::Input { input } => emit(ErasedEvent::Input { input }),
             TraceEvent::Invoked { operation, body } => {
                 let (process, request) = (P::process_name(body), requote(body.to_string()));
-                let checker_op = if is_checked { P::checker_op(body, None) } else { None };
+                let checker_op = if is_checked { to_checker_op(body, None) } else { None };
                 emit(ErasedEvent::Invoked { operation, process, request, checker_op });
                 if is_checked {
                     self.pending.insert(operation, body.clone());
@@ -197,7 +198,7 @@ impl<P: Describe> Observer<P> for RecordingObserver<'_, P> {
                 let request = self.pending.remove(&operation);
                 let (completion, checker_op) = match completion {
                     Completion::Ok(response) => {
-                        let checker_op = request.and_then(|request| P::checker_op(&request, Some(response)));
+                        let checker_op = request.and_then(|request| to_checker_op(&request, Some(response)));
                         (Completion::Ok(P::response_text(response)), checker_op)
                     }
                     Completion::Failed(reason) => (Completion::Failed(reason), None),

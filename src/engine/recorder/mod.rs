@@ -46,6 +46,7 @@ pub struct Recorder {
     narrates_operations: bool,
     /// False in a headless run, which skips the data that only a viewer needs.
     pub has_viewer: bool,
+    pub has_external_clients: bool,
     /// The number of events so far in the current microsecond.
     pub seq: u32,
     /// The fault command being executed. It is taken early if a note already describes it.
@@ -124,6 +125,7 @@ impl Recorder {
             names: Arc::new(NameTable::of::<P>(roster)),
             narrates_operations: P::NOTES_COVER_OPERATIONS,
             has_viewer: !options.headless,
+            has_external_clients: false,
             seq: 0,
             active_command: None,
             stopping: Vec::new(),

@@ -47,6 +47,7 @@ impl<P: Describe> Run<P> {
         let (mut recorder, mut pending) = (Recorder::new::<P>(&roster, options), PendingOperations::<P>::new());
         let zones = Arc::new(Zones::new(&settings.topology, &roster.without_roles()));
         recorder.timeline.faults.topology = Arc::clone(&zones.topology);
+        recorder.has_external_clients = settings.external_clients() > 0;
         let world = World::new(settings, &mut RecordingObserver { recorder: &mut recorder, pending: &mut pending });
         let mut run = Run {
             world,
