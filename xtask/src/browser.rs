@@ -85,7 +85,7 @@ pub fn firefox() -> TaskResult<PathBuf> {
 }
 
 /// apt runs without asking only as root on Debian or Ubuntu, as on a CI machine.
-fn apt_may_install() -> bool {
+pub fn apt_may_install() -> bool {
     let system = fs::read_to_string("/etc/os-release").unwrap_or_default();
     is_debian_like(&system) && find_on_path("apt-get").is_some() && output_of("id", &["-u"]).as_deref() == Some("0")
 }
@@ -98,7 +98,7 @@ fn is_debian_like(os_release: &str) -> bool {
         .any(|name| matches!(name, "debian" | "ubuntu"))
 }
 
-fn apt_install(packages: &[&str]) -> TaskResult {
+pub fn apt_install(packages: &[&str]) -> TaskResult {
     let apt = |args: &[&str]| run(Command::new("apt-get").args(args).env("DEBIAN_FRONTEND", "noninteractive"));
     apt(&["update", "-qq"])?;
     apt(&[&["install", "-y", "-qq", "--no-install-recommends"], packages].concat())

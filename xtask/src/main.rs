@@ -8,6 +8,7 @@ mod conformance;
 mod files;
 mod install;
 mod package;
+mod real_clients;
 mod run;
 mod serve;
 mod site;
@@ -31,7 +32,7 @@ cargo xtask <command>
              --quick           one worker and no link-time optimisation: larger, but built sooner
              --into <folder>   instead of dist/
   test     format, clippy, rustdoc, native tests, tests in Chromium, end-to-end tests of the page that trunk builds
-             --fast            skip everything that needs a browser
+             --fast            skip everything that needs a browser, etcdctl or kazoo
              --all             also Firefox, the size-optimised site and long fuzzing
   e2e      build the page with trunk, then run the end-to-end tests
              <words>           only tests with one of these in their name
@@ -42,14 +43,18 @@ cargo xtask <command>
              --scenes          of instants that show each kind of drawing, or those with a word in their name
              --readme          export the README's animation into docs/ instead
   bench    measure the engines natively and in Chromium, and the size of the site in dist/
+             --serve           only `netsplit serve` beside a real etcd
   conformance
-           inject the same faults into real servers and the simulator, and compare what clients see
+           inject the same faults into real servers, the simulator and `netsplit serve`, and compare what clients see;
+           run other projects' test suites against `netsplit serve`
+             --only <part>     only model, serve or suites
+             --suite <name>    only python-etcd3, kubernetes, kazoo, curator, zkcli or example
              <product>         only etcd, zookeeper or consul
              --runs <n>        real runs per experiment, instead of 8
              --record          replace the results in tests/data/conformance and the tables in the manual
   package  build a release archive for this machine: the program with the page, man pages and shell completions
   setup    install missing tools, and print the PATH that a plain `trunk serve` needs
-             --test            also the browsers
+             --test            also the browsers, etcdctl and kazoo
 ";
 
 /// The repository root. It is read at run time, so that a moved checkout does not use its old path.
@@ -75,7 +80,7 @@ fn main() -> ExitCode {
         "test" => test::test(rest),
         "e2e" => test::e2e(rest),
         "shots" => test::shots(rest),
-        "bench" => rest.finish().and_then(|()| bench::bench()),
+        "bench" => bench::bench(rest),
         "conformance" => conformance::conformance(rest),
         "setup" => setup(rest),
         "package" => package::package(rest),
@@ -100,6 +105,7 @@ fn setup(mut args: Args) -> TaskResult {
     let tools = tools::ensure_trunk()?;
     if for_tests {
         browser::chromium()?;
+        real_clients::install()?;
         if let Err(reason) = browser::firefox() {
             println!("`cargo xtask test --all` will skip Firefox: {reason}");
         }

@@ -15,6 +15,7 @@ use crate::{
     background::Background,
     browser,
     chromedriver::Chromedriver,
+    real_clients::{self, Clients},
     root,
     run::{TaskResult, run},
     site, size, target,
@@ -72,21 +73,25 @@ pub fn test(mut args: Args) -> TaskResult {
         cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
         run(native_tests(all).arg("--no-run"))
     })?;
-    steps.step("doctests", || cargo(&["test", "--doc", "--package", "netsplit"]))?;
+    // The other two have no doctests. With them, features unify as in the native build, and nothing is recompiled.
+    let documented = ["test", "--doc", "--package=netsplit", "--package=recordings", "--package=text_macros"];
+    steps.step("doctests", || cargo(&documented))?;
     let Some(browser_tools) = browser_tools else {
         steps.step("native tests", || run(&mut native_tests(all)))?;
-        steps.end("; the browser tests were skipped");
+        steps.end("; the tests with browsers and real clients were skipped");
         return Ok(());
     };
 
-    let (tools, chromedriver) =
+    let (tools, chromedriver, clients) =
         steps.step("browser tools", || browser_tools.join().expect("installing does not panic"))?;
     // The browser steps leave the processor idle for a fifth of their time. The native tests use it.
     let native = Background::start(native_tests(all), &target().join("native-tests.log"))?;
+    let real_clients = thread::spawn(move || real_clients::test(&clients));
     steps.step("trunk build", || site::development(&tools, &development_site()))?;
     steps.step("tests in Chromium", || in_browser(&tools, "CHROMEDRIVER", &chromedriver, "dev", &[]))?;
     steps.step("end-to-end tests", || end_to_end(&chromedriver, &development_site(), &e2e_filters(false)))?;
     steps.step("rest of the native tests", || native.finish())?;
+    steps.step("tests with real clients", || real_clients.join().expect("running a command does not panic"))?;
     let mut ending = String::new();
     if all {
         match browser::firefox() {
@@ -113,11 +118,11 @@ fn native_tests(long_fuzzing: bool) -> Command {
     tests
 }
 
-/// Returns the tools for trunk, and the path of chromedriver.
-fn install_browser_tools() -> TaskResult<(Tools, PathBuf)> {
+/// Returns the tools for trunk, the path of chromedriver, and the real clients.
+fn install_browser_tools() -> TaskResult<(Tools, PathBuf, Clients)> {
     let chromedriver = browser::chromium()?;
     tools::axe()?;
-    Ok((tools::ensure_trunk()?, chromedriver))
+    Ok((tools::ensure_trunk()?, chromedriver, real_clients::install()?))
 }
 
 /// Runs only the end-to-end tests.
