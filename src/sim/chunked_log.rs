@@ -55,6 +55,7 @@ impl<T> ChunkedLog<T> {
         self.next
     }
 
+    #[inline]
     pub fn get(&self, index: u64) -> Option<&T> {
         if index < self.first || index >= self.next {
             return None;
@@ -63,8 +64,9 @@ impl<T> ChunkedLog<T> {
         self.chunks.get(offset / CHUNK_LEN)?.get(offset % CHUNK_LEN)
     }
 
+    #[inline]
     pub fn last(&self) -> Option<&T> {
-        self.get(self.next.checked_sub(1)?)
+        if self.is_empty() { None } else { self.chunks.back()?.last() }
     }
 
     /// Iterates over the entries from `index` on, with their indexes.
@@ -90,7 +92,12 @@ impl<T: Clone> ChunkedLog<T> {
     pub fn push(&mut self, entry: T) -> u64 {
         match self.chunks.back_mut().filter(|chunk| chunk.len() < CHUNK_LEN) {
             Some(chunk) => Arc::make_mut(chunk).push(entry),
-            None => self.chunks.push_back(Arc::new(vec![entry])),
+            None => {
+                // A short log stays small, because the model checker keeps many.
+                let mut chunk = Vec::with_capacity(if self.chunks.is_empty() { 1 } else { CHUNK_LEN });
+                chunk.push(entry);
+                self.chunks.push_back(Arc::new(chunk));
+            }
         }
         self.next += 1;
         self.next - 1

@@ -277,6 +277,7 @@ impl<P: Protocol> Network<P> {
         Network { rows: (0..nodes).map(|_| row()).collect() }
     }
 
+    #[inline]
     pub(super) fn link(&self, from: NodeId, to: NodeId) -> &Link<P> {
         &self.rows[usize::from(from.0)][usize::from(to.0)]
     }

@@ -15,6 +15,7 @@ pub struct PropertyChecks {
 
 impl PropertyChecks {
     /// Records one check of a property. `message` is called only for its first violation.
+    #[inline]
     pub fn check(&mut self, property: u8, holds: bool, nodes: &[NodeId], message: impl FnOnce() -> Text) {
         self.checked |= 1 << property;
         if !holds && !self.violations.iter().any(|(known, ..)| *known == property) {
@@ -23,10 +24,19 @@ impl PropertyChecks {
     }
 
     /// Returns a property's result so far: vacuous if it was never checked.
+    #[inline]
     pub fn result<R>(&self, property: u8, roster: &Roster<R>) -> PropertyResult {
         if self.checked >> property & 1 == 0 {
-            return PropertyResult::Vacuous;
+            PropertyResult::Vacuous
+        } else if self.violations.is_empty() {
+            PropertyResult::Holds
+        } else {
+            self.find_violation(property, roster)
         }
+    }
+
+    #[cold]
+    fn find_violation<R>(&self, property: u8, roster: &Roster<R>) -> PropertyResult {
         match self.violations.iter().find(|(known, ..)| *known == property) {
             Some((_, message, nodes)) => {
                 let names = Text::list(nodes.iter().map(|id| Text::data(roster.name(*id))));

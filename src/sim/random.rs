@@ -32,6 +32,7 @@ pub const fn fold(words: &[u64]) -> u64 {
 }
 
 /// Hashes a stream's name with FNV-1a.
+#[inline]
 pub const fn hash_name(text: &str) -> u64 {
     let bytes = text.as_bytes();
     let mut state = 0xcbf2_9ce4_8422_2325;
@@ -63,6 +64,7 @@ pub struct KeyedRng {
 impl KeyedRng {
     /// Returns 64 uniform bits: `fold(seed, stream, bucket, ordinal)`. `key` identifies the stream locally; `stream`
     /// returns its global id and is called once per bucket.
+    #[inline]
     pub fn sample(&mut self, seed: u64, key: u64, stream: impl FnOnce() -> u64, now: Time) -> u64 {
         let bucket = now.0 / BUCKET_MICROS;
         let index = match self.counters.iter().position(|counter| counter.key == key) {

@@ -34,6 +34,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Dispatches an event to a node. It is buffered if the node is paused and dropped if it is down.
+    #[inline]
     pub(super) fn dispatch(&mut self, id: NodeId, event: Event<P>, observer: &mut dyn Observer<P>) {
         match self.host(id).health {
             Health::Up => self.step(id, event, observer),
@@ -99,6 +100,7 @@ impl<P: Protocol> World<P> {
         context.into_effects().is_empty() && node == *before
     }
 
+    #[inline]
     fn step(&mut self, id: NodeId, event: Event<P>, observer: &mut dyn Observer<P>) {
         self.run_handler(id, observer, |node, _, context| {
             if let Some(node) = node {
@@ -147,7 +149,9 @@ impl<P: Protocol> World<P> {
     fn apply_effects(&mut self, id: NodeId, mut effects: Vec<Effect<P>>, observer: &mut dyn Observer<P>) {
         let mut rest = effects.drain(..);
         while let Some(effect) = rest.next() {
-            if let Some(interrupt) = self.check_failpoints(id, &effect) {
+            if !self.failpoints.is_empty()
+                && let Some(interrupt) = self.check_failpoints(id, &effect)
+            {
                 match interrupt {
                     Interrupt::Crash(kind) => {
                         drop(rest);
@@ -174,9 +178,6 @@ impl<P: Protocol> World<P> {
     }
 
     fn check_failpoints(&mut self, id: NodeId, effect: &Effect<P>) -> Option<Interrupt> {
-        if self.failpoints.is_empty() {
-            return None;
-        }
         let name = effect.name()?;
         let is_match = |failpoint: &Failpoint| failpoint.node == id && failpoint.before == name;
         if let Some(index) = self.failpoints.iter().position(|failpoint| is_match(failpoint) && failpoint.nth <= 1) {

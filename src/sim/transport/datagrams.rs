@@ -19,16 +19,16 @@ impl<P: Protocol> World<P> {
         body: Arc<P::Message>,
         observer: &mut dyn Observer<P>,
     ) {
-        let (now, bytes) = (self.now, P::size(&body));
-        let link = self.network.link_mut(from, to);
-        link.packets_sent += 1;
-        let packet_id = PacketId { from, to, number: link.packets_sent };
-        let faults = link.faults;
-        let bits = link.sample(self.network_config.seed, now, from, to, u64::from(P::message_kind(&body)));
+        let packet_id = PacketId { from, to, number: self.network.link(from, to).packets_sent + 1 };
         let cause = self.record(from, TraceEvent::Sent { packet_id, to, body: &body }, observer);
-        let loss = faults.loss_percent.max(self.network_config.loss_percent);
+        let (now, bytes, config) = (self.now, P::size(&body), &self.network_config);
+        let link = self.network.link_mut(from, to);
+        let faults = link.faults;
+        let bits = link.sample(config.seed, now, from, to, u64::from(P::message_kind(&body)));
+        let loss = faults.loss_percent.max(config.loss_percent);
         let lost = loss > 0 && random::chance(random::fold(&[bits, 1]), loss);
         if faults.cut || lost {
+            link.packets_sent += 1;
             let reason = if faults.cut { "the link is cut" } else { "packet loss" };
             self.cause = cause;
             self.record(from, TraceEvent::Dropped { packet_id, to, body: &body, reason }, observer);
@@ -36,21 +36,22 @@ impl<P: Protocol> World<P> {
         }
         let duplicated =
             faults.duplicate_percent > 0 && random::chance(random::fold(&[bits, 2]), faults.duplicate_percent);
-        let link = self.network.link_mut(from, to);
-        for copy in 0..=u64::from(duplicated) {
-            link.packets_sent += u32::from(copy > 0);
-            let packet_id = PacketId { number: link.packets_sent, ..packet_id };
-            let latency =
-                self.network_config.link_latency(from, to).sample(random::fold(&[bits, 3, copy])) + faults.extra_delay;
-            let arrives_at =
-                (!faults.held).then_some(link.reserve_bandwidth(now, bytes, self.network_config.bandwidth) + latency);
-            let payload = Payload::Data(Arc::clone(&body));
-            let packet =
-                Packet { number: packet_id.number, incarnation: 0, payload, bytes, sent_at: now, arrives_at, cause };
-            link.datagrams.insert(packet_id.number, packet);
+        let duplicate = duplicated.then(|| Arc::clone(&body));
+        let mut transmit = |body: Arc<P::Message>, copy: u64| {
+            link.packets_sent += 1;
+            let number = link.packets_sent;
+            let latency = config.link_latency(from, to).sample(random::fold(&[bits, 3, copy])) + faults.extra_delay;
+            let arrives_at = (!faults.held).then_some(link.reserve_bandwidth(now, bytes, config.bandwidth) + latency);
+            let payload = Payload::Data(body);
+            let packet = Packet { number, incarnation: 0, payload, bytes, sent_at: now, arrives_at, cause };
+            link.datagrams.insert(number, packet);
             if let Some(at) = arrives_at {
-                self.queue.schedule_arrival(packet_id, at);
+                self.queue.schedule_arrival(PacketId { from, to, number }, at);
             }
+        };
+        transmit(body, 0);
+        if let Some(body) = duplicate {
+            transmit(body, 1);
         }
     }
 

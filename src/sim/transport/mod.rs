@@ -65,7 +65,8 @@ impl<P: Protocol> World<P> {
     /// Handles a packet's arrival, scheduled or manual.
     pub(super) fn arrive(&mut self, packet_id: PacketId, observer: &mut dyn Observer<P>) -> Result<(), NoEffect> {
         let PacketId { from, to, number } = packet_id;
-        match self.network.link(from, to).find(number) {
+        let link = self.network.link(from, to);
+        match if link.datagrams.contains_key(&number) { None } else { link.find(number) } {
             Some((channel, index)) => self.receive_stream_packet(packet_id, channel, index, observer),
             None => self.receive_datagram(packet_id, observer),
         }
