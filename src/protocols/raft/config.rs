@@ -345,19 +345,23 @@ impl Config {
         self.server_timeout = self.rules.server_timeout(self.election_timeout);
     }
 
+    #[inline]
     pub fn server_count(&self) -> u16 {
         self.voters + self.spares
     }
 
+    #[inline]
     pub fn server_ids(&self) -> impl Iterator<Item = NodeId> + use<> {
         (0..self.server_count()).map(NodeId)
     }
 
+    #[inline]
     pub fn is_server(&self, id: NodeId) -> bool {
         id.0 < self.server_count()
     }
 
     /// Whether `id` is one of the spares that were started as a separate cluster.
+    #[inline]
     pub fn is_in_second_cluster(&self, id: NodeId) -> bool {
         self.has_two_clusters && self.voters <= id.0 && self.is_server(id)
     }

@@ -71,6 +71,11 @@ pub fn replica_digests<P: RaftSystem>(world: &World<P>) -> Vec<u64> {
 
 /// The leader of the highest term, unless it has crashed or stepped down.
 pub fn leader<P: RaftSystem>(world: &World<P>) -> Option<&Server<P::Machine>> {
+    if !world.has_ghost() {
+        // A deposed leader does not count once another server follows a later one.
+        let term = servers(world).filter(|server| server.lead.is_some()).map(|server| server.term).max()?;
+        return servers(world).find(|server| server.is_leader() && server.term == term);
+    }
     let latest = P::raft_ghost(world.ghost()).latest_leadership()?;
     server(world, latest.leader).filter(|server| server.is_leader() && server.term == latest.term)
 }

@@ -75,7 +75,7 @@ impl<M: Machine> Server<M> {
     /// Appends an entry to the in-memory log and returns its index.
     pub fn push_entry(&mut self, entry: Entry<M>, ctx: &mut Ctx<'_, M>) -> u64 {
         let term = entry.term;
-        let change = match &entry.request {
+        let change = match entry.request.as_deref() {
             Some(Request { command: Command::Change(change), .. }) if self.config.changes_members_on_append => {
                 Some(change.clone())
             }

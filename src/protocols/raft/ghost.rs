@@ -35,7 +35,7 @@ pub enum Output<M: Machine = KeyValue> {
     Committed {
         entry_id: EntryId,
         prefix_hash: u64,
-        members: Members,
+        members: Box<Members>,
     },
     /// A server has applied a committed entry. `response` is for the embedding system.
     Applied {
@@ -225,8 +225,10 @@ impl Ghost {
                 if let Some(leadership) = self.leaderships.iter_mut().rfind(|leadership| leadership.leader == node) {
                     leadership.committed = Some((entry_id.index, *prefix_hash));
                 }
-                if self.committed.as_ref().is_none_or(|(known, _)| known < entry_id) {
-                    self.committed = Some((*entry_id, members.clone()));
+                match &mut self.committed {
+                    Some((known, _)) if *known >= *entry_id => {}
+                    Some((known, known_members)) if *known_members == **members => *known = *entry_id,
+                    committed => *committed = Some((*entry_id, Members::clone(members))),
                 }
             }
             Output::Applied { at, prefix_hash, digest, .. } => self.on_applied(node, *at, *prefix_hash, *digest),
@@ -255,6 +257,7 @@ impl Ghost {
     }
 
     /// False for a server that an unsafe recovery has left behind, until the new cluster replicates to it.
+    #[inline]
     pub fn is_in_cluster(&self, id: NodeId) -> bool {
         self.survivors.as_ref().is_none_or(|survivors| survivors.contains(&id))
     }

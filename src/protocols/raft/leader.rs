@@ -1,5 +1,7 @@
 //! The leader's side of log replication (§5.3) and the commit rule (§5.4.2).
 
+use std::sync::Arc;
+
 use litemap::LiteMap;
 use sim::{NodeId, Time};
 use text::Text;
@@ -79,7 +81,7 @@ impl<M: Machine> Server<M> {
         } else {
             self.trace_state("Replicate");
         }
-        let index = self.push_entry(Entry { term, request }, ctx);
+        let index = self.push_entry(Entry { term, request: request.map(Arc::new) }, ctx);
         self.send_after_sync(self.me, Message::AppResp { term, index, hint: None });
         index
     }
@@ -113,10 +115,12 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn broadcast_append(&mut self, send_if_empty: bool, ctx: &mut Ctx<'_, M>) {
-        let ServerState::Leader(leader) = &self.state else { return };
-        let followers: Vec<NodeId> = leader.followers.keys().copied().collect();
-        for id in followers {
+        let mut position = 0;
+        while let ServerState::Leader(leader) = &self.state
+            && let Some((&id, _)) = leader.followers.get_indexed(position)
+        {
             self.maybe_send_append(id, send_if_empty, ctx);
+            position += 1;
         }
     }
 
@@ -200,7 +204,7 @@ impl<M: Machine> Server<M> {
         let Some(index) = committable else { return false };
         let entry_id = EntryId { term: self.log.term_at(index).unwrap_or_default(), index };
         let prefix_hash = self.log.prefix_hash(index).unwrap_or_default();
-        ctx.output(Output::Committed { entry_id, prefix_hash, members: self.members.clone() });
+        ctx.output(Output::Committed { entry_id, prefix_hash, members: Box::new(self.members.clone()) });
         ctx.mark_as(config::COMMITTED, "committed up to index {0}", [index.into()]);
         self.release_pending_read_index(ctx);
         true
@@ -227,15 +231,15 @@ impl<M: Machine> Server<M> {
     pub(crate) fn broadcast_heartbeat(&mut self, now: Time) {
         let ServerState::Leader(leader) = &mut self.state else { return };
         let (term, reads) = (self.term, leader.read_only.heartbeat_context());
-        let mut heartbeats = Vec::new();
+        let mut heartbeats = Vec::with_capacity(leader.followers.len());
         for (id, progress) in leader.followers.iter_mut() {
             let matched = if self.config.bugs.commit_beyond_match { u64::MAX } else { progress.matched };
             let commit = self.committed.min(matched);
             progress.sent_commit = commit;
-            heartbeats.push((*id, Message::Heartbeat { term, commit, reads, sent: now }));
+            heartbeats.push((*id, commit));
         }
-        for (id, body) in heartbeats {
-            self.send(id, body);
+        for (id, commit) in heartbeats {
+            self.send(id, Message::Heartbeat { term, commit, reads, sent: now });
         }
     }
 

@@ -121,7 +121,7 @@ impl<M: Machine> fmt::Display for Call<M> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Call::Execute(op) => op.fmt(f),
-            Call::Local(op) => write!(f, "local {op}"),
+            Call::Local(op) => f.write_str("local ").and_then(|()| op.fmt(f)),
             Call::Change(change) => write!(f, "member {change}"),
             Call::Transfer(to) => write!(f, "transfer n{}", to.0 + 1),
         }

@@ -1,6 +1,7 @@
 //! The replicated log. Indexes start at 1, and a prefix that a snapshot covers may be compacted.
 
 use std::fmt;
+use std::sync::Arc;
 
 use sim::ChunkedLog;
 use sim::NodeId;
@@ -47,8 +48,8 @@ pub enum Command<M: Machine = KeyValue> {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub struct Entry<M: Machine = KeyValue> {
     pub term: u32,
-    /// `None` for a no-op entry, such as a new leader's first.
-    pub request: Option<Request<M>>,
+    /// `None` for a no-op entry, such as a new leader's first. All logs, disks and messages share one copy.
+    pub request: Option<Arc<Request<M>>>,
 }
 
 /// The state machine and the configuration after all entries up to `last_included` (§7).
@@ -89,6 +90,7 @@ impl<M: Machine> Log<M> {
     }
 
     /// The last entry, or the base if the log is empty.
+    #[inline]
     pub fn last(&self) -> EntryId {
         let last = self.entries.last();
         last.map_or(self.base, |hashed| EntryId { term: hashed.entry.term, index: self.entries.next_index() - 1 })
@@ -103,6 +105,7 @@ impl<M: Machine> Log<M> {
     }
 
     /// `None` if the index is before the base or after the last entry.
+    #[inline]
     pub fn term_at(&self, index: u64) -> Option<u32> {
         if index == self.base.index { Some(self.base.term) } else { self.get(index).map(|entry| entry.term) }
     }
@@ -112,6 +115,7 @@ impl<M: Machine> Log<M> {
     }
 
     /// The hash of all entries up to and including `index`. `None` if the index is before the base or after the end.
+    #[inline]
     pub fn prefix_hash(&self, index: u64) -> Option<u64> {
         if index == self.base.index {
             Some(self.prefix_hash)

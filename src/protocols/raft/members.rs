@@ -105,6 +105,7 @@ impl Members {
         self.voters == [id] && self.outgoing.is_empty()
     }
 
+    #[inline]
     pub fn is_joint(&self) -> bool {
         !self.outgoing.is_empty()
     }
@@ -124,6 +125,7 @@ impl Members {
     }
 
     /// Whether this configuration comes from an unsafe recovery that no leader has replicated yet.
+    #[inline]
     pub fn is_forced(&self) -> bool {
         !self.forced.is_empty()
     }

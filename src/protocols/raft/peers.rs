@@ -63,10 +63,10 @@ impl<M: Machine> Server<M> {
         if !self.peers.links.contains_key(&leader) {
             self.peers.dialing.push((leader, request));
         } else if self.config.rules == Rules::Etcd {
-            self.send(leader, Message::Prop(request));
+            self.send(leader, Message::Prop(Box::new(request)));
         } else {
             // An RPC of the embedding server does not wait for the Raft log's fsync.
-            ctx.send(leader, Message::Prop(request));
+            ctx.send(leader, Message::Prop(Box::new(request)));
         }
     }
 

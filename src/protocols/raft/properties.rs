@@ -127,27 +127,50 @@ fn committed_on_a_quorum<P: RaftSystem>(world: &World<P>) -> PropertyResult {
 }
 
 fn recent_logs_have_all_committed<P: RaftSystem>(world: &World<P>) -> PropertyResult {
-    let mut result = PropertyResult::Vacuous;
-    // A recovered server counts once a leader has been elected under its configuration.
-    let is_comparable = |server: &&Server<P::Machine>| !server.is_installing() && !server.members.is_forced();
-    for server in servers(world).filter(is_comparable) {
-        for other in servers(world).filter(|other| other.me != server.me).filter(is_comparable) {
+    // If the logs agree, no pair can violate the invariant, and one pair shows that it is not vacuous.
+    let limit = if committed_prefixes_agree(world) { 1 } else { usize::MAX };
+    check_log_pairs(world, limit)
+}
+
+/// A recovered server counts once a leader has been elected under its configuration.
+fn comparable_servers<P: RaftSystem>(world: &World<P>) -> impl Iterator<Item = &Server<P::Machine>> {
+    servers(world).filter(|server| !server.is_installing() && !server.members.is_forced())
+}
+
+/// Whether every log equals the one with the highest commit index, up to that index or its own end. It takes linear
+/// time, because equal prefix hashes at one index mean equal entries at all earlier ones.
+pub(crate) fn committed_prefixes_agree<P: RaftSystem>(world: &World<P>) -> bool {
+    let Some(furthest) = comparable_servers(world).max_by_key(|server| server.committed) else { return true };
+    comparable_servers(world).all(|server| {
+        let index = furthest.committed.min(server.log.last().index);
+        server.log.prefix_hash(index).is_some_and(|hash| furthest.log.prefix_hash(index) == Some(hash))
+    })
+}
+
+/// Checks `recent_logs_have_all_committed` for the first `limit` pairs of servers to which it applies.
+pub(crate) fn check_log_pairs<P: RaftSystem>(world: &World<P>, limit: usize) -> PropertyResult {
+    let mut checked = 0;
+    for server in comparable_servers(world) {
+        for other in comparable_servers(world).filter(|other| other.me != server.me && other.committed > 0) {
+            if server.log.last() < other.log.last() {
+                continue;
+            }
             let (Some(committed), Some(own_hash)) =
                 (other.log.prefix_hash(other.committed), server.log.prefix_hash(other.committed))
             else {
                 continue;
             };
-            if server.log.last() < other.log.last() || other.committed == 0 {
-                continue;
-            }
-            result = PropertyResult::Holds;
             if own_hash != committed {
                 let message = text!("the logs differ at committed entry {index}", index = other.committed);
                 return violated(message, vec![server.me, other.me]);
             }
+            checked += 1;
+            if checked == limit {
+                return PropertyResult::Holds;
+            }
         }
     }
-    result
+    if checked == 0 { PropertyResult::Vacuous } else { PropertyResult::Holds }
 }
 
 fn leaders_log_is_longest<P: RaftSystem>(world: &World<P>) -> PropertyResult {
@@ -155,8 +178,10 @@ fn leaders_log_is_longest<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     for leader in servers(world).filter(|server| server.is_leader()) {
         result = PropertyResult::Holds;
         let last = leader.log.last();
-        let is_ahead_of_leader =
-            |server: &&Server<P::Machine>| server.log.last().term == leader.term && server.log.last() > last;
+        let is_ahead_of_leader = |server: &&Server<P::Machine>| {
+            let own = server.log.last();
+            own.term == leader.term && own > last
+        };
         if let Some(other) = servers(world).find(is_ahead_of_leader) {
             let message = text!(
                 "a server has entry {index} from the leader's term, but the leader does not",

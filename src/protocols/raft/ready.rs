@@ -142,18 +142,17 @@ impl<M: Machine> Server<M> {
             || (state.term, state.vote) != (old.term, old.vote)
             || self.is_installing()
             || (self.config.traces_tla && state != old);
-        let mut messages = std::mem::take(&mut self.disk.messages);
-        let after_append = std::mem::take(&mut self.disk.messages_after_append);
-        if !must_sync && state == old && messages.is_empty() && after_append.is_empty() {
+        if !must_sync && state == old && self.disk.messages.is_empty() && self.disk.messages_after_append.is_empty() {
             return false;
         }
         self.trace_state("Ready");
         if self.is_leader() {
-            for (to, body) in messages.drain(..) {
+            for (to, body) in self.disk.messages.drain(..) {
                 ctx.send(to, body);
             }
         }
-        messages.extend(after_append);
+        let mut messages = std::mem::take(&mut self.disk.messages);
+        messages.append(&mut self.disk.messages_after_append);
         let record = self.write_wal(state, last_index, ctx);
         if must_sync {
             ctx.sync(WAL_FILE);
@@ -197,13 +196,17 @@ impl<M: Machine> Server<M> {
         record
     }
 
-    fn deliver(&mut self, messages: Vec<Envelope<M>>, ctx: &mut Ctx<'_, M>) {
-        for (to, body) in messages {
+    fn deliver(&mut self, mut messages: Vec<Envelope<M>>, ctx: &mut Ctx<'_, M>) {
+        for (to, body) in messages.drain(..) {
             if to == self.me {
                 self.on_message(to, body, ctx);
             } else {
                 ctx.send(to, body);
             }
+        }
+        // The next batch reuses the allocation.
+        if self.disk.messages.is_empty() {
+            self.disk.messages = messages;
         }
     }
 

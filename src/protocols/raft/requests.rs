@@ -29,7 +29,8 @@ const KEEP_ALIVE_TIMEOUT: Span = Span::seconds(10);
 pub struct RequestTracker<M: Machine = KeyValue> {
     /// Connected clients, sorted.
     clients: Vec<NodeId>,
-    pending: Vec<PendingRequest>,
+    /// Oldest first. Requests usually finish in this order, so searches and removals rarely go far.
+    pending: VecDeque<PendingRequest>,
     /// Requests that wait for a leader, or at the leader for an earlier membership change.
     pub waiting: VecDeque<Request<M>>,
     pub(crate) reads: ReadBatch<M>,
@@ -85,7 +86,8 @@ impl<M: Machine> RequestTracker<M> {
     }
 
     fn remove(&mut self, position: usize) -> PendingRequest {
-        let pending = self.pending.remove(position);
+        let pending = self.pending[position];
+        self.pending.remove(position);
         if pending.stage == RequestStage::Queued {
             self.waiting.retain(|request| (request.client, request.xid) != (pending.client, pending.xid));
         }
@@ -134,7 +136,7 @@ impl<M: Machine> Server<M> {
 
     fn accept(&mut self, reply_to: NodeId, client: NodeId, xid: u64, call: Call<M>, ctx: &mut Ctx<'_, M>) {
         let (position, start, is_write) = (self.requests.pending.len(), ctx.monotonic(), call.is_write());
-        self.requests.pending.push(PendingRequest {
+        self.requests.pending.push_back(PendingRequest {
             client,
             xid,
             reply_to,
@@ -236,6 +238,9 @@ impl<M: Machine> Server<M> {
     }
 
     pub(crate) fn route_waiting(&mut self, ctx: &mut Ctx<'_, M>) {
+        if self.requests.waiting.is_empty() {
+            return;
+        }
         for request in std::mem::take(&mut self.requests.waiting) {
             self.route(request, ctx);
         }

@@ -221,14 +221,14 @@ impl<M: Machine> Server<M> {
             Message::Snap { term, last_included, prefix_hash, members, bytes, digest } => {
                 self.on_leader_message(from, ctx);
                 self.incoming_snapshot =
-                    Some(IncomingSnapshot::new(from, term, last_included, prefix_hash, members, bytes, digest));
+                    Some(IncomingSnapshot::new(from, term, last_included, prefix_hash, *members, bytes, digest));
                 self.on_chunk(from, &[], ctx);
             }
             Message::Chunk { bytes } => self.on_chunk(from, &bytes, ctx),
             Message::AppResp { index, hint, .. } => self.on_append_resp(from, index, hint, ctx),
             Message::HeartbeatResp { reads, sent, .. } => self.on_heartbeat_resp(from, reads, sent, ctx),
             Message::TimeoutNow { .. } => self.on_timeout_now(ctx),
-            Message::Prop(request) => self.on_prop(from, request, ctx),
+            Message::Prop(request) => self.on_prop(from, *request, ctx),
             Message::PropResp { client, xid, reply } => self.on_prop_resp(from, client, xid, reply, ctx),
             Message::ReadIndex { number } => self.on_read_index(from, number, ctx),
             Message::ReadIndexResp { number, index, .. } => self.on_read_index_resp(number, index, ctx),

@@ -54,12 +54,12 @@ impl IncomingSnapshot {
 impl<M: Machine> Server<M> {
     /// Starts sending a snapshot, unless the follower is inactive. Returns whether it did (`raft.maybeSendSnapshot`).
     pub fn maybe_send_snapshot(&mut self, to: NodeId, ctx: &mut Ctx<'_, M>) -> bool {
-        let snapshot = Arc::new(self.create_snapshot());
         let ServerState::Leader(leader) = &mut self.state else { return false };
         let Some(progress) = leader.followers.get_mut(&to).filter(|progress| progress.recent_active) else {
             return false;
         };
-        progress.become_snapshot(snapshot.last_included.index);
+        progress.become_snapshot(self.applied);
+        let snapshot = Arc::new(self.create_snapshot());
         self.trace_snapshot(self.me, to, snapshot.last_included.index);
         ctx.note(
             "{0} has compacted the entries that {1} needs and sends a snapshot at index {2}",
@@ -84,7 +84,7 @@ impl<M: Machine> Server<M> {
             term: self.term,
             last_included: *last_included,
             prefix_hash: *prefix_hash,
-            members: members.clone(),
+            members: Box::new(members.clone()),
             bytes: bytes.len() as u32,
             digest: state.digest(),
         };

@@ -164,8 +164,10 @@ impl<M: Machine> Server<M> {
     }
 
     pub fn output_tla_events(&mut self, ctx: &mut Ctx<'_, M>) {
-        for event in std::mem::take(&mut self.tla_events) {
-            ctx.output(Output::Trace(Box::new(event)));
+        if self.config.traces_tla {
+            for event in self.tla_events.drain(..) {
+                ctx.output(Output::Trace(Box::new(event)));
+            }
         }
     }
 }

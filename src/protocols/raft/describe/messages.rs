@@ -51,10 +51,10 @@ fn label_and_style<M: Machine>(body: &Message<M>) -> (String, Shape, Fill) {
         Message::TimeoutNow { .. } | Message::TransferLeader { .. } => {
             (name.to_owned(), Shape::Election, Fill::Request)
         }
-        Message::Prop(request) => (request.label(), Shape::Proposal, Fill::Request),
+        Message::Prop(request) => (request.brief_label(), Shape::Proposal, Fill::Request),
         Message::ReadIndex { .. } => (name.to_owned(), Shape::Proposal, Fill::Request),
         Message::ReadIndexResp { index, .. } => (format!("{name} {index}"), Shape::Proposal, POSITIVE_REPLY),
-        Message::ClientRequest { call, .. } => (call.to_string(), Shape::Proposal, Fill::Request),
+        Message::ClientRequest { call, .. } => (format!("{call:#}"), Shape::Proposal, Fill::Request),
         Message::ClientResponse { reply, .. } | Message::PropResp { reply, .. } => match reply {
             Reply::Done { response, .. } => (response.to_string(), Shape::Decision, Fill::Committed),
             Reply::Failed { .. } => ("Error".to_owned(), Shape::Decision, NEGATIVE_REPLY),
@@ -75,7 +75,7 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
                 entries
                     .iter()
                     .take(4)
-                    .filter_map(|entry| Some(Row::new("entry", Text::verbatim(entry.request.as_ref()?.label())))),
+                    .filter_map(|entry| Some(Row::new("entry", Text::verbatim(entry.request.as_ref()?.brief_label())))),
             );
             rows
         }

@@ -117,7 +117,10 @@ pub(super) fn log_with_pointers<M: Machine>(server: &Server<M>) -> LogView {
 pub(super) fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry<M>)| LogCell {
         label: index.to_string(),
-        title: entry.request.as_ref().map_or_else(|| text!("no-op entry"), |request| Text::verbatim(request.label())),
+        title: entry
+            .request
+            .as_ref()
+            .map_or_else(|| text!("no-op entry"), |request| Text::verbatim(request.brief_label())),
         epoch: Some(term(entry.term)),
         state: state(index),
     };

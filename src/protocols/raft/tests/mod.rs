@@ -2,6 +2,7 @@
 
 mod cluster;
 mod elections;
+mod properties;
 mod recovery;
 mod requests;
 
