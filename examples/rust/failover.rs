@@ -28,7 +28,7 @@ fn the_holder_keeps_the_lock_through_a_leader_crash() -> io::Result<()> {
 fn a_holder_that_was_cut_off_cannot_overwrite_its_successor() -> io::Result<()> {
     let cluster = Cluster::start();
     let [mut holder, mut successor] = ["c1", "c2"].map(|client| Worker::new(cluster.endpoints(client)));
-    assert!(holder.try_lock(3)?);
+    assert!(holder.try_lock(5)?);
 
     cluster.execute("isolate c1\nuntil lease expired");
     assert!(successor.try_lock(600)?);

@@ -20,6 +20,15 @@ const ERRORS: [&str; 6] = [
     "EOF",
 ];
 
+/// The measurements in which `netsplit serve` may differ from real servers: experiment, measurement and reason.
+const SERVED_DIFFERENCES: [(&str, &str, &str); 1] = [(
+    "Kill the leader",
+    "Set by a follower's client, at 0.1 s",
+    "The Java client fails its queued requests 0.1 s after its connection closes. Real followers close it a little later \
+     than Netsplit's, where this request can miss that moment and be sent after reconnecting. At 0.3 s, both sides have \
+     both outcomes.",
+)];
+
 pub struct Sample {
     measurement: String,
     outcome: String,
@@ -116,8 +125,8 @@ pub fn measurements<'a>(samples: impl Iterator<Item = &'a Sample>) -> Vec<&'a st
     samples.map(|sample| sample.measurement.as_str()).filter(|name| seen.insert(*name)).collect()
 }
 
-/// Compares a recording from `netsplit serve` with one from real servers. Returns a Markdown table, and the rows that
-/// differ.
+/// Compares a recording from `netsplit serve` with one from real servers. Returns a Markdown table, and the rows with
+/// an unknown difference.
 pub fn compare_served(product: &str, real: &str, served: &str) -> (String, Vec<String>) {
     let mut table =
         format!("| Measurement | {product} {} | `netsplit serve` | Result |\n|---|---|---|---|\n", version(real));
@@ -128,9 +137,16 @@ pub fn compare_served(product: &str, real: &str, served: &str) -> (String, Vec<S
         for name in measurements(real.iter().chain(served)) {
             let (real, served) = (summarize(&real, name), summarize(served, name));
             let row = format!("{name} | {} | {}", cell(&real), cell(&served));
-            let agrees = agree(&real, &served);
-            table += &format!("| {row} | {} |\n", if agrees { "agrees" } else { "**differs**" });
-            differences.extend((!agrees).then(|| format!("{experiment}: {row}")));
+            let known = SERVED_DIFFERENCES.iter().find(|known| (known.0, known.1) == (experiment, name));
+            let result = match (agree(&real, &served), known) {
+                (true, _) => "agrees".to_owned(),
+                (false, Some((_, _, reason))) => format!("**Known difference.** {reason}"),
+                (false, None) => {
+                    differences.push(format!("{experiment}: {row}"));
+                    "**differs**".to_owned()
+                }
+            };
+            table += &format!("| {row} | {result} |\n");
         }
     }
     (table, differences)

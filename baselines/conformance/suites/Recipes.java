@@ -23,9 +23,9 @@ public class Recipes {
         servers = args[0];
         control = args[1];
         try {
+            latchFollowsQuorumAndSessions();
             lockExcludes();
             lockSurvivesLeaderCrash();
-            latchFollowsQuorumAndSessions();
             System.exit(0);
         } catch (Throwable error) {
             error.printStackTrace();
@@ -68,7 +68,6 @@ public class Recipes {
             holder.release();
             check("the released lock passes to the waiter", waiter.acquire(30, SECONDS));
             waiter.release();
-            execute("restart n1\nrestart n2\nrestart n3\nuntil synced");
         }
     }
 
@@ -87,16 +86,20 @@ public class Recipes {
         closed.close();
         await("another participant leads after the leader closes", () -> leaders.call().size() == 1);
 
-        // The client drops its session without closing it, so the server has to expire it.
-        int leader = latches.indexOf(leaders.call().get(0));
-        clients.get(leader).getZookeeperClient().getZooKeeper().getTestable().injectSessionExpiration();
+        // These are the cluster's first sessions, so their nodes are c1 to c3.
+        LeaderLatch isolated = leaders.call().get(0);
+        execute("isolate c" + (latches.indexOf(isolated) + 1) + "\nuntil session ended");
         await("the other participant leads after the leader's session expires",
-                () -> leaders.call().size() == 1 && !latches.get(leader).hasLeadership());
+                () -> !isolated.hasLeadership() && leaders.call().size() == 1);
+        execute("heal");
 
         execute("crash n1\ncrash n2");
         await("nobody leads without a quorum", () -> leaders.call().isEmpty());
         execute("restart n1\nrestart n2\nuntil established");
         await("one participant leads when the quorum is back", () -> leaders.call().size() == 1);
+
+        execute("crash leader\nuntil established\nrestart n1\nrestart n2\nrestart n3");
+        await("one participant leads after a leader crash", () -> leaders.call().size() == 1);
     }
 
     private static CuratorFramework connect() throws Exception {
@@ -119,10 +122,12 @@ public class Recipes {
     }
 
     private static void await(String expectation, Callable<Boolean> condition) throws Exception {
-        for (int attempt = 0; attempt < 600 && !condition.call(); attempt++) {
+        boolean holds = condition.call();
+        for (int attempt = 0; attempt < 600 && !holds; attempt++) {
             Thread.sleep(100);
+            holds = condition.call();
         }
-        check(expectation, condition.call());
+        check(expectation, holds);
     }
 
     private static void check(String expectation, boolean holds) {
