@@ -40,8 +40,10 @@ pub fn shrink(
         let before = shrinker.plan.clone();
         shrinker.drop_ineffective_steps();
         shrinker.drop_chunks();
-        shrinker.restore_default_settings();
-        shrinker.reduce_node_counts();
+        if !shrinker.plan.keeps_options {
+            shrinker.restore_default_settings();
+            shrinker.reduce_node_counts();
+        }
         shrinker.simplify_commands();
         shrinker.round_times();
         if shrinker.plan == before || shrinker.attempts_left == 0 {
@@ -382,7 +384,7 @@ mod tests {
         };
         let steps = ["crash n6", "partition n1 n6 | n7 c2", "c2 write x 1"].map(step).to_vec();
         let settings = Settings::defaults(&[]);
-        let mut plan = Plan { settings, steps, tail: Span::ZERO, heals: false };
+        let mut plan = Plan { settings, keeps_options: false, steps, tail: Span::ZERO, heals: false };
         let names = |servers: u32, clients: u32| -> Vec<String> {
             let servers = (1..=servers).map(|number| format!("n{number}"));
             servers.chain((1..=clients).map(|number| format!("c{number}"))).collect()

@@ -6,7 +6,8 @@ use wasm_bindgen_test::{console_log, wasm_bindgen_test};
 #[ignore = "asserts nothing: `cargo xtask bench`"]
 fn benchmarks() {
     let performance = web_sys::window().and_then(|window| window.performance()).expect("a browser has a clock");
-    for measurement in bench::measurements(&|| (performance.now() * 1_000.0) as u64) {
+    // `BENCHMARK=assess cargo xtask bench` selects one.
+    for measurement in bench::measurements(option_env!("BENCHMARK"), &|| (performance.now() * 1_000.0) as u64) {
         console_log!("{measurement}");
     }
 }

@@ -8,7 +8,7 @@ use engine::system::{self, RecordOptions, Settings, System};
 use lab::fuzz::{FailingRun, Fuzzer};
 use lab::shrink;
 
-use super::command_line::{json, netsplit};
+use super::command_line::{json, netsplit, write_script};
 
 fn fuzzer(system: &'static dyn System, bug: Option<&str>) -> Fuzzer {
     let mut settings = Settings::defaults(system.options());
@@ -200,5 +200,60 @@ fn invalid_arguments_exit_2() {
         let output = netsplit(args);
         assert_eq!(output.status.code(), Some(2), "{args:?}");
         assert!(!output.stderr.is_empty());
+    }
+}
+
+#[test]
+fn a_file_keeps_its_options_and_zones_through_shrinking() {
+    let setup = ["option voters 4", "option disk 3ms", "zone a n1 n2", "zone b n3 n4", "rtt a b 8ms"];
+    let cluster = format!("system raft\n{}\nflaw commit_without_quorum\n\ncrash n1\n", setup.join("\n"));
+    let (report, code) = json(&["fuzz", &write_script("fuzzed", &cluster), "--seeds", "1..50", "--json"]);
+    assert_eq!((code, report["flaw"].as_str()), (Some(1), Some("commit_without_quorum")));
+    let script = report["violation"]["script"].as_str().expect("a script");
+    let is_setup = |line: &&str| ["option ", "zone ", "rtt "].iter().any(|word| line.starts_with(word));
+    let mut lines: Vec<&str> = script.lines().filter(is_setup).collect();
+    let mut expected = [&setup[..], &["option jitter on"]].concat();
+    lines.sort();
+    expected.sort();
+    assert_eq!(lines, expected, "{script}");
+    assert_eq!(netsplit(&["play", &write_script("fuzzed-found", script)]).status.code(), Some(0));
+}
+
+#[test]
+fn merged_shards_report_what_one_run_does() {
+    let shard = |args: &[&str], shard: &str| {
+        let (report, _) = json(&[&["fuzz"], args, &["--shard", shard, "--json"]].concat());
+        format!("{report}\n")
+    };
+    let merge = |reports: &[&String]| {
+        let lines: String = reports.iter().map(|report| report.as_str()).collect();
+        netsplit(&["fuzz", "--merge", &write_script("shards", &lines), "--json"])
+    };
+    let parsed = |output: std::process::Output| {
+        (serde_json::from_slice::<serde_json::Value>(&output.stdout).expect("a report"), output.status.code())
+    };
+
+    let passing = ["replication", "--seeds", "1..11"];
+    let (first, second) = (shard(&passing, "1/2"), shard(&passing, "2/2"));
+    let (merged, code) = parsed(merge(&[&first, &second, &first]));
+    let whole = json(&[&["fuzz"], &passing[..], &["--json"]].concat()).0;
+    assert_eq!((merged["runs"].as_u64(), &merged["counted"], code), (Some(10), &whole["counted"], Some(0)));
+
+    let failing = ["mutex", "--flaw", "no_lock", "--seeds", "1..201"];
+    let (early, late) = (shard(&failing, "0/2"), shard(&failing, "1/2"));
+    let (merged, code) = parsed(merge(&[&late, &early]));
+    let whole = json(&[&["fuzz"], &failing[..], &["--json"]].concat()).0;
+    assert_eq!((&merged["violation"], code), (&whole["violation"], Some(1)));
+
+    let unsharded = format!("{whole}\n");
+    for (reports, error) in [
+        (&[&first][..], "--shard 0/2"),
+        (&[&first, &early], "another command"),
+        (&[&unsharded], "not the report of a shard"),
+        (&[], "no reports"),
+    ] {
+        let output = merge(reports);
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.code() == Some(2) && stderr.contains(error), "{stderr}");
     }
 }

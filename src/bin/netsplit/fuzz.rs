@@ -1,25 +1,31 @@
 //! `netsplit fuzz`: runs seeds on all cores until one violates a property.
 
+mod merge;
+
 use std::io::ErrorKind;
+use std::path::Path;
 use std::process::ExitCode;
 use std::time::Instant;
 
 use clap::Args;
-use engine::system::Settings;
+use engine::system::{Settings, setup_script};
+use lab::assess::base_settings;
 use lab::fuzz::Fuzzer;
 use netsplit::parallel_fuzz::{run_seeds, shrink_seed};
-use serde_json::json;
+use serde_json::{Value, json};
 use worker_api::seed_queue::FuzzCheckpoint;
 
 use crate::error::BadInput;
+use crate::import::STANDARD_INPUT;
 use crate::jobs;
-use crate::run::{Overrides, find_system};
+use crate::run::{Overrides, find_system, read_input};
 use crate::terminal::{BAD, GOOD, print, progress_bar, styled};
 
 #[derive(Args)]
 pub struct FuzzArgs {
-    /// The system, as shown by `netsplit list`
-    system: String,
+    /// A system from `netsplit list`; or a script, configuration file or SYSTEM/SCENARIO, whose options and zones are kept
+    #[arg(value_name = "SYSTEM|FILE", required_unless_present = "merge")]
+    target: Option<String>,
     #[command(flatten)]
     overrides: Overrides,
     /// The seeds to run; B is excluded
@@ -34,27 +40,37 @@ pub struct FuzzArgs {
     /// Save progress to this file, and continue from it if it exists
     #[arg(long, value_name = "FILE")]
     resume: Option<String>,
+    /// Run nothing, and combine the JSON reports of all shards; `-` is standard input
+    #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["target", "options", "bugs", "seeds", "jobs", "shard", "resume"])]
+    merge: Vec<String>,
     /// Print a JSON report
     #[arg(long)]
     json: bool,
 }
 
 pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
-    let system = find_system(&args.system)?;
-    let mut settings = Settings::defaults(system.options());
-    args.overrides.apply(system, &mut settings)?;
-    let fixed =
-        args.overrides.options.iter().filter_map(|option| option.split_once('=')).map(|(name, _)| name.to_owned());
-    let fuzzer = Fuzzer { system, settings, fixed_options: fixed.collect() };
-    let (from, to) = select_shard(args.shard.as_deref(), parse_seeds(&args.seeds)?)?;
+    let Some(target) = &args.target else {
+        let report = merge::merge(&args.merge)?;
+        print_report(&report, args.json);
+        return Ok(if report["violation"].is_null() { ExitCode::SUCCESS } else { ExitCode::FAILURE });
+    };
+    let (fuzzer, subject) = configure(target, &args.overrides)?;
+    let shard = args.shard.as_deref().map(Shard::parse).transpose()?;
+    let seeds = parse_seeds(&args.seeds)?;
+    let (from, to) = shard.map_or(seeds, |shard| shard.select(seeds));
+    // Identifies the arguments that a shard's report or a resume file belongs to.
+    let key =
+        format!("{subject} {} {} {}", args.overrides.options.join(" "), args.overrides.bugs.join(" "), args.seeds);
+    let resume_key = format!("{key} {}", args.shard.as_deref().unwrap_or("0/1"));
     let started = Instant::now();
     let (from, earlier) = match &args.resume {
-        Some(path) => load_resume_file(path, &resume_key(args), from)?,
+        Some(path) => load_resume_file(path, &resume_key, from)?,
         None => (from, Totals::default()),
     };
     let seconds = || earlier.seconds + started.elapsed().as_secs_f64();
     let save = |path: &str, next: u64, runs: u64, meaningful_runs: u64| {
-        let state = json!({"hunt": resume_key(args), "next": next, "runs": runs, "counted": meaningful_runs, "seconds": seconds()});
+        let state =
+            json!({"hunt": resume_key, "next": next, "runs": runs, "counted": meaningful_runs, "seconds": seconds()});
         std::fs::write(path, format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
     };
     // Fail early if the resume file cannot be written.
@@ -72,35 +88,65 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
         (earlier.runs + outcome.stats.runs, earlier.meaningful_runs + outcome.stats.meaningful_runs);
     let seconds = seconds();
     let counterexample = outcome.seed.and_then(|seed| shrink_seed(&fuzzer, seed));
-    if args.json {
-        let violation = counterexample.as_ref().map(|counterexample| {
-            json!({
-                "property": counterexample.violation.property, "seed": counterexample.seed,
-                "says": counterexample.violation.message,
-                "script": counterexample.script(&fuzzer), "entries": counterexample.command_count(),
-            })
-        });
-        let bugs: Vec<&str> = fuzzer.settings.bugs().collect();
-        let bugs = (!bugs.is_empty()).then(|| bugs.join(","));
-        let report = json!({
-            "system": system.name(), "flaw": bugs, "runs": runs, "counted": meaningful_runs,
-            "seconds": seconds, "violation": violation,
-        });
-        print(&format!("{report}\n"));
-    } else {
-        let verdict = match &counterexample {
-            Some(counterexample) => {
-                styled(BAD, format!("seed {} violates {}", counterexample.seed, counterexample.violation.property))
-            }
-            None => styled(GOOD, "no property violated"),
-        };
-        print(&format!("# {runs} runs ({meaningful_runs} non-trivial) in {seconds:.1} s: {verdict}\n"));
-        if let Some(counterexample) = &counterexample {
-            print(&format!("\n{}", counterexample.script(&fuzzer)));
-        }
+    let violation = counterexample.as_ref().map(|counterexample| {
+        json!({
+            "property": counterexample.violation.property, "seed": counterexample.seed,
+            "says": counterexample.violation.message,
+            "script": counterexample.script(&fuzzer), "entries": counterexample.command_count(),
+        })
+    });
+    let bugs: Vec<&str> = fuzzer.settings.bugs().collect();
+    let bugs = (!bugs.is_empty()).then(|| bugs.join(","));
+    let mut report = json!({
+        "system": fuzzer.system.name(), "flaw": bugs, "runs": runs, "counted": meaningful_runs,
+        "seconds": seconds, "violation": violation,
+    });
+    if let Some(Shard { index, count }) = shard {
+        report["shard"] = json!({"index": index, "count": count, "of": key});
     }
+    print_report(&report, args.json);
     // A counterexample takes precedence over a failure to save progress.
     if counterexample.is_some() { Ok(ExitCode::FAILURE) } else { saved.map(|()| ExitCode::SUCCESS) }
+}
+
+/// Returns the fuzzer, and a text that identifies its system or cluster.
+fn configure(target: &str, overrides: &Overrides) -> Result<(Fuzzer, String), BadInput> {
+    let system = find_system(target);
+    let is_file = target == STANDARD_INPUT || target.contains(['/', '.']) || Path::new(target).is_file();
+    if system.is_ok() || !is_file {
+        let system = system?;
+        let mut settings = Settings::defaults(system.options());
+        overrides.apply(system, &mut settings)?;
+        let fixed = overrides.options.iter().filter_map(|option| Some(option.split_once('=')?.0.to_owned()));
+        return Ok((Fuzzer { system, settings, fixed_options: fixed.collect() }, target.to_owned()));
+    }
+    let script = read_input(target)?.script;
+    let (system, mut settings) = base_settings(catalogue::SYSTEMS, &script)
+        .map_err(|diagnostic| BadInput::in_file(target, &script.source, diagnostic))?;
+    overrides.apply(system, &mut settings)?;
+    if !system.is_fuzzable(&settings) {
+        anstream::eprintln!(
+            "warning: with these options, some properties may be violated by design or never be exercised"
+        );
+    }
+    let subject = setup_script(system, &settings);
+    Ok((Fuzzer::for_cluster(system, settings), subject))
+}
+
+fn print_report(report: &Value, is_json: bool) {
+    if is_json {
+        return print(&format!("{report}\n"));
+    }
+    let violation = &report["violation"];
+    let verdict = match violation["property"].as_str() {
+        Some(property) => styled(BAD, format!("seed {} violates {property}", violation["seed"])),
+        None => styled(GOOD, "no property violated"),
+    };
+    let seconds = report["seconds"].as_f64().unwrap_or_default();
+    print(&format!("# {} runs ({} non-trivial) in {seconds:.1} s: {verdict}\n", report["runs"], report["counted"]));
+    if let Some(script) = violation["script"].as_str() {
+        print(&format!("\n{script}"));
+    }
 }
 
 fn parse_seeds(text: &str) -> Result<(u64, u64), BadInput> {
@@ -110,23 +156,28 @@ fn parse_seeds(text: &str) -> Result<(u64, u64), BadInput> {
     })
 }
 
-fn select_shard(text: Option<&str>, (from, to): (u64, u64)) -> Result<(u64, u64), BadInput> {
-    let Some(text) = text else { return Ok((from, to)) };
-    let parts = text.split_once('/').and_then(|(i, n)| Some((i.parse::<u64>().ok()?, n.parse::<u64>().ok()?)));
-    let (index, count) = parts.filter(|(index, count)| *count > 0 && index <= count).ok_or_else(|| {
-        let hint = "write --shard 0/4, 1/4, 2/4 and 3/4 for four shards";
-        BadInput::new(format!("--shard {text}"), "invalid shard", hint)
-    })?;
-    let boundary = |index: u64| from + ((u128::from(to - from) * u128::from(index)) / u128::from(count)) as u64;
-    let index = index % count;
-    Ok((boundary(index), boundary(index + 1)))
+/// One of `count` equal parts of the seeds.
+#[derive(Clone, Copy)]
+struct Shard {
+    /// From 0.
+    index: u64,
+    count: u64,
 }
 
-/// Identifies the arguments that a resume file belongs to.
-fn resume_key(args: &FuzzArgs) -> String {
-    let (options, bugs) = (args.overrides.options.join(" "), args.overrides.bugs.join(" "));
-    let shard = args.shard.as_deref().unwrap_or("0/1");
-    format!("{} {options} {bugs} {} {shard}", args.system, args.seeds)
+impl Shard {
+    fn parse(text: &str) -> Result<Shard, BadInput> {
+        let parts = text.split_once('/').and_then(|(i, n)| Some((i.parse::<u64>().ok()?, n.parse::<u64>().ok()?)));
+        let (index, count) = parts.filter(|(index, count)| *count > 0 && index <= count).ok_or_else(|| {
+            let hint = "write --shard 0/4, 1/4, 2/4 and 3/4 for four shards";
+            BadInput::new(format!("--shard {text}"), "invalid shard", hint)
+        })?;
+        Ok(Shard { index: index % count, count })
+    }
+
+    fn select(self, (from, to): (u64, u64)) -> (u64, u64) {
+        let boundary = |index: u64| from + (u128::from(to - from) * u128::from(index) / u128::from(self.count)) as u64;
+        (boundary(self.index), boundary(self.index + 1))
+    }
 }
 
 /// The totals of earlier invocations, from the resume file.

@@ -9,7 +9,6 @@ use std::ops::Range;
 use engine::Engine;
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Span, Time};
-use worker_api::frame::Outcome;
 
 use super::cluster::Timing;
 
@@ -65,14 +64,7 @@ pub struct Requests {
 
 impl Requests {
     pub fn of(engine: &dyn Engine, clients: &[NodeId], timing: Timing) -> Requests {
-        let history = engine.client_history().view(None, |_| String::new());
-        let successes = |client: NodeId| {
-            let own = history.operations.iter().filter(|operation| {
-                operation.outcome == Outcome::Ok && history.rows[operation.row as usize].node == Some(client)
-            });
-            own.filter_map(|operation| Some((operation.invoked_at.time, operation.completed_at?.time))).collect()
-        };
-        let clients = clients.iter().map(|client| (*client, successes(*client))).collect();
+        let clients = clients.iter().map(|client| (*client, engine.client_history().successes(*client))).collect();
         Requests { clients, timing, now: engine.position().time }
     }
 

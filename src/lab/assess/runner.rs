@@ -26,6 +26,7 @@ impl Runner {
         settings.seed = seed.into();
         let mut engine = system.start(&settings, RecordOptions { headless: true, ..RecordOptions::default() });
         engine.skip_invariants();
+        engine.skip_trace();
         Runner { engine, script: String::new(), last_command_at: None, seed }
     }
 

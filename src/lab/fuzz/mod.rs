@@ -61,6 +61,12 @@ impl Fuzzer {
         Ok(Fuzzer { system, settings, fixed_options: target.options.iter().map(|(name, _)| name.clone()).collect() })
     }
 
+    /// A fuzzer that keeps all options and zones, and varies only the faults, the requests and their timing.
+    pub fn for_cluster(system: &'static dyn System, settings: Settings) -> Fuzzer {
+        let fixed_options = settings.values().map(|(name, _)| name.to_owned()).collect();
+        Fuzzer { system, settings, fixed_options }
+    }
+
     /// Samples the plan of a seed.
     pub fn plan(&self, seed: u64) -> Plan {
         let mut rng = Rng::new(seed);
@@ -79,7 +85,8 @@ impl Fuzzer {
             before = at;
             PlanStep { gap, command, kind }
         });
-        Plan { settings, steps: steps.collect(), tail: RECOVERY_TIMEOUT, heals: true }
+        let keeps_options = settings.values().all(|(name, _)| self.fixed_options.iter().any(|fixed| fixed == name));
+        Plan { settings, keeps_options, steps: steps.collect(), tail: RECOVERY_TIMEOUT, heals: true }
     }
 
     pub fn run(&self, seed: u64) -> RunResult {

@@ -30,6 +30,8 @@ const TIGHT_LIMITS_PERCENT: u64 = 25;
 const MAX_ATTEMPTS: u32 = 16;
 
 /// Samples every option that is not fixed. Leaves `settings` unchanged if no attempt is valid.
+///
+/// [`sim::EXTERNAL_CLIENTS`] and the options after it serve real clients, and are not sampled.
 pub fn sample_options(system: &dyn System, settings: &mut Settings, fixed: &[String], rng: &mut Rng) {
     for _ in 0..MAX_ATTEMPTS {
         let mut sampled = settings.clone();
@@ -47,6 +49,7 @@ fn sample_once(system: &dyn System, settings: &mut Settings, fixed: &[String], r
     let system_options = system
         .options()
         .iter()
+        .take_while(|spec| spec.name != sim::EXTERNAL_CLIENTS)
         .map(|spec| (spec.name, sample_value(spec, timeout_divisor, is_tight, rng)))
         .collect::<Vec<_>>();
     let network_config =

@@ -7,11 +7,12 @@ use engine::system::{RecordOptions, System};
 use engine::{Engine, MilestoneCounts, PropertyReport};
 use sim::{Expectation, Settings, Span, Time};
 use text::Text;
-use worker_api::TraceKind;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Plan {
     pub settings: Settings,
+    /// Whether the settings are those of the user's cluster, so that shrinking must not change them.
+    pub keeps_options: bool,
     pub steps: Vec<PlanStep>,
     /// How long the run continues after the last step.
     pub tail: Span,
@@ -87,6 +88,7 @@ impl Plan {
     /// Runs the plan without the comparison that `run` makes for seeded bugs, and returns the headless run too.
     pub(crate) fn run_once(&self, system: &dyn System) -> (RunResult, Box<dyn Engine>) {
         let mut engine = system.start(&self.settings, RecordOptions { headless: true, ..RecordOptions::default() });
+        engine.skip_trace();
         (self.execute(engine.as_mut(), !system.workloads().is_empty()), engine)
     }
 
@@ -157,9 +159,7 @@ impl RunResult {
     fn with_coverage(mut self, engine: &dyn Engine) -> RunResult {
         self.events = engine.event_count();
         self.milestone_counts = engine.milestone_counts();
-        let entries = engine.segment().iter().map(|(_, entry)| entry);
-        self.delivered_kinds =
-            entries.filter(|entry| entry.kind == TraceKind::Deliver).map(|entry| entry.subtype).collect();
+        self.delivered_kinds = engine.delivered_kinds().into_iter().collect();
         self
     }
 
