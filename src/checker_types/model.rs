@@ -17,9 +17,12 @@ pub enum ModelKind {
     Bank,
     Set,
     ListAppend,
+    /// A store whose responses carry its revision. Only simulated runs have histories in its format.
+    Mvcc,
 }
 
 impl ModelKind {
+    /// The models for imported histories.
     pub const ALL: [ModelKind; 10] = [
         ModelKind::Register,
         ModelKind::CasRegister,
@@ -46,6 +49,7 @@ impl ModelKind {
             ModelKind::Bank => "bank",
             ModelKind::Set => "set",
             ModelKind::ListAppend => "list-append",
+            ModelKind::Mvcc => "mvcc",
         }
     }
 

@@ -125,6 +125,7 @@ impl HistoryGenerator {
                     [("from", random_int(rng, self.size)), ("to", random_int(rng, self.size)), ("amount", amount)];
                 ("transfer", Value::map(fields.map(|(name, value)| (Value::text(name), value))))
             }
+            (ModelKind::Mvcc, _) => unreachable!("the histories of this model come from a simulated store"),
             (ModelKind::Set, 0) => ("read", Value::Nil),
             (ModelKind::Set, _) => ("add", Value::Int(number as i64)),
             (ModelKind::ListAppend, _) => {
@@ -225,6 +226,7 @@ impl ReferenceSystem {
                 self.lists.entry(key.clone()).or_default().push(value.clone());
                 micro_op.clone()
             }))),
+            (ModelKind::Mvcc, _) => None,
         }
     }
 }

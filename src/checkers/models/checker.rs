@@ -6,8 +6,8 @@ use super::incremental::{IncrementalChecker, OrderTracker};
 use super::prefix::shortest_prefix;
 use super::queue_direct;
 use super::{
-    Assumptions, ConsistencyModel, ModelKind, bank, fenced_lock, key_value, list_append, multi_register, mutex, queue,
-    register, set, versioned,
+    Assumptions, ConsistencyModel, ModelKind, bank, fenced_lock, key_value, list_append, multi_register, mutex, mvcc,
+    queue, register, set, versioned,
 };
 use crate::history::History;
 use crate::linearizability::{self, KeepGoing};
@@ -174,6 +174,7 @@ const fn algorithms(kind: ModelKind) -> Algorithms {
         ModelKind::Set => {
             search_only(|history, assumptions, _, keep_going| set::check(history, assumptions, keep_going))
         }
+        ModelKind::Mvcc => search_only(|history, _, _, _| mvcc::check(history)),
         ModelKind::ListAppend => {
             search_only(|history, assumptions, _, keep_going| list_append::check(history, assumptions, keep_going))
         }

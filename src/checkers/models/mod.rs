@@ -12,6 +12,7 @@ pub mod key_value;
 mod list_append;
 mod multi_register;
 mod mutex;
+mod mvcc;
 mod narrowing;
 mod precedence;
 mod prefix;

@@ -5,6 +5,7 @@ mod history;
 mod locks;
 mod messages;
 mod nodes;
+mod revisions;
 
 use describe::board::Section;
 use describe::{
@@ -283,6 +284,20 @@ impl FuzzHints for Etcd {
 impl ModelCheckHints for Etcd {}
 
 impl HistoryChecking for Etcd {
+    const CHECKER_MODEL: Option<checker_types::ModelKind> = Some(checker_types::ModelKind::Mvcc);
+
+    fn guarantee(world: &World<Self>) -> Option<describe::Guarantee> {
+        revisions::guarantee(world)
+    }
+
+    fn guarantee_voided(world: &World<Self>) -> Option<&'static str> {
+        revisions::guarantee_voided(world)
+    }
+
+    fn external_checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        revisions::checker_op(operation, response)
+    }
+
     fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
         history::checker_op(operation, response)
     }

@@ -84,6 +84,7 @@ impl ArbitraryOps {
                 ),
                 _ => ("read", Value::Nil),
             },
+            ModelKind::Mvcc => unreachable!("the histories of this model come from a simulated store"),
             ModelKind::ListAppend => {
                 let micro_op = |nth| {
                     let key = name(rng, &["x", "x", "y"]);

@@ -132,6 +132,7 @@ fn step(
             }
             if output.is_some_and(|output| *output != Value::list(items)) { None } else { same() }
         }
+        (ModelKind::Mvcc, _) => unreachable!("the histories of this model come from a simulated store"),
         (ModelKind::ListAppend, _) => {
             let mut next = state.clone();
             for (function, key, value) in output.unwrap_or(input).as_list()?.iter().map(as_micro_op) {

@@ -50,7 +50,7 @@ pub fn find_conflict(
         ModelKind::Mutex => context.mutex(assumptions),
         ModelKind::FencedLock => context.fenced_lock(),
         ModelKind::Queue => queue::find_conflict(&context, assumptions),
-        ModelKind::Set | ModelKind::ListAppend => None,
+        ModelKind::Set | ModelKind::ListAppend | ModelKind::Mvcc => None,
     }
 }
 

@@ -48,6 +48,21 @@ impl StoreError {
 
     /// The error without its prefixes.
     pub fn short_message(self) -> &'static str {
-        self.message().trim_start_matches("etcdserver: ").trim_start_matches("mvcc: ")
+        match self {
+            StoreError::Compacted => "required revision has been compacted",
+            StoreError::FutureRevision => "required revision is a future revision",
+            StoreError::DuplicateKey => "duplicate key given in txn request",
+            StoreError::LeaseNotFound => "requested lease not found",
+            StoreError::NoSpace => "database space exceeded",
+            StoreError::NoSnapshot => "no snapshot was saved",
+            StoreError::EmptyKey => "key is not provided",
+            StoreError::KeyNotFound => "key not found",
+            StoreError::ValueProvided => "value is provided",
+            StoreError::LeaseProvided => "lease is provided",
+            StoreError::TooManyOps => "too many operations in txn request",
+            StoreError::LeaseExists => "lease already exists",
+            StoreError::RequestTooLarge => "request is too large",
+            StoreError::Corrupt => "corrupt cluster",
+        }
     }
 }

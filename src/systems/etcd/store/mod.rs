@@ -14,7 +14,7 @@ mod request;
 mod response;
 mod snapshot;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod trace_format;
 mod validate;
 

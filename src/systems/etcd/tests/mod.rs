@@ -1,5 +1,6 @@
 //! Tests that run whole clusters.
 
+mod history;
 mod leases;
 mod members;
 mod recorded;
