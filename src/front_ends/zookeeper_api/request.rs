@@ -79,7 +79,12 @@ fn decode_multi(is_read: bool, reader: &mut Reader<'_>) -> Result<Packet, Malfor
             return Err(Malformed);
         }
         op_codes.push(op_code);
-        parts.push(decode_operation(op_code, reader)?);
+        let mut part = decode_operation(op_code, reader)?;
+        // As upstream, the reads of a multi set no watches.
+        if let Ok(Request::Get { watch, .. } | Request::Children { watch, .. }) = &mut part {
+            *watch = false;
+        }
+        parts.push(part);
     }
     let errors: Vec<Option<ErrorCode>> = parts.iter().map(|part| part.as_ref().err().copied()).collect();
     let first_error = (0..).zip(&errors).find_map(|(index, error)| Some(Response::Aborted { index, error: (*error)? }));

@@ -96,12 +96,7 @@ impl Client {
         }
         let Packet { call, origin, .. } = self.queue.remove(index);
         if let Call::Op(txn) = &call {
-            match (&txn.request, &response) {
-                (Request::MultiRead(reads), Response::Multi(results)) => {
-                    reads.iter().zip(results).for_each(|(read, result)| self.register_watch(read, result, zxid, ctx));
-                }
-                (request, response) => self.register_watch(request, response, zxid, ctx),
-            }
+            self.register_watch(&txn.request, &response, zxid, ctx);
         }
         // A `ConnectResponse` carries no zxid.
         self.observe_zxid(if origin == Origin::Session { Zxid::ZERO } else { zxid }, ctx);

@@ -28,10 +28,8 @@ pub fn complete(operations: &[OperationId], call: &Call<DataTree>, response: &Re
         if let Request::RemoveWatches { path, only_checks: false, .. } = &txn.request {
             ctx.output(Output::WatchesRemoved { path: path.clone() });
         }
-        for (index, part) in txn.request.parts().iter().enumerate() {
-            if let Some((path, mode)) = part.watched_path().zip(WatchMode::set_by(part, part_of_response(index))) {
-                ctx.output(Output::WatchSet { path: path.clone(), mode, zxid });
-            }
+        if let Some((path, mode)) = txn.request.watched_path().zip(WatchMode::set_by(&txn.request, response)) {
+            ctx.output(Output::WatchSet { path: path.clone(), mode, zxid });
         }
     }
     ctx.output(Output::ClientObserved { at: zxid });

@@ -19,11 +19,6 @@ pub struct ServedRead<'a> {
 pub fn update_watches(read: &ServedRead<'_>, watches: &mut WatchManager, config: &Config, ctx: &mut Ctx<'_>) {
     let ServedRead { client, xid, request, response } = *read;
     match (request, response) {
-        (Request::MultiRead(requests), Response::Multi(responses)) => {
-            for (request, response) in requests.iter().zip(responses) {
-                update_watches(&ServedRead { client, xid, request, response }, watches, config, ctx);
-            }
-        }
         (Request::SetWatches { watches: restored, .. }, Response::MissedEvents(missed)) => {
             for ((path, mode), missed) in restored.iter().cloned().zip(missed) {
                 match missed.filter(|_| !config.bugs.restores_watches_without_firing) {

@@ -32,7 +32,7 @@ fn a_server_without_a_quorum_serves_only_reads() {
     }
     assert_eq!(run.milestone_count_at(3, CONNECTED_READ_ONLY), 1, "{run}");
     assert!(
-        matches!(&run.responses_at(3)[..], [Outcome::Tree(Response::Data { data, .. })] if &**data == "1"),
+        matches!(&run.responses_at(3)[..], [Outcome::Tree(Response::Data { data, .. })] if data.to_string() == "1"),
         "{run}"
     );
     assert_eq!(run.completions_at(3)[1..], vec![Completion::Failed("NotReadOnly"); 5], "{run}");

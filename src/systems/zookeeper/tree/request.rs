@@ -98,7 +98,7 @@ pub enum Request {
     Descendants {
         path: Word,
     },
-    /// Reads from one state, each with its own result.
+    /// Reads from one state, each with its own result. They set no watches.
     MultiRead(Vec<Request>),
     /// `removeWatches`, or `checkWatches`.
     RemoveWatches {
@@ -203,8 +203,7 @@ impl Request {
 
     /// Whether the request sets, restores, checks or removes a watch.
     pub fn involves_watches(&self) -> bool {
-        matches!(self, Request::RemoveWatches { .. } | Request::SetWatches { .. })
-            || self.parts().iter().any(|part| part.watched_path().is_some())
+        matches!(self, Request::RemoveWatches { .. } | Request::SetWatches { .. }) || self.watched_path().is_some()
     }
 
     /// Returns the path of a read that can set a watch.

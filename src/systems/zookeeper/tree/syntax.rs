@@ -127,8 +127,11 @@ fn parse(text: &str, spelling: Spelling) -> Result<Request, Text> {
         Ok(Request::Multi(parts))
     } else if let Some(list) = text.strip_prefix("multiRead ") {
         let parts = parts(list)?;
-        if !parts.iter().all(|part| matches!(part, Request::Get { .. } | Request::Children { .. })) {
-            return Err(text!("a multiRead can only contain `get` and `ls`"));
+        if !parts
+            .iter()
+            .all(|part| matches!(part, Request::Get { watch: false, .. } | Request::Children { watch: false, .. }))
+        {
+            return Err(text!("a multiRead can only contain `get` and `ls`, without watches"));
         }
         Ok(Request::MultiRead(parts))
     } else {
