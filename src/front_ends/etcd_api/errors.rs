@@ -11,7 +11,6 @@ pub const TOO_MANY_REQUESTS: &str = "etcdserver: too many requests";
 const CODES: &[(Code, &[&str])] = &[
     (Code::Cancelled, &[errors::CANCELED]),
     (Code::InvalidArgument, &[INVALID_SORT_OPTION, BAD_MEMBER_URLS]),
-    (Code::DeadlineExceeded, &[errors::DEADLINE_EXCEEDED]),
     (Code::NotFound, &[errors::MEMBER_NOT_FOUND]),
     (Code::ResourceExhausted, &[TOO_MANY_REQUESTS]),
     (
@@ -52,7 +51,8 @@ const STORE_CODES: &[(Code, &[StoreError])] = &[
 /// The status with which etcd reports an error.
 ///
 /// Errors without a code are `Unknown`. That includes "not enough started members", which etcd's `toGRPCErrorMap`
-/// maps to an error that is not a gRPC status.
+/// maps to an error that is not a gRPC status. It also includes the member's own "context deadline exceeded", as in
+/// etcd 3.4.23; clientv3 would repeat a write that fails with `DeadlineExceeded`.
 pub fn status(error: &str) -> Status {
     let of_server = CODES.iter().find(|(_, errors)| errors.contains(&error)).map(|(code, _)| *code);
     let of_store = STORE_CODES.iter().find(|(_, errors)| errors.iter().any(|known| known.message() == error));

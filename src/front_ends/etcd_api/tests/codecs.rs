@@ -14,6 +14,7 @@ use crate::proto::cluster::Member;
 use crate::proto::kv::{Compare, KeyValue, PutRequest, RangeRequest, TxnRequest};
 use crate::proto::watch::{WatchRequest, WatchResponse};
 use crate::services::{Format, Method, Unary, kv};
+use crate::transport::authority::AuthorityMask;
 use crate::transport::json_stream::{MAX_JSON_BYTES, Splitter};
 use crate::transport::parse_timeout;
 
@@ -97,6 +98,19 @@ fn the_splitter_refuses_other_values_and_oversized_objects() {
     assert_eq!(code(&vec![b'{'; MAX_JSON_BYTES + 1]), Some(Code::ResourceExhausted));
 }
 
+/// The start of an HTTP/2 connection: the preface, SETTINGS, a DATA frame, and HEADERS with this authority field.
+fn http2_request(data: &[u8], authority: &[u8]) -> Vec<u8> {
+    let frame = |kind: u8, payload: &[u8]| [&[0, 0, payload.len() as u8, kind, 0, 0, 0, 0, 1], payload].concat();
+    let headers = [b"\x83\x86\x45\x02/A", authority, b"\x40\x02te\x08trailers"].concat();
+    [b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".to_vec(), frame(4, &[]), frame(0, data), frame(1, &headers)].concat()
+}
+
+fn masked(mut bytes: Vec<u8>, chunk_bytes: usize) -> Vec<u8> {
+    let mut mask = AuthorityMask::default();
+    bytes.chunks_mut(chunk_bytes).for_each(|chunk| mask.apply(chunk));
+    bytes
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
 
@@ -115,6 +129,20 @@ proptest! {
             found.extend(std::iter::from_fn(|| splitter.take_object().expect("valid")));
         }
         prop_assert_eq!(found, objects);
+    }
+
+    #[test]
+    fn only_the_authority_is_masked(data in any::<Vec<u8>>(), chunk_bytes in 1..80_usize) {
+        let request = http2_request(&data, b"\x41\x85\x9d\x29\xae\xe3\x0c");
+        prop_assert_eq!(masked(request.clone(), chunk_bytes), http2_request(&data, b"\x41\x05xxxxx"));
+        prop_assert_eq!(masked(request[1..].to_vec(), chunk_bytes), &request[1..]);
+    }
+
+    #[test]
+    fn an_invalid_header_block_does_not_affect_the_next_frame(block in any::<Vec<u8>>()) {
+        let next_frame = |field: &[u8]| [b"\0\0\x03\x01\0\0\0\0\x03", field].concat();
+        let bytes = masked([http2_request(&[], &block), next_frame(b"\x41\x01/")].concat(), 7);
+        prop_assert_eq!(&bytes[bytes.len() - 12..], next_frame(b"\x41\x01x"));
     }
 
     /// The bytes are mostly valid tags and short lengths, so that many inputs decode.

@@ -60,6 +60,7 @@ fn errors_have_etcds_codes() {
         (etcd::errors::NO_LEADER, Code::Unavailable),
         (etcd::errors::NOT_LEADER, Code::FailedPrecondition),
         (etcd::errors::PROPOSAL_DROPPED, Code::Unknown),
+        (etcd::errors::DEADLINE_EXCEEDED, Code::Unknown),
     ] {
         assert_eq!((status(error).code(), status(error).message()), (code, error));
     }

@@ -1,5 +1,6 @@
 //! The HTTP server of one port: gRPC over HTTP/2 without TLS, and everything else over HTTP/1 or HTTP/2.
 
+pub mod authority;
 pub mod gateway;
 pub mod grpc;
 pub mod json_stream;
@@ -23,7 +24,7 @@ use prost::bytes::Bytes;
 use tokio::time::{Instant, timeout_at};
 use tonic::Status;
 
-use crate::errors;
+use self::authority::{AuthorityMask, MaskedConnection};
 use crate::link::{Caller, Link, Shutdown};
 use crate::services::{self, Format, Messages, Method};
 
@@ -50,6 +51,7 @@ async fn serve_connection(socket: Connection, link: Arc<Link>) {
         .max_pending_accept_reset_streams(MAX_CONCURRENT_STREAMS as usize);
     let service_link = link.clone();
     let service = service_fn(move |request| respond(service_link.clone(), request));
+    let socket = MaskedConnection { socket, mask: AuthorityMask::default() };
     let mut connection = pin!(builder.serve_connection(TokioIo::new(socket), service));
     loop {
         tokio::select! {
@@ -146,5 +148,5 @@ impl Rpc {
 /// Awaits a future, or drops it at the deadline.
 async fn before<T>(deadline: Option<Instant>, future: impl Future<Output = T>) -> Result<T, Status> {
     let Some(deadline) = deadline else { return Ok(future.await) };
-    timeout_at(deadline, future).await.map_err(|_| errors::status(etcd::errors::DEADLINE_EXCEEDED))
+    timeout_at(deadline, future).await.map_err(|_| Status::deadline_exceeded(etcd::errors::DEADLINE_EXCEEDED))
 }
