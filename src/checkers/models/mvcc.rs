@@ -12,6 +12,9 @@
 //! | `[change start end]` | In an input only: any writes to these keys, even if the operation fails. |
 //! | `[read revision start end [[key modified value] ...]]` | Exactly these keys of the range existed at this revision. |
 //!
+//! The `revision` of an output is nil for a read that may be stale: it need not reflect the operations that returned before
+//! its call, but must not reflect a later one.
+//!
 //! Keys are strings. An `end` of nil is no bound, and a `value` or `modified` revision of nil is not known.
 //!
 //! A revision that no successful operation accounts for is a gap. Only in a gap can a key change unseen, and only as an
@@ -55,6 +58,7 @@ struct Completed<'h> {
     returned_at: EventNumber,
     revision: i64,
     is_write: bool,
+    may_be_stale: bool,
     steps: Vec<Step<'h>>,
 }
 
@@ -219,7 +223,9 @@ fn are_compatible<T: PartialEq>(one: Option<T>, other: Option<T>) -> bool {
 fn respects_real_time(sorted: &[Completed<'_>]) -> bool {
     let (mut latest_call, mut last_write) = (0, 1);
     sorted.iter().all(|operation| {
-        latest_call = latest_call.max(operation.called_at);
+        if !operation.may_be_stale {
+            latest_call = latest_call.max(operation.called_at);
+        }
         let is_new = !operation.is_write || std::mem::replace(&mut last_write, operation.revision) < operation.revision;
         is_new && latest_call <= operation.returned_at
     })
@@ -232,10 +238,24 @@ fn find_order(history: &History, events: EventNumber) -> Result<Option<Vec<u32>>
         let called_at = operation.called_at;
         match &operation.outcome {
             Outcome::Ok { at, value } if *at < events => {
-                let output = value.as_pair().and_then(|(revision, steps)| revision.as_int().zip(parse_steps(steps)));
-                let (revision, steps) = output.ok_or_else(|| invalid(operation))?;
+                let output = value.as_pair().and_then(|(revision, steps)| match (revision, parse_steps(steps)?) {
+                    (Value::Nil, steps) => match steps[..] {
+                        [Step::Read { revision, .. }, ..] => Some((revision, steps, true)),
+                        _ => Some((0, steps, true)),
+                    },
+                    (revision, steps) => Some((revision.as_int()?, steps, false)),
+                });
+                let (revision, steps, may_be_stale) = output.ok_or_else(|| invalid(operation))?;
                 let is_write = steps.iter().any(|step| !matches!(step, Step::Read { .. }));
-                completed.push(Completed { index, called_at, returned_at: *at, revision, is_write, steps });
+                completed.push(Completed {
+                    index,
+                    called_at,
+                    returned_at: *at,
+                    revision,
+                    is_write,
+                    may_be_stale,
+                    steps,
+                });
             }
             outcome => {
                 let mut steps = parse_steps(&operation.input).ok_or_else(|| invalid(operation))?;
