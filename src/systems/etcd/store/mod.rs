@@ -122,11 +122,6 @@ impl Store {
         self.history.leased_from(lease).take_while(|(other, _)| *other == lease).map(|(_, key)| key.clone()).collect()
     }
 
-    /// The key of each change from a revision on, in order.
-    pub fn changed_keys(&self, from: u64) -> impl Iterator<Item = &Bytes> {
-        self.history.since(from).map(|record| &record.key)
-    }
-
     /// The changes to some keys from a revision on, in order.
     pub fn changes(&self, keys: &Keys, from: u64) -> Vec<Change> {
         let change = |Record { key, version: Version { revision, value, .. }, .. }: &Record| Change {
