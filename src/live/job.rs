@@ -12,6 +12,9 @@ use tokio::sync::oneshot;
 
 use crate::validation::first_column;
 
+/// The milestone of a won election.
+const ELECTED: &str = "elected";
+
 /// The lines of one request to the control endpoint, or those of the script that is served.
 pub(crate) struct Job {
     lines: VecDeque<Line>,
@@ -73,7 +76,8 @@ impl Job {
         Job { lines, waiting_since: None, baseline, results: Vec::new(), reply }
     }
 
-    pub fn stops_at_failure(&self) -> bool {
+    /// Whether the lines came from the control endpoint.
+    pub fn is_request(&self) -> bool {
         self.reply.is_some()
     }
 
@@ -94,9 +98,16 @@ impl Job {
     pub fn is_ready(&self, engine: &dyn Engine) -> bool {
         match self.lines.front().map(|line| &line.statement) {
             Some(Statement::Until { condition: Condition::State { .. } | Condition::Counter { .. }, .. }) => false,
-            Some(Statement::Until { condition, .. }) => engine.satisfies(condition, &self.baseline),
+            Some(Statement::Until { condition, .. }) => self.has_reached(condition, engine),
             _ => false,
         }
+    }
+
+    /// A node is elected before a quorum follows it. A request waits for that too, so that its sender finds a leader.
+    fn has_reached(&self, condition: &Condition, engine: &dyn Engine) -> bool {
+        let needs_leader =
+            self.is_request() && matches!(condition, Condition::Milestone { name, .. } if name == ELECTED);
+        engine.satisfies(condition, &self.baseline) && (!needs_leader || engine.leader().is_some())
     }
 
     /// Completes the lines that need nothing more.
@@ -120,9 +131,7 @@ impl Job {
                     format!("`{}` failed: {}", line.text, engine.explain(condition)),
                     "`until` waits for a condition",
                 )),
-                Statement::Until { condition, .. } if engine.satisfies(condition, &self.baseline) => {
-                    Ok(operation(condition))
-                }
+                Statement::Until { condition, .. } if self.has_reached(condition, engine) => Ok(operation(condition)),
                 Statement::Until { condition, within } if is_due => Err(timed_out(*within, &engine.explain(condition))),
                 Statement::Settle { .. } if has_settled(engine, since) => Ok(None),
                 Statement::Settle { within } if is_due => Err(timed_out(*within, "the cluster is still busy")),

@@ -243,7 +243,7 @@ impl Runner {
                 }
                 Progress::Waiting => return self.jobs.push(job),
                 Progress::ReachedMilestone => self.baseline = self.engine.milestone_counts(),
-                Progress::Failed(error) if job.stops_at_failure() => break Some(error),
+                Progress::Failed(error) if job.is_request() => break Some(error),
                 Progress::Failed(error) => {
                     (self.info.warn)(&format!("line {} of the script: {}", error.line, error.message));
                 }

@@ -98,7 +98,7 @@ fn verify_trace_hash(playback: &mut Playback, recorded: u64) {
 fn report_guarantee(playback: &mut Playback) {
     let Some(guarantee) = playback.engine.timeline_data().guarantee else { return };
     let (name, _) = engine::consistency_property(guarantee.consistency);
-    let property = playback.engine.properties().into_iter().find(|property| property.name == name);
+    let property = playback.engine.properties().into_iter().rfind(|property| property.name == name);
     if let Some(PropertyReport { violation: None, unchecked_reason, times_exercised, .. }) = property {
         playback.transcript += &match unchecked_reason {
             Some(reason) => format!("{name}: {reason}\n"),
