@@ -73,6 +73,8 @@ fn etcdctl_keeps_its_keys_leases_and_watch_through_a_leader_crash() {
     let etcdctl = |args: &str| cluster.run_etcdctl(args, "");
     assert_eq!(etcdctl("member list").matches(", started, ").count(), 3);
     assert_eq!(etcdctl("put /app/a 1"), "OK\n");
+    let status = etcdctl("endpoint status --cluster");
+    assert_eq!((status.lines().count(), status.matches(", true, ").count()), (3, 1), "one leader of three: {status}");
     let mut watch = Running(cluster.etcdctl("watch --prefix /app/ --rev=1").stdout(Stdio::piped()).spawn().unwrap());
     let mut lines = BufReader::new(watch.0.stdout.take().expect("piped")).lines().map(Result::unwrap);
     let mut next_event = || lines.by_ref().take(3).collect::<Vec<_>>().join(" ");

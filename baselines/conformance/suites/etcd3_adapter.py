@@ -5,6 +5,7 @@ import os
 
 import etcd3
 import pytest
+from hypothesis import HealthCheck, settings
 
 import control
 
@@ -12,6 +13,12 @@ import control
 host, port = control.ENDPOINTS[0].split(":")
 etcd3.client.__defaults__ = (host, int(port), *etcd3.client.__defaults__[2:])
 os.environ["ETCDCTL_ENDPOINTS"] = control.ENDPOINTS[0]
+# Tests of newer features skip themselves otherwise.
+os.environ["TEST_ETCD_VERSION"] = "v3.6"
+
+# The tests are older than this health check. Each example starts etcdctl, so there are fewer than the default 100.
+settings.register_profile("netsplit", suppress_health_check=[HealthCheck.function_scoped_fixture], max_examples=20)
+settings.load_profile("netsplit")
 
 
 @contextlib.contextmanager
