@@ -133,6 +133,10 @@ impl Job {
                 )),
                 Statement::Until { condition, .. } if self.has_reached(condition, engine) => Ok(operation(condition)),
                 Statement::Until { condition, within } if is_due => Err(timed_out(*within, &engine.explain(condition))),
+                Statement::Until { condition, .. } if engine.unreachable_reason(condition).is_some() => {
+                    let message = format!("this condition can no longer become true: {}", engine.explain(condition));
+                    Err(Diagnostic::new(message, "`until c1 idle` waits for any outcome"))
+                }
                 Statement::Settle { .. } if has_settled(engine, since) => Ok(None),
                 Statement::Settle { within } if is_due => Err(timed_out(*within, "the cluster is still busy")),
                 _ => return Progress::Waiting,

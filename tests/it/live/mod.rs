@@ -85,6 +85,7 @@ fn requests_run_script_lines_and_report_errors() {
         ("c2 put x 1", 400, 1, "external client"),
         ("expect linearizable holds", 400, 1, "netsplit play"),
         ("", 400, 1, "no script line"),
+        ("until c1 failed", 409, 1, "can no longer become true: c1 get x -> 1"),
         ("expect no leader\npause leader", 409, 1, "the leader is"),
         ("run 1ms\nuntil no leader within 10ms\npause leader", 409, 2, "timed out after 10ms"),
         (&"#".repeat(70_000), 413, 0, "64 KiB"),
