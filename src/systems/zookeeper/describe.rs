@@ -5,6 +5,7 @@ mod history;
 mod locks;
 mod messages;
 mod nodes;
+mod zxids;
 
 use checker_types::ModelKind;
 use describe::board::Section;
@@ -294,10 +295,14 @@ impl FuzzHints for ZooKeeper {
 impl ModelCheckHints for ZooKeeper {}
 
 impl HistoryChecking for ZooKeeper {
-    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::KeyValue);
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::Mvcc);
 
     fn guarantee(world: &World<Self>) -> Option<Guarantee> {
-        history::guarantee(world.config())
+        zxids::guarantee(world.config())
+    }
+
+    fn external_checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        zxids::checker_op(operation, response)
     }
 
     fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {

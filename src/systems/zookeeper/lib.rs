@@ -61,7 +61,7 @@ pub use ghost::{Ghost, Output};
 pub use input::Input;
 pub use message::Message;
 pub use node::Node;
-use tree::{Data, DataTree, Request, Response};
+use tree::{Data, DataTree, Response};
 
 /// Zab with the data tree as its state machine.
 type TreeZab = Zab<DataTree>;
@@ -126,8 +126,6 @@ pub enum Operation {
         value: Word,
     },
     Service(services::Operation),
-    /// An external client's request, or one part of its multi.
-    Relayed(Request),
 }
 
 /// The result of a successful [`Operation`].
@@ -138,6 +136,11 @@ pub enum Outcome {
     Acquired(Zxid),
     Service(services::Response),
     Ok,
+    /// The reply to an external client, with the zxid in its header.
+    Relayed {
+        response: Response,
+        zxid: Zxid,
+    },
 }
 
 impl fmt::Display for Operation {
@@ -149,7 +152,6 @@ impl fmt::Display for Operation {
             Operation::Release(name) => write!(f, "leave {name}"),
             Operation::Write { lock, value } => write!(f, "write {lock} {value}"),
             Operation::Service(operation) => operation.fmt(f),
-            Operation::Relayed(request) => request.fmt(f),
         }
     }
 }
@@ -158,7 +160,7 @@ impl Outcome {
     /// The outcome as users see it.
     pub fn text(&self) -> Text {
         match self {
-            Outcome::Tree(body) => body.text(),
+            Outcome::Tree(body) | Outcome::Relayed { response: body, .. } => body.text(),
             Outcome::Acquired(zxid) => Text::data(format!("#{zxid}")),
             Outcome::Service(response) => Text::data(response),
             Outcome::Ok => text!("ok"),

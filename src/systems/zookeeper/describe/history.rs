@@ -1,14 +1,11 @@
 //! ZooKeeper as a key-value store: for comparisons with other systems, and for the history checker.
 
-use checker_types::{Assumptions, ConsistencyModel, ModelKind, Value};
-use describe::{CheckerOp, Guarantee, StoreGuarantee, StoreMode};
-use machines::key_value::Word;
-use sim::NodeId;
+use checker_types::Value;
+use describe::{CheckerOp, StoreGuarantee, StoreMode};
 use zab::Call;
 
-use crate::client::recipe::sequence_number;
-use crate::tree::{CreateMode, Data, Request, Response};
-use crate::{Config, Operation, Outcome};
+use crate::tree::{CreateMode, Request, Response};
+use crate::{Operation, Outcome};
 
 pub const STORES: &[StoreMode] = &[StoreMode {
     description: "",
@@ -19,52 +16,27 @@ pub const STORES: &[StoreMode] = &[StoreMode {
     guarantee: StoreGuarantee::Sequential,
 }];
 
-/// Reads are local, so the guarantee is sequential consistency. It is checked if all clients are external: the history
-/// of a simulated client leaves out writes, such as those of its recipes.
-pub fn guarantee(config: &Config) -> Option<Guarantee> {
-    config.is_external(NodeId(config.zab.server_count())).then(|| Guarantee {
-        model: ModelKind::KeyValue,
-        consistency: ConsistencyModel::SequentiallyConsistent,
-        assumptions: Assumptions::default(),
-    })
-}
-
 /// Maps an operation on one znode's data to a register operation. Returns None for all others.
 pub fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
-    let (function, path, data) = match (operation, response) {
-        (Operation::Put { path, data }, _) => ("put", path, Some(data)),
-        (Operation::Call(Call::Op(txn)), _) => register_op(&txn.request, response)?,
-        // Reads of a missing znode fail and are not checked, so the deletions that servers make can be left out.
-        (Operation::Relayed(Request::Create { path, data, is_sequential: false, .. }), _) => ("put", path, Some(data)),
-        (Operation::Relayed(request), _) => register_op(request, response)?,
+    let pair = |path: &str, value: Value| Value::list([Value::text(path), value]);
+    let request = match operation {
+        Operation::Put { path, data } => {
+            return Some(CheckerOp { function: "put", value: pair(path, Value::Text(data.to_word())) });
+        }
+        Operation::Call(Call::Op(txn)) => &txn.request,
         _ => return None,
     };
-    // The path of a sequential znode is unknown when its creation is invoked.
-    if matches!(operation, Operation::Relayed(_)) && has_sequence_number(path) {
-        return None;
-    }
-    let value = data.map_or(Value::Nil, |data| Value::Text(data.to_word()));
-    Some(CheckerOp { function, value: Value::list([Value::text(path), value]) })
-}
-
-/// Returns the function, the znode and the data that is written or read.
-fn register_op<'a>(
-    request: &'a Request,
-    response: Option<&'a Outcome>,
-) -> Option<(&'static str, &'a Word, Option<&'a Data>)> {
-    Some(match (request, response) {
-        (
-            Request::Set { path, data, .. }
-            | Request::Create { path, data, mode: CreateMode::Persistent, is_sequential: false, .. },
-            _,
-        ) => ("put", path, Some(data)),
-        (Request::Delete { path, .. }, _) => ("delete", path, None),
-        (Request::Get { path, .. }, Some(Outcome::Tree(Response::Data { data, .. }))) => ("get", path, Some(data)),
-        (Request::Get { path, .. }, _) => ("get", path, None),
+    let (function, value) = match request {
+        Request::Set { path, data, .. }
+        | Request::Create { path, data, mode: CreateMode::Persistent, is_sequential: false, .. } => {
+            ("put", pair(path, Value::Text(data.to_word())))
+        }
+        Request::Delete { path, .. } => ("delete", pair(path, Value::Nil)),
+        Request::Get { path, .. } => match response {
+            Some(Outcome::Tree(Response::Data { data, .. })) => ("get", pair(path, Value::Text(data.to_word()))),
+            _ => ("get", pair(path, Value::Nil)),
+        },
         _ => return None,
-    })
-}
-
-fn has_sequence_number(path: &str) -> bool {
-    sequence_number(path).bytes().all(|byte| byte.is_ascii_digit())
+    };
+    Some(CheckerOp { function, value })
 }

@@ -5,25 +5,10 @@ use zab::{Call, Zxid};
 
 use crate::tree::{DataTree, Request, Response};
 use crate::watches::WatchMode;
-use crate::{Ctx, Operation, Outcome, Output};
-
-/// Records the invocation of a request. Each part of a multi is an operation, because the checker has one register
-/// per znode.
-pub fn invoke(call: &Call<DataTree>, ctx: &mut Ctx<'_>) -> Vec<OperationId> {
-    let Call::Op(txn) = call else { return vec![ctx.invoke(Operation::Call(call.clone()))] };
-    let parts = match &txn.request {
-        Request::SetWatches { .. } => &[],
-        request => request.parts(),
-    };
-    parts.iter().map(|part| ctx.invoke(Operation::Relayed(part.clone()))).collect()
-}
+use crate::{Ctx, Outcome, Output};
 
 /// Records a reply at `zxid`.
-pub fn complete(operations: &[OperationId], call: &Call<DataTree>, response: &Response, zxid: Zxid, ctx: &mut Ctx<'_>) {
-    let part_of_response = |index: usize| match response {
-        Response::Multi(parts) => parts.get(index).unwrap_or(response),
-        _ => response,
-    };
+pub fn complete(operation: OperationId, call: &Call<DataTree>, response: &Response, zxid: Zxid, ctx: &mut Ctx<'_>) {
     if let Call::Op(txn) = call {
         if let Request::RemoveWatches { path, only_checks: false, .. } = &txn.request {
             ctx.output(Output::WatchesRemoved { path: path.clone() });
@@ -36,23 +21,15 @@ pub fn complete(operations: &[OperationId], call: &Call<DataTree>, response: &Re
     if call.is_write() && response.error().is_none() {
         ctx.output(Output::WriteAcknowledged { zxid });
     }
-    for (index, operation) in operations.iter().enumerate() {
-        let response = part_of_response(index);
-        let completion = match response.error() {
-            Some(error) => Completion::Failed(error.name()),
-            None => Completion::Ok(Outcome::Tree(response.clone())),
-        };
-        ctx.complete(*operation, completion);
-    }
+    let completion = match response.error() {
+        Some(error) => Completion::Failed(error.name()),
+        None => Completion::Ok(Outcome::Relayed { response: response.clone(), zxid }),
+    };
+    ctx.complete(operation, completion);
 }
 
 /// Records that the connection ended before the reply.
-pub fn abandon(operations: &[OperationId], call: &Call<DataTree>, ctx: &mut Ctx<'_>) {
+pub fn abandon(operation: OperationId, call: &Call<DataTree>, ctx: &mut Ctx<'_>) {
     let error = "ConnectionLoss";
-    for operation in operations {
-        ctx.complete(
-            *operation,
-            if call.is_write() { Completion::Indeterminate(error) } else { Completion::Failed(error) },
-        );
-    }
+    ctx.complete(operation, if call.is_write() { Completion::Indeterminate(error) } else { Completion::Failed(error) });
 }

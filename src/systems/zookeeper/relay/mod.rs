@@ -16,7 +16,7 @@ use zab::{Call, Zxid};
 
 pub use self::command::{Command, Handshake};
 use crate::tree::{DataTree, ErrorCode, EventType, Request, Response};
-use crate::{Config, Ctx, Input, Message, Output, ZooKeeper, config};
+use crate::{Config, Ctx, Input, Message, Operation, Output, ZooKeeper, config};
 
 /// What a relay passes on to its real client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
@@ -64,7 +64,7 @@ pub struct Pending {
     xid: u64,
     client_xid: i32,
     pub call: Call<DataTree>,
-    operations: Vec<OperationId>,
+    operation: Option<OperationId>,
     /// The server has no watch that the request names.
     has_no_watcher: bool,
 }
@@ -140,13 +140,13 @@ impl Relay {
                     *session = self.session.unwrap_or_default();
                 }
                 // A read-only server may show uncommitted transactions, so its sessions are not in the history.
-                let operations = if self.session.is_some() { history::invoke(&call, ctx) } else { Vec::new() };
+                let operation = self.session.map(|_| ctx.invoke(Operation::Call(call.clone())));
                 self.send_request(call.clone(), Zxid::ZERO, ctx);
                 self.pending.push_back(Pending {
                     xid: self.last_xid,
                     client_xid,
                     call,
-                    operations,
+                    operation,
                     has_no_watcher: false,
                 });
             }
@@ -217,7 +217,9 @@ impl Relay {
             return ctx.expect(false, "a reply arrived out of order");
         };
         let response = if pending.has_no_watcher { Response::Refused(ErrorCode::NoWatcher) } else { response };
-        history::complete(&pending.operations, &pending.call, &response, zxid, ctx);
+        if let Some(operation) = pending.operation {
+            history::complete(operation, &pending.call, &response, zxid, ctx);
+        }
         self.deliver(Delivery::Reply { xid: pending.client_xid, zxid, response }, ctx);
         if matches!(&pending.call, Call::Op(txn) if matches!(txn.request, Request::CloseSession { .. })) {
             self.session = None;
@@ -234,7 +236,9 @@ impl Relay {
         self.state = State::Closed;
         ctx.close(server, CLIENT_CHANNEL);
         for pending in std::mem::take(&mut self.pending) {
-            history::abandon(&pending.operations, &pending.call, ctx);
+            if let Some(operation) = pending.operation {
+                history::abandon(operation, &pending.call, ctx);
+            }
         }
         ctx.output(Output::HandleClosed);
         self.deliver(Delivery::Closed, ctx);

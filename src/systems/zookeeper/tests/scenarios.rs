@@ -1,5 +1,6 @@
 //! Plays the scenarios and fuzzes the system. `UPDATE_EXPECT=1` rewrites the transcripts.
 
+mod external;
 mod fuzz;
 
 lab::system_tests!(zookeeper::ZooKeeper);
