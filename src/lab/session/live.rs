@@ -97,14 +97,14 @@ impl OpenRun {
         self.timeline.append(entries, reader.map(TraceReader::replay_mut));
         self.timeline.set_horizon(live.horizon.time);
         let (edge, branch) = (live.edge(), &mut self.branches[self.current as usize]);
-        branch.end = edge;
         let Some(elapsed) = elapsed else {
-            live.slow_messages = None;
+            (live.slow_messages, branch.end) = (None, edge);
             self.timeline.compute_ahead(FOLLOW_BUDGET, |timeline| branch.update_from_cursor(timeline));
             return Ok(());
         };
         self.timeline.skip_to_frontier();
         let time = (self.timeline.position().time + elapsed).max(Time(edge.0.saturating_sub(MAX_LAG.0))).min(edge);
+        branch.end = time;
         let slow_messages = live.slow_messages.get_or_insert_default();
         slow_messages.begin_frame(time);
         let to = Position { time, seq: u32::MAX };
@@ -114,7 +114,8 @@ impl OpenRun {
 
     /// Turns the run so far into an ordinary one.
     pub(super) fn end_live(&mut self) {
-        if self.live.take().is_some() {
+        if let Some(live) = self.live.take() {
+            self.branch_mut().end = live.edge();
             self.timeline.set_horizon(Time::MAX);
             self.branch_mut().schedule = self.timeline.schedule().clone();
             (self.pace, self.notice) = (None, None);
