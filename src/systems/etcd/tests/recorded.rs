@@ -4,21 +4,24 @@
 use machines::Machine;
 use sim::{Protocol, Settings};
 
-use crate::store::{Request, Store};
+use crate::store::{Event, KeyValue, RangeResult, Request, ResponseBody, Store};
 use crate::{Config, Etcd, Input};
 
 const RECORDED: &str = include_str!("recorded.txt");
 
 /// The events that a watch from a revision receives.
 fn watch_events(store: &Store, text: &str) -> String {
-    let Ok(Input::Watch { keys, from, .. }) = Input::parse(text) else { panic!("{text}") };
+    let Ok(Input::Watch { keys, from, options, .. }) = Input::parse(text) else { panic!("{text}") };
     if from < store.compacted {
         return format!("compacted to {}", store.compacted);
     }
-    let changes = store.changes(&keys, from);
-    let events = changes.iter().map(|change| match &change.value {
-        Some(value) => format!("{} put {} {value}", change.revision, change.key),
-        None => format!("{} del {}", change.revision, change.key),
+    let events = store.events(&keys, from, true).into_iter().map(|Event { kv, is_delete, prev }| {
+        let KeyValue { key, value, mod_revision, .. } = &kv;
+        let change =
+            if is_delete { format!("{mod_revision} del {key}") } else { format!("{mod_revision} put {key} {value}") };
+        let pairs: Vec<KeyValue> = [kv].into_iter().chain(prev).collect();
+        let details = ResponseBody::Range(RangeResult { count: pairs.len() as u64, pairs, ..RangeResult::default() });
+        if options.prev_kv { format!("{change} {}", details.to_record_line()) } else { change }
     });
     events.collect::<Vec<_>>().join(", ")
 }
