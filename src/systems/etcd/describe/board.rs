@@ -10,7 +10,7 @@ use super::{clients, locks, newest_member};
 use crate::client::lock::LOCK_VALUE;
 use crate::client::watch::Watch;
 use crate::server::Server;
-use crate::store::{AlarmKind, KeyValue};
+use crate::store::{AlarmKind, KeyValue, Keys, RangeEnd, Store};
 use crate::{Etcd, Node};
 
 const MAX_ROWS: usize = 8;
@@ -41,6 +41,16 @@ fn lease_cell(lease: u64) -> Cell {
     if lease <= u64::from(u32::MAX) { Cell::number(lease) } else { Cell::code(lease) }
 }
 
+/// The most recently modified keys, newest first.
+fn latest_pairs(store: &Store) -> Vec<KeyValue> {
+    let mut latest: Vec<KeyValue> = Vec::new();
+    for pair in store.key_values() {
+        latest.insert(latest.partition_point(|other| other.mod_revision >= pair.mod_revision), pair);
+        latest.truncate(MAX_ROWS);
+    }
+    latest
+}
+
 fn keys(world: &World<Etcd>, server: Option<&Server>) -> Section {
     let row = |pair: KeyValue| {
         // Real etcd's lock keys have no value.
@@ -56,9 +66,13 @@ fn keys(world: &World<Etcd>, server: Option<&Server>) -> Section {
             pair.lease.map_or(Cell::Empty, lease_cell),
         ])
     };
-    let rows = server.map_or_else(Vec::new, |server| {
-        first_rows(server.raft.machine.key_values().map(row), server.raft.machine.key_count())
-    });
+    // A real application has far more keys than rows, and its writes should be seen.
+    let shows_latest = |store: &Store| world.config().external_clients > 0 && store.key_count() > MAX_ROWS as u64;
+    let rows = match server.map(|server| &server.raft.machine) {
+        Some(store) if shows_latest(store) => first_rows(latest_pairs(store).into_iter().map(row), store.key_count()),
+        Some(store) => first_rows(store.key_values().map(row), store.key_count()),
+        None => Vec::new(),
+    };
     let section = Section::table("Keys", &["key", "value", "create rev", "mod rev", "lease"], rows);
     let Some(server) = server else { return section.or_else("no member is running") };
     let store = &server.raft.machine;
@@ -66,6 +80,9 @@ fn keys(world: &World<Etcd>, server: Option<&Server>) -> Section {
     let mut note = vec![text!("revision {revision} at {member}", revision = store.revision)];
     if store.compacted > 0 {
         note.push(text!("compacted at {revision}", revision = store.compacted));
+    }
+    if shows_latest(store) {
+        note.push(text!("newest first"));
     }
     section.with_note(Text::clauses(note)).or_else("no keys")
 }
@@ -104,7 +121,11 @@ fn watches(world: &World<Etcd>) -> Section {
         for stream in server.streams.iter().filter(|stream| world.config().is_relay(stream.client)) {
             rows.extend(stream.watchers.iter().map(|watcher| {
                 let seen = Cell::number(watcher.next_revision.saturating_sub(1));
-                TableRow::new([Cell::node(stream.client), Cell::code(&watcher.keys), Cell::node(member), seen])
+                let keys = match &watcher.keys {
+                    Keys { key, end: RangeEnd::Prefix } => format!("{key:#}*"),
+                    keys => format!("{keys:#}"),
+                };
+                TableRow::new([Cell::node(stream.client), Cell::code(keys), Cell::node(member), seen])
             }));
         }
     }
