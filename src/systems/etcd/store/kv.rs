@@ -43,11 +43,16 @@ impl Store {
             Request::Range(Range { revision: Some(revision), .. }) if *revision < self.compacted => {
                 Err(StoreError::Compacted)
             }
-            Request::Put(Put { lease: Some(lease), .. }) if !self.leases.contains_key(lease) => {
-                Err(StoreError::LeaseNotFound)
-            }
-            Request::Put(put) if (put.ignore_value || put.ignore_lease) && self.get(&put.key).is_none() => {
-                Err(StoreError::KeyNotFound)
+            Request::Put(put) => {
+                let lacks_lease = put.lease.is_some_and(|lease| !self.leases.contains_key(&lease));
+                let lacks_key = (put.ignore_value || put.ignore_lease) && self.get(&put.key).is_none();
+                // etcd checks the lease first for a put by itself, and the key first in a transaction.
+                match (lacks_lease, lacks_key) {
+                    (true, true) if path.is_empty() => Err(StoreError::LeaseNotFound),
+                    (_, true) => Err(StoreError::KeyNotFound),
+                    (true, false) => Err(StoreError::LeaseNotFound),
+                    (false, false) => Ok(()),
+                }
             }
             Request::Txn { when, then, otherwise } => {
                 let succeeded = when.iter().all(|compare| self.compare(compare));
