@@ -207,12 +207,23 @@ pub struct Property<P: Protocol> {
     pub description: &'static str,
     pub expectation: Expectation,
     pub check: fn(&World<P>) -> PropertyResult,
+    /// See [`Property::with_inputs`].
+    pub inputs: Option<InputDigest<P>>,
 }
+
+/// Returns a digest of a part of a world.
+pub type InputDigest<P> = fn(&World<P>) -> u64;
 
 impl<P: Protocol> Property<P> {
     /// Declares an invariant.
     pub const fn always(name: &'static str, description: &'static str, check: fn(&World<P>) -> PropertyResult) -> Self {
-        Property { name, description, expectation: Expectation::Always, check }
+        Property { name, description, expectation: Expectation::Always, check, inputs: None }
+    }
+
+    /// Makes an expensive check incremental: after an event, it runs only if `inputs` has changed. The digest must cover
+    /// everything that the check reads. Adjacent properties with the same function share one call of it.
+    pub const fn with_inputs(self, inputs: InputDigest<P>) -> Self {
+        Property { inputs: Some(inputs), ..self }
     }
 
     /// Declares a property that must hold in at least one state.
@@ -221,7 +232,7 @@ impl<P: Protocol> Property<P> {
         description: &'static str,
         check: fn(&World<P>) -> PropertyResult,
     ) -> Self {
-        Property { name, description, expectation: Expectation::Sometimes, check }
+        Property { name, description, expectation: Expectation::Sometimes, check, inputs: None }
     }
 
     /// Declares a liveness property.
@@ -230,7 +241,7 @@ impl<P: Protocol> Property<P> {
         description: &'static str,
         check: fn(&World<P>) -> PropertyResult,
     ) -> Self {
-        Property { name, description, expectation: Expectation::Eventually, check }
+        Property { name, description, expectation: Expectation::Eventually, check, inputs: None }
     }
 }
 

@@ -25,6 +25,10 @@ pub struct PropertyLog {
 pub struct PropertyState {
     /// How many checks were not vacuous.
     pub times_exercised: u64,
+    /// The digest of the property's inputs at its latest check, if it has one.
+    pub inputs: Option<u64>,
+    /// Whether the latest check was not vacuous.
+    pub held: bool,
     pub violation: Option<Violation>,
 }
 

@@ -120,13 +120,24 @@ impl<P: Describe> Run<P> {
         if self.recorder.properties.disk_lost.is_some() {
             return;
         }
+        let mut latest_digest: Option<(sim::protocol::InputDigest<P>, u64)> = None;
         for (index, property) in P::PROPERTIES.iter().enumerate() {
-            if property.expectation == Expectation::Eventually
-                || self.recorder.properties.states[index].violation.is_some()
-            {
+            let state = &mut self.recorder.properties.states[index];
+            if property.expectation == Expectation::Eventually || state.violation.is_some() {
                 continue;
             }
-            match (property.check)(&self.world) {
+            if let Some(inputs) = property.inputs {
+                let shared = latest_digest.filter(|(other, _)| std::ptr::fn_addr_eq(*other, inputs));
+                let digest = shared.map_or_else(|| inputs(&self.world), |(_, digest)| digest);
+                latest_digest = Some((inputs, digest));
+                if state.inputs.replace(digest) == Some(digest) {
+                    state.times_exercised += u64::from(state.held);
+                    continue;
+                }
+            }
+            let result = (property.check)(&self.world);
+            state.held = matches!(result, PropertyResult::Holds);
+            match result {
                 PropertyResult::Vacuous => {}
                 PropertyResult::Holds => self.recorder.properties.states[index].times_exercised += 1,
                 PropertyResult::Violated { message, nodes } => {
