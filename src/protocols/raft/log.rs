@@ -124,10 +124,15 @@ impl<M: Machine> Log<M> {
         }
     }
 
+    /// The hash of all entries, including the compacted ones.
+    #[inline]
+    pub fn last_hash(&self) -> u64 {
+        self.entries.last().map_or(self.prefix_hash, |hashed| hashed.prefix_hash)
+    }
+
     /// Appends an entry and returns its index.
     pub fn push(&mut self, entry: Entry<M>) -> u64 {
-        let before = self.entries.last().map_or(self.prefix_hash, |hashed| hashed.prefix_hash);
-        let prefix_hash = hash_of(&(before, &entry));
+        let prefix_hash = hash_of(&(self.last_hash(), &entry));
         self.entries.push(HashedEntry { entry, prefix_hash })
     }
 

@@ -1,5 +1,6 @@
 //! Raft's properties: those of Figure 3 and of etcd-io/raft's TLA+ specification, plus client guarantees and liveness.
 
+use sim::random::mix;
 use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
@@ -59,12 +60,14 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
             "recent_logs_have_all_committed",
             "A log that is at least as up to date as another contains the other's committed entries",
             recent_logs_have_all_committed,
-        ),
+        )
+        .with_inputs(digest_of_logs),
         Property::always(
             "leaders_log_is_longest",
             "No server has more entries from a leader's term than that leader",
             leaders_log_is_longest,
-        ),
+        )
+        .with_inputs(digest_of_logs),
         Property::always(
             "acks_are_durable",
             "A server acknowledges entries only after they are on disk",
@@ -124,6 +127,20 @@ fn committed_on_a_quorum<P: RaftSystem>(world: &World<P>) -> PropertyResult {
         ),
         missing,
     )
+}
+
+/// Covers each server's log, commit index, term and role. Most events change none of them.
+fn digest_of_logs<P: RaftSystem>(world: &World<P>) -> u64 {
+    let mut digest = 0_u64;
+    for server in servers(world) {
+        let flags = u64::from(server.is_leader())
+            | u64::from(server.is_installing()) << 1
+            | u64::from(server.members.is_forced()) << 2;
+        let role = u64::from(server.term) << 32 | u64::from(server.me.0) << 16 | flags;
+        let indexes = server.committed ^ server.log.base().index.rotate_left(32);
+        digest = digest.wrapping_add(mix(mix(server.log.last_hash() ^ role) ^ indexes));
+    }
+    digest
 }
 
 fn recent_logs_have_all_committed<P: RaftSystem>(world: &World<P>) -> PropertyResult {

@@ -1,5 +1,7 @@
 //! Holds the shortcuts of the invariants and views to their plain definitions.
 
+use std::collections::BTreeMap;
+
 use sim::rng::Rng;
 use sim::{CrashKind, PropertyResult, Span};
 
@@ -50,6 +52,29 @@ fn the_shortcut_of_recent_logs_have_all_committed_equals_the_check_of_all_pairs(
         }
     }
     assert!(shortcuts > 0 && full_checks > 0 && violations > 0, "{shortcuts}, {full_checks}, {violations}");
+}
+
+#[test]
+fn a_result_changes_only_with_the_inputs_of_its_property() {
+    let (mut skipped, mut changes) = (0, 0);
+    for bugs in [&[][..], &["commit_without_quorum"], &["vote_without_log_check"], &["commit_beyond_match"]] {
+        let mut known = BTreeMap::new();
+        run_with_faults(5, bugs, |run| {
+            for property in PROPERTIES {
+                let Some(inputs) = property.inputs else { continue };
+                let now = (inputs(&run.world), (property.check)(&run.world));
+                match known.insert(property.name, now.clone()) {
+                    Some(before) if before.0 == now.0 => {
+                        assert_eq!(before.1, now.1, "{} with {bugs:?}", property.name);
+                        skipped += 1;
+                    }
+                    Some(before) => changes += u32::from(before.1 != now.1),
+                    None => {}
+                }
+            }
+        });
+    }
+    assert!(skipped > 0 && changes > 0, "{skipped}, {changes}");
 }
 
 #[test]
