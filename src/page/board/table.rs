@@ -133,6 +133,10 @@ fn seconds_left(left: Span) -> String {
 }
 
 fn split_tail(code: &str) -> (&str, &str) {
+    // A value that is already cut off ends with its size, which would be wrong without its first digits.
+    if let Some(cut) = code.rfind("…(").filter(|cut| code.ends_with("B)") && code.len() - cut < 16) {
+        return code.split_at(cut + '…'.len_utf8());
+    }
     let is_short = code.chars().nth(2 * KEPT_TAIL_CHARS).is_none();
     let tail = code.char_indices().nth_back(KEPT_TAIL_CHARS - 1).filter(|_| !is_short);
     code.split_at(tail.map_or(0, |(index, _)| index))
@@ -152,6 +156,7 @@ mod tests {
     fn only_the_head_of_a_long_key_can_be_cut() {
         assert_eq!(split_tail("lock-0000000003"), ("lock-000000", "0003"));
         assert_eq!(split_tail("/服务/订单/实例一"), ("/服务/订单", "/实例一"));
+        assert_eq!(split_tail("$'k8s'…(2048B)"), ("$'k8s'…", "(2048B)"));
         assert_eq!(split_tail("x"), ("", "x"));
     }
 }

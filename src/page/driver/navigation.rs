@@ -76,11 +76,11 @@ impl Driver {
         }
         let (Some(url), Some(before)) = (next, before) else { return };
         self.save_run_at(before.frame.at);
+        let was_edited = self.live_status().is_none() && (before.undo.is_some() || before.run.scenario.is_empty());
         self.leave_live();
         let index = self.navigation.index.get() + 1;
         self.navigation.index.set(index);
         history::push_entry(index, &url);
-        let was_edited = before.undo.is_some() || before.run.scenario.is_empty();
         self.emit_after_first_view(DriverEvent::RunReplaced { was_edited });
     }
 

@@ -6,8 +6,9 @@ use describe::{Span, Time};
 use worker_api::Request;
 use worker_api::live::LiveProgress;
 
-/// A request takes further batches until it has this size.
-const MAX_REQUEST_BYTES: usize = 256 * 1_024;
+/// A request takes further batches until it has this size. Appending is much cheaper than computing, and the worker
+/// can tell how far it is behind only from the lines that it has.
+const MAX_REQUEST_BYTES: usize = 8 << 20;
 
 #[derive(Debug, Default)]
 pub struct Feed {

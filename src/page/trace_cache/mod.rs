@@ -34,6 +34,8 @@ pub struct TraceCache {
     downtimes: Vec<Downtime>,
     /// Whether the worker had no further entries at the last fetch.
     is_complete: bool,
+    /// Like `is_complete`, but it stays set when the run grows.
+    has_caught_up: bool,
     /// Whether `MAX_ENTRIES_AHEAD` entries after the playhead are cached.
     has_enough_ahead: bool,
     known_until: Time,
@@ -144,6 +146,7 @@ impl TraceCache {
             return;
         }
         self.is_complete = !part.has_more;
+        self.has_caught_up = self.is_complete;
         self.message_names = part.message_names;
         part.entries.iter().for_each(|entry| self.index_entry(entry));
         self.hidden.extend(part.entries);
@@ -205,9 +208,9 @@ impl TraceCache {
         self.version
     }
 
-    /// Whether nothing more needs to be fetched.
-    pub fn is_loaded(&self) -> bool {
-        self.is_complete || self.has_enough_ahead
+    /// Whether nothing more needs to be fetched. A live run always has a little more, which does not count.
+    pub fn is_loaded(&self, is_live: bool) -> bool {
+        self.is_complete || is_live && self.has_caught_up || self.has_enough_ahead
     }
 
     /// Whether all entries between two times are cached.

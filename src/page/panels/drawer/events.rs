@@ -89,7 +89,7 @@ pub fn Events(props: &EventsProps) -> Html {
             }) }
             <p class="caption" role="status">
                 { fill(strings.events_count, &[&matching.len(), &trace.entries().len()]) }
-                if !trace.is_loaded() { { strings.loading } }
+                if !trace.is_loaded(view.live.is_some()) { { strings.loading } }
             </p>
             <div class="event-list" ref={list} onscroll={rows.on_scroll} onkeydown={on_key} tabindex="0" role="listbox" aria-label={strings.view_events}
                 aria-activedescendant={matching.get(active_row).map(|number| option_id(*number))}>

@@ -81,7 +81,7 @@ pub fn Diagram(props: &DiagramProps) -> Html {
                     onpointerup={on_up} onpointercancel={on_cancel} onpointerleave={on_leave} onkeydown={on_key}></canvas>
                 if let Some(hit) = *tooltip { { entry_tooltip(strings, view, &trace, hit) } }
                 { zoom_buttons(strings, &controller) }
-                if !trace.is_loaded() { <p class="still-reading" role="status">{ strings.loading }</p> }
+                if !trace.is_loaded(view.live.is_some()) { <p class="still-reading" role="status">{ strings.loading }</p> }
             </div>
             if let Some(number) = event { { causal_chain(strings, &trace, view, *number, on_intent) } }
         </div>
