@@ -115,6 +115,10 @@ impl Driver {
     pub(super) fn poll_live(&self, elapsed_ms: f64) {
         let (Some(status), Some(view)) = (self.live_status(), self.view()) else { return };
         let Some(progress) = view.live.filter(|_| !self.connection.is_opening.get()) else { return };
+        let is_at_edge = view.frame.at.time >= progress.edge && self.live.feed.borrow().is_drained();
+        if status == LiveStatus::RecordingStopped && is_at_edge && self.live.is_following.get() {
+            self.set_playing(false);
+        }
         let is_following = self.live.is_following.get();
         let interval_ms = match is_following {
             true if self.clock.reduced_motion.get() => BURST_INTERVAL_MS,

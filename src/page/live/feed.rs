@@ -37,6 +37,11 @@ impl Feed {
         self.batches.clear();
     }
 
+    /// Whether the worker has all lines, and has replied.
+    pub fn is_drained(&self) -> bool {
+        self.batches.is_empty() && !self.is_waiting
+    }
+
     pub fn on_reply(&mut self) {
         self.is_waiting = false;
     }
