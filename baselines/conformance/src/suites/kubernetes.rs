@@ -53,7 +53,7 @@ pub fn run(context: &Context) -> Result {
 
     etcd.execute(&format!("restart {old_leader}\nrestart {second}\nuntil elected"))?;
     server.wait_for_output("get --raw=/readyz", "ok")?;
-    // The API server ends its watches when etcd has no leader, so clients open new ones.
+    // A new watch starts with the existing objects, so it also shows that none was lost.
     let watch = server.spawn_kubectl("get configmaps --watch --output=name")?;
     server.create("after-recovery")?;
     created.push("after-recovery");
