@@ -16,7 +16,7 @@ pub type Names = &'static [&'static str];
 /// A message, or the type of one of its fields.
 pub trait Field {
     /// # Errors
-    /// What was expected, after the path of the field.
+    /// The field's path and the expected type.
     fn read(value: &Value, names: Names) -> Result<Self, String>
     where
         Self: Sized;

@@ -20,7 +20,7 @@ const MAX_BYTES_IN_FLIGHT: usize = 64 << 20;
 /// A smaller call counts as this large, which limits the number of calls to 8,192.
 const MIN_CALL_BYTES: usize = 8 << 10;
 
-/// What a member does to its real connections.
+/// How a member closes its real connections.
 #[derive(Clone, Copy)]
 pub enum Shutdown {
     /// Accept no new requests, and close when the open ones have ended.

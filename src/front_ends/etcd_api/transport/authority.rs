@@ -1,6 +1,6 @@
 //! Masks the `:authority` of HTTP/2 requests.
 //!
-//! etcd ignores that header, and some of its clients fill it with text that is no authority: clientv3 3.4 sends
+//! etcd ignores that header, and some of its clients fill it with an invalid value: clientv3 3.4 sends
 //! `http://127.0.0.1:2379` for `endpoint status`. The `h2` crate would reset such a request, so the value is
 //! overwritten as it is read. Its encoded length stays the same, and so do the frames and the indexes of HPACK.
 
