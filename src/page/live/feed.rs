@@ -19,7 +19,7 @@ pub struct Feed {
     is_waiting: bool,
 }
 
-/// What the page shows, and how it is to move.
+/// The displayed time, and the mode of playback.
 #[derive(Clone, Copy)]
 pub struct Playhead {
     pub time: Time,
