@@ -1,4 +1,4 @@
-//! What a front end sends to a relay, and what it gets back. The types follow gRPC: unary calls and bidirectional
+//! A relay's inputs and outputs. The types follow gRPC: unary calls and bidirectional
 //! streams, each to one member and under an ID that the front end chooses.
 
 use sim::NodeId;
@@ -70,7 +70,7 @@ pub struct WatchRequest {
     pub options: WatchOptions,
 }
 
-/// What a watch delivers.
+/// The options and filters of a watch.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 pub struct WatchOptions {
     pub prev_kv: bool,
@@ -123,7 +123,7 @@ pub struct Header {
 /// A relay's output for its front end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Output {
-    /// News of the call or stream with this ID.
+    /// A message for the call or stream with this ID.
     Rpc { id: u64, body: Body },
     /// The member is shutting down. Open calls and streams continue; new ones fail.
     GoAway { member: NodeId },
@@ -132,7 +132,7 @@ pub enum Output {
     ConnectionLost { member: NodeId, error: &'static str },
 }
 
-/// What a call or a stream receives.
+/// A response or an error.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 pub enum Body {
     /// Never [`ResponseBody::Refused`], which arrives as [`Body::Failed`].

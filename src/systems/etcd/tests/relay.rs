@@ -267,6 +267,7 @@ fn membership_changes_return_the_member_list() {
     assert_eq!(app.response("rpc 5 n2 member promote n4").to_string(), format!("{three}, n4 started"));
     assert_eq!(app.response("rpc 6 n2 member update n4").to_string(), format!("{three}, n4 started"));
     assert_eq!(app.response("rpc 7 n2 member remove n4").to_string(), three);
+    assert_eq!(app.wait(1), ["n4 lost"], "a removed member exits");
     for line in ["rpc 8 n2 member remove n99", "rpc 8 n2 member update n99", "rpc 8 n2 member promote n99"] {
         assert_eq!(app.send(&[line]), [format!("8: {}", errors::MEMBER_NOT_FOUND)], "{line}");
     }
