@@ -107,7 +107,8 @@ pub async fn serve(mut connection: Connection, member: Arc<Member>) -> io::Resul
             if !is_repeated {
                 let (peer, count) = (connection.peer_address(), member.cluster.relays().len());
                 member.cluster.warn(format!(
-                    "refused a connection from {peer}: all {count} external clients are in use; raise the limit with --clients"
+                    "refused a connection from {peer}: all {count} external clients are in use; \
+                     raise the limit with --clients"
                 ));
             }
             Ok(())

@@ -1,8 +1,8 @@
 //! ZooKeeper's client protocol, in front of the simulated ensemble.
 //!
-//! Each TCP connection takes a relay node from a pool (`pool`). Its requests are decoded (`jute`, `request`) into script
-//! lines for that relay, and the relay's deliveries are encoded (`reply`) in order (`client`). A connection can instead
-//! carry one four-letter command (`four_letter`).
+//! Each TCP connection takes a relay node from a pool (`pool`). Its requests are decoded (`jute`, `request`) into
+//! script lines for that relay, and the relay's deliveries are encoded (`reply`) in order (`client`). A connection can
+//! instead carry one four-letter command (`four_letter`).
 //!
 //! Record layouts and numbers are those of `zookeeper.jute`, `ZooDefs` and `KeeperException.Code` in
 //! <https://github.com/apache/zookeeper> (3.9).

@@ -13,7 +13,7 @@ use crate::properties::{clients, relays};
 use crate::server::Server;
 use crate::tree::{Znode, parent};
 
-/// What precedes the sequence number in the znodes of the simulated recipes, Curator's and kazoo's.
+/// The text before the sequence number in the lock znodes of simulated clients, Curator and kazoo.
 const LOCK_MARKERS: [&str; 7] = ["lock-", "share-", "latch-", "__lock__", "__rlock__", "__READ__", "__WRIT__"];
 
 /// The running client that has this session.

@@ -8,7 +8,7 @@ use zab::{Call, Zxid, parse_server};
 
 use crate::tree::{DataTree, Request, parse_zxid};
 
-/// What a real client did on its connection. The displayed form is lossless.
+/// An action of a real client on its connection. The displayed form is lossless.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Command {
     /// A new connection, which replaces the current one.

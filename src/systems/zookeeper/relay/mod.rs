@@ -18,7 +18,7 @@ pub use self::command::{Command, Handshake};
 use crate::tree::{DataTree, ErrorCode, EventType, Request, Response};
 use crate::{Config, Ctx, Input, Message, Operation, Output, ZooKeeper, config};
 
-/// What a relay passes on to its real client.
+/// A relay's output for its real client.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub enum Delivery {
     /// The handshake succeeded. A read-only server has no session to give.
@@ -123,7 +123,7 @@ impl Relay {
                 self.close(ctx);
                 self.session = self.session.filter(|session| handshake.session == Some(*session));
                 (self.state, self.handshake) = (State::Connecting, Some(handshake));
-                // Reads are monotonic from the zxid that the client presents, whoever used this relay before.
+                // Reads are monotonic from the zxid that the client presents, regardless of this relay's earlier clients.
                 for at in [Zxid::ZERO, handshake.last_zxid_seen] {
                     ctx.output(Output::ClientObserved { at });
                 }

@@ -103,7 +103,7 @@ impl From<Vec<u8>> for Data {
     }
 }
 
-/// Text hashes like a string, which link digests rely on.
+/// Text hashes like a string, which the snapshot checksums in released traces rely on.
 impl Hash for Data {
     fn hash<H: Hasher>(&self, state: &mut H) {
         match self {

@@ -52,7 +52,7 @@ impl Request {
         parse(text.trim(), Spelling::Plain)
     }
 
-    /// Parses what [`Request::exact`] writes.
+    /// Parses the spelling of [`Request::exact`].
     ///
     /// # Errors
     /// The text is not a valid request.
