@@ -27,13 +27,6 @@ fn write_option(flag: &str, value: Option<impl Display>, f: &mut Formatter<'_>) 
     value.map_or(Ok(()), |value| write!(f, " {flag}={value}"))
 }
 
-impl Request {
-    /// The command for display, with long keys and values shortened.
-    pub fn brief(&self) -> impl Display {
-        fmt::from_fn(move |f| write!(f, "{self:#}"))
-    }
-}
-
 impl Display for Request {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write_request(self, <Bytes as Display>::fmt, f)

@@ -141,7 +141,7 @@ impl Store {
 
 impl Compare {
     /// Whether the comparison is true of a key. A missing key has the default metadata.
-    pub fn holds_for(&self, pair: &KeyValue) -> bool {
+    fn holds_for(&self, pair: &KeyValue) -> bool {
         let ordering = match &self.operand {
             Operand::Create(number) => pair.create_revision.cast_signed().cmp(number),
             Operand::Mod(number) => pair.mod_revision.cast_signed().cmp(number),

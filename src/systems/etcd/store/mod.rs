@@ -33,7 +33,7 @@ pub use self::request::{Compare, Delete, Operand, Operator, Put, Range, Request,
 pub use self::response::{
     Alarm, AlarmKind, Change, Deletion, Event, KeyValue, Member, RangeResult, Response, ResponseBody, Status,
 };
-pub use self::validate::{MAX_REQUEST_BYTES, MAX_TXN_OPS};
+pub use self::validate::MAX_REQUEST_BYTES;
 
 /// The amount that `snapshot restore --bump-revision` adds to the revision.
 const REVISION_BUMP: u64 = 1_000_000;
