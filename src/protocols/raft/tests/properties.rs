@@ -10,6 +10,7 @@ use crate::embedding;
 use crate::properties::{PROPERTIES, check_log_pairs, committed_prefixes_agree};
 
 /// Runs random writes, partitions and crashes, with frequent compaction, and calls `check` after every event.
+/// Ends once `recent_logs_have_all_committed` is violated, after which no run checks it any more.
 fn run_with_faults(seed: u64, bugs: &[&str], mut check: impl FnMut(&Run)) {
     let options = [("voters", "3"), ("clients", "3"), ("snapshot_count", "8"), ("catch_up", "4")];
     let (mut run, mut rng) = (Run::new(seed, &options, bugs), Rng::new(seed));
@@ -29,6 +30,9 @@ fn run_with_faults(seed: u64, bugs: &[&str], mut check: impl FnMut(&Run)) {
         {
             run.apply(action);
             check(&run);
+            if run.violations.iter().any(|violation| violation.property == "recent_logs_have_all_committed") {
+                return;
+            }
         }
     }
 }
