@@ -54,7 +54,7 @@ pub(crate) struct JobReport {
     pub failure: Option<Diagnostic>,
 }
 
-/// What a job needs next.
+/// The result of [`Job::poll`].
 pub(crate) enum Progress {
     /// The caller must execute the command, and then call [`Job::command_done`].
     Execute(Command),

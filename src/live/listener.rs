@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use tokio::net::{TcpListener, TcpSocket};
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, oneshot};
 
 use crate::gate::Gate;
 use crate::{Cluster, Connection, Endpoint};
@@ -22,10 +22,14 @@ pub struct Listener {
 
 impl Listener {
     /// Spawns the task that owns the port.
-    pub(crate) fn spawn(cluster: Cluster, endpoint: Endpoint, listener: TcpListener) -> Listener {
+    pub(crate) fn spawn(cluster: Cluster, endpoint: Endpoint, listener: TcpListener) -> (Listener, PortBarrier) {
         let (sender, connections) = mpsc::unbounded_channel();
-        tokio::spawn(Port { cluster, endpoint, connections: sender }.run(listener));
-        Listener { endpoint, connections }
+        let (barrier, barriers) = mpsc::unbounded_channel();
+        let address = listener.local_addr().unwrap_or(endpoint.address);
+        let port =
+            Port { cluster, endpoint, address, listener: Some(listener), reservation: None, connections: sender };
+        tokio::spawn(port.run(barriers));
+        (Listener { endpoint, connections }, PortBarrier(barrier))
     }
 
     pub fn endpoint(&self) -> Endpoint {
@@ -53,41 +57,62 @@ fn bind(address: SocketAddr) -> io::Result<TcpSocket> {
     Ok(socket)
 }
 
+/// Lets another task wait until a port reflects the current faults.
+#[derive(Clone)]
+pub(crate) struct PortBarrier(mpsc::UnboundedSender<oneshot::Sender<()>>);
+
+impl PortBarrier {
+    pub async fn wait(&self) {
+        let (sender, updated) = oneshot::channel();
+        if self.0.send(sender).is_ok() {
+            let _stopped = updated.await;
+        }
+    }
+}
+
 struct Port {
     cluster: Cluster,
     endpoint: Endpoint,
+    /// Unlike the endpoint's address, this one may be a wildcard.
+    address: SocketAddr,
+    /// `None` while connections are refused, or if the port was lost.
+    listener: Option<TcpListener>,
+    /// A socket that is bound but not listening refuses connections, and keeps the port from being handed out.
+    reservation: Option<TcpSocket>,
     connections: mpsc::UnboundedSender<Connection>,
 }
 
 impl Port {
     /// Runs until the cluster stops.
-    async fn run(self, mut listener: TcpListener) -> Option<()> {
-        // Unlike the endpoint's address, this one may be a wildcard.
-        let address = listener.local_addr().unwrap_or(self.endpoint.address);
+    async fn run(mut self, mut barriers: mpsc::UnboundedReceiver<oneshot::Sender<()>>) -> Option<()> {
+        let mut status = self.cluster.status.clone();
         loop {
-            tokio::select! {
-                biased;
-                is_running = self.wait_until_refusing(true) => is_running?,
-                () = self.accept_all(&listener) => {}
-            }
-            drop(listener);
-            // A socket that is bound but not listening refuses connections, and keeps the port from being handed out.
-            let reservation = bind(address);
-            self.wait_until_refusing(false).await?;
-            listener = match reservation.and_then(|socket| socket.listen(BACKLOG)) {
-                Ok(listener) => listener,
-                Err(error) => self.keep_trying_to_listen(address, &error).await,
+            let barrier = tokio::select! {
+                changed = status.changed() => changed.ok().map(|()| None)?,
+                barrier = barriers.recv() => Some(barrier?),
+                () = self.accept_all() => None,
             };
+            let refuses = status.borrow_and_update().refuses(&self.endpoint, self.cluster.relays());
+            self.set_refusing(refuses);
+            if let Some(barrier) = barrier {
+                let _cancelled = barrier.send(());
+            }
         }
     }
 
-    async fn wait_until_refusing(&self, refuses: bool) -> Option<()> {
-        let mut status = self.cluster.status.clone();
-        let pool = self.cluster.relays();
-        status.wait_for(|status| status.refuses(&self.endpoint, pool) == refuses).await.ok().map(drop)
+    /// If the port cannot be opened, the next call tries again.
+    fn set_refusing(&mut self, refuses: bool) {
+        if refuses && self.listener.take().is_some() {
+            self.reservation = bind(self.address).ok();
+        } else if !refuses && self.listener.is_none() {
+            let socket = self.reservation.take().map_or_else(|| bind(self.address), Ok);
+            let warn = |error| self.cluster.warn(format!("cannot listen on {} again: {error}", self.address));
+            self.listener = socket.and_then(|socket| socket.listen(BACKLOG)).map_err(warn).ok();
+        }
     }
 
-    async fn accept_all(&self, listener: &TcpListener) {
+    async fn accept_all(&self) {
+        let Some(listener) = &self.listener else { return std::future::pending().await };
         loop {
             match listener.accept().await {
                 Ok((stream, peer)) => {
@@ -95,16 +120,6 @@ impl Port {
                     let _unserved = self.connections.send(Connection::new(stream, peer, gate));
                 }
                 Err(_) => tokio::time::sleep(RETRY_DELAY).await,
-            }
-        }
-    }
-
-    async fn keep_trying_to_listen(&self, address: SocketAddr, error: &io::Error) -> TcpListener {
-        self.cluster.warn(format!("cannot listen on {address} again, retrying: {error}"));
-        loop {
-            tokio::time::sleep(RETRY_DELAY).await;
-            if let Ok(listener) = listen(address) {
-                return listener;
             }
         }
     }

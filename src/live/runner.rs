@@ -130,7 +130,7 @@ impl Runner {
         }
     }
 
-    /// Passes on what has changed: first the faults to the gates, then the outputs to the front end.
+    /// Passes new faults to the gates, and then new outputs to the front end.
     fn publish(&mut self) {
         let LiveChanges { outputs, crashed, has_new_fault } = self.engine.take_live_changes();
         let leader = self.engine.leader();

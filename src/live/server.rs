@@ -100,10 +100,12 @@ impl Server {
 
         let cluster = Cluster { info: info.clone(), requests, status };
         let listeners = info.endpoints.iter().zip(sockets);
-        let listeners = listeners.map(|(endpoint, socket)| Listener::spawn(cluster.clone(), *endpoint, socket));
-        let on_output = front_end.start(cluster.clone(), listeners.collect());
+        let (listeners, ports): (Vec<_>, Vec<_>) =
+            listeners.map(|(endpoint, socket)| Listener::spawn(cluster.clone(), *endpoint, socket)).unzip();
+        let on_output = front_end.start(cluster.clone(), listeners);
         let control = Control {
             cluster: cluster.clone(),
+            ports,
             journal: recording.subscribe(),
             address: setup.address,
             file: setup.record_to.as_ref().map(|path| path.display().to_string()),

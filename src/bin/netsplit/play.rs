@@ -5,10 +5,11 @@ mod teaching;
 use std::path::Path;
 use std::process::ExitCode;
 
+use checkers::models::ConsistencyModel;
 use clap::Args;
-use engine::PropertyReport;
 use engine::play::Playback;
 use engine::system::RecordOptions;
+use engine::{PropertyReport, consistency_property};
 use serde_json::json;
 
 use crate::error::BadInput;
@@ -96,15 +97,18 @@ fn verify_trace_hash(playback: &mut Playback, recorded: u64) {
 
 /// Adds the checker's result for the history of real clients, unless it is a violation, which is already there.
 fn report_guarantee(playback: &mut Playback) {
-    let Some(guarantee) = playback.engine.timeline_data().guarantee else { return };
-    let (name, _) = engine::consistency_property(guarantee.consistency);
-    let property = playback.engine.properties().into_iter().rfind(|property| property.name == name);
-    if let Some(PropertyReport { violation: None, unchecked_reason, times_exercised, .. }) = property {
-        playback.transcript += &match unchecked_reason {
-            Some(reason) => format!("{name}: {reason}\n"),
-            None => format!("{name}: no violation found in {times_exercised} successful operations\n"),
-        };
-    }
+    // An invariant may have the same name as a guarantee.
+    let guarantees =
+        [ConsistencyModel::Linearizable, ConsistencyModel::SequentiallyConsistent].map(consistency_property);
+    let is_guarantee = |property: &PropertyReport| guarantees.contains(&(property.name, property.description));
+    playback.transcript += &match playback.engine.properties().into_iter().find(is_guarantee) {
+        None => "the client history is not checked: the system gives no guarantee with these options\n".to_owned(),
+        Some(PropertyReport { violation: Some(_), .. }) => String::new(),
+        Some(PropertyReport { name, unchecked_reason: Some(reason), .. }) => format!("{name}: {reason}\n"),
+        Some(PropertyReport { name, times_exercised, .. }) => {
+            format!("{name}: no violation found in {times_exercised} successful operations\n")
+        }
+    };
 }
 
 /// Colours the lines of a transcript that are verdicts.

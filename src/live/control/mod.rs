@@ -22,6 +22,7 @@ use tokio::net::TcpListener;
 use tokio::sync::{oneshot, watch};
 
 use crate::job::JobReport;
+use crate::listener::PortBarrier;
 use crate::recording::{Journal, size};
 use crate::runner::Runner;
 use crate::{Cluster, validation};
@@ -33,6 +34,7 @@ const MAX_JOBS: usize = 256;
 #[derive(Clone)]
 pub(crate) struct Control {
     pub cluster: Cluster,
+    pub ports: Vec<PortBarrier>,
     pub journal: watch::Receiver<Journal>,
     /// The address that the endpoint is bound to.
     pub address: IpAddr,
@@ -113,6 +115,9 @@ async fn run_lines(State(control): State<Control>, body: Body) -> Result<Respons
     };
     control.cluster.call(start).await.ok_or_else(Refusal::stopped)??;
     let JobReport { time, leader, results, failure } = report.await.map_err(|_| Refusal::stopped())?;
+    for port in &control.ports {
+        port.wait().await;
+    }
     let mut answer = json!({"ok": failure.is_none(), "time": seconds(time), "leader": leader, "results": results});
     if let Some(failure) = &failure {
         answer["error"] = error_json(failure);
