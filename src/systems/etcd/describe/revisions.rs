@@ -117,7 +117,7 @@ fn list_possible_writes(request: &Request, steps: &mut Vec<Value>) {
 }
 
 /// The number of puts, and of deletes that removed a key.
-fn count_writes(request: &Request, body: &ResponseBody) -> usize {
+fn count_writes(request: &Request, body: &ResponseBody) -> u64 {
     match (request, body) {
         (Request::Put(_), _) | (_, ResponseBody::Deleted(Deletion { count: 1.., .. })) => 1,
         (Request::Txn { then, otherwise, .. }, ResponseBody::Txn { succeeded, responses }) => {
@@ -139,8 +139,8 @@ struct Steps<'a> {
     /// The store's revisions around the request.
     before: u64,
     after: u64,
-    writes: usize,
-    writes_done: usize,
+    writes: u64,
+    writes_done: u64,
 }
 
 impl Steps<'_> {
