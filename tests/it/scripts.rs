@@ -224,8 +224,13 @@ fn every_documented_client_command_parses() {
 #[test]
 fn the_worker_of_each_system_links_the_checker_that_it_needs() {
     for system in catalogue::SYSTEMS {
-        let models = system.scenarios().iter().filter_map(|(name, text)| {
-            let (_, settings) = catalogue::settings(&Script::parse(text).expect(name)).expect(name);
+        // No scenario has external clients, for which some systems have a guarantee.
+        let external = format!("system {}\noption {} 1", system.name(), sim::EXTERNAL_CLIENTS);
+        let external = catalogue::settings(&Script::parse(&external).expect("a script")).ok();
+        let scenarios = system.scenarios().iter();
+        let scenarios =
+            scenarios.map(|(name, text)| catalogue::settings(&Script::parse(text).expect(name)).expect(name));
+        let models = scenarios.chain(external).filter_map(|(_, settings)| {
             Some(system.start(&settings, RecordOptions::default()).timeline_data().guarantee?.model)
         });
         let mut models: Vec<_> = models.collect();
