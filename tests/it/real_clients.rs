@@ -1,11 +1,10 @@
 //! Unmodified `etcdctl` and kazoo against `netsplit serve`. `cargo xtask test` installs them and runs these tests.
 
 use std::env;
-use std::io::{BufRead as _, BufReader, Read as _, Write as _};
-use std::net::TcpStream;
+use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{Child, Command, Output, Stdio};
 
-use serde_json::Value;
+use crate::live::served::Served;
 
 /// A child process that is killed when it is dropped.
 struct Running(Child);
@@ -18,30 +17,16 @@ impl Drop for Running {
 }
 
 struct Cluster {
-    _process: Running,
-    endpoints: Vec<String>,
-    control: String,
+    served: Served,
+    /// Separated by commas.
+    endpoints: String,
 }
 
 impl Cluster {
     fn start(system: &str) -> Cluster {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_netsplit"));
-        command.args(["serve", system, "--port", "0", "--no-browser", "--json"]).stdout(Stdio::piped());
-        let mut process = Running(command.spawn().expect("netsplit starts"));
-        let mut line = String::new();
-        BufReader::new(process.0.stdout.as_mut().expect("piped")).read_line(&mut line).expect("a line");
-        let mut addresses: Value = serde_json::from_str(&line).expect("the addresses as JSON");
-        let endpoints = serde_json::from_value(addresses["endpoints"].take()).expect("endpoints");
-        Cluster { _process: process, endpoints, control: addresses["control"].as_str().expect("a URL").to_owned() }
-    }
-
-    fn execute(&self, lines: &str) {
-        let host = self.control.trim_start_matches("http://");
-        let mut stream = TcpStream::connect(host).expect("the control endpoint listens");
-        write!(stream, "POST /do HTTP/1.0\r\nHost: {host}\r\nContent-Length: {}\r\n\r\n{lines}", lines.len()).unwrap();
-        let mut response = String::new();
-        stream.read_to_string(&mut response).unwrap();
-        assert_eq!(response.split(' ').nth(1), Some("200"), "{lines}: {response}");
+        let served = Served::with_default_timeouts(system, &[]);
+        let endpoints = [0, 1, 2].map(|member| served.endpoint(member)).join(",");
+        Cluster { served, endpoints }
     }
 
     /// The timeouts are long enough for a busy machine.
@@ -50,7 +35,7 @@ impl Cluster {
         for (name, _) in env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("ETCDCTL_")) {
             command.env_remove(name);
         }
-        command.args(["--endpoints", &self.endpoints.join(","), "--dial-timeout=60s", "--command-timeout=60s"]);
+        command.args(["--endpoints", &self.endpoints, "--dial-timeout=60s", "--command-timeout=60s"]);
         command.args(args.split(' '));
         command
     }
@@ -86,7 +71,7 @@ fn etcdctl_keeps_its_keys_leases_and_watch_through_a_leader_crash() {
     assert_eq!(cluster.run_etcdctl("txn", &txn), "SUCCESS\n\nOK\n");
     assert_eq!(next_event(), "PUT /app/b 2");
 
-    cluster.execute("crash leader\nuntil elected\nuntil committed");
+    cluster.served.run("crash leader\nuntil elected\nuntil committed");
     assert_eq!(etcdctl("get --prefix /app/ --order=DESCEND"), "/app/b\n2\n/app/a\n1\n");
     assert_eq!(etcdctl(&format!("lease revoke {lease}")), format!("lease {lease} revoked\n"));
     assert_eq!(next_event(), "DELETE /app/b ");
@@ -100,7 +85,8 @@ fn etcdctl_keeps_its_keys_leases_and_watch_through_a_leader_crash() {
 fn kazoo_keeps_its_session_through_a_leader_crash() {
     let cluster = Cluster::start("zookeeper");
     let mut python = Command::new(env::var_os("NETSPLIT_PYTHON").unwrap_or_else(|| "python3".into()));
-    python.args(["-c", include_str!("real_clients/kazoo_session.py"), &cluster.endpoints.join(","), &cluster.control]);
+    let control = format!("http://{}", cluster.served.control);
+    python.args(["-c", include_str!("real_clients/kazoo_session.py"), &cluster.endpoints, &control]);
     let output = python.output().expect("cannot run Python; put python3 on the PATH or name it in NETSPLIT_PYTHON");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }

@@ -1,6 +1,6 @@
 //! Tests of `netsplit serve`: its arguments, the control endpoint, the gates on its sockets, and its recordings.
 
-mod served;
+pub mod served;
 
 use std::io::{BufRead as _, BufReader, ErrorKind, Read as _};
 use std::net::TcpStream;

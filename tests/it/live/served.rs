@@ -22,9 +22,14 @@ pub struct Served {
 impl Served {
     /// Serves an etcd cluster with short elections on free ports, and waits for its leader.
     pub fn start(target: &str, arguments: &[&str]) -> Served {
+        let short_elections = ["--option", "heartbeat=20ms", "--option", "election_timeout=100ms"];
+        Served::with_default_timeouts(target, &[&short_elections, arguments].concat())
+    }
+
+    /// Serves a cluster on free ports, and waits for its leader.
+    pub fn with_default_timeouts(target: &str, arguments: &[&str]) -> Served {
         let mut process = Command::new(env!("CARGO_BIN_EXE_netsplit"))
             .args(["serve", target, "--port", "0", "--no-browser", "--json"])
-            .args(["--option", "heartbeat=20ms", "--option", "election_timeout=100ms"])
             .args(arguments)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
