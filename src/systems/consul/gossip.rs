@@ -28,7 +28,6 @@ pub struct SerfEvents {
 }
 
 /// Converts an event for a gossip pool, or returns it unchanged.
-#[expect(clippy::result_large_err, reason = "the event is handed back, not an error")]
 pub fn classify(event: Event<Consul>, config: &Config) -> Result<(Pool, Event<Swim>), Event<Consul>> {
     let split = |channel: u8| match channel.checked_sub(WAN_CHANNEL) {
         Some(channel) => (Pool::Wan, channel),
