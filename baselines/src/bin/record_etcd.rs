@@ -298,7 +298,7 @@ fn maybe(rng: &mut Rng, percent: u64, texts: &[&str]) -> String {
 }
 
 fn sample_key(rng: &mut Rng) -> &'static str {
-    if rng.chance(1) { "$''" } else { rng.choose(&["a", "ab", r"$'a\xff'", "b", "c", r"$'\xff'"]) }
+    if rng.chance(1) { "$''" } else { rng.choose::<&str>(&["a", "ab", r"$'a\xff'", "b", "c", r"$'\xff'"]) }
 }
 
 fn sample_keys(rng: &mut Rng, range_percent: u64) -> String {
