@@ -185,6 +185,17 @@ impl Page {
         self.post("refresh", &json!({}));
     }
 
+    /// Runs an action that makes the page load another document, and waits for that. Chromium's tab crashes if the
+    /// document is replaced during a query of the accessibility tree.
+    pub fn leave_by(&self, action: impl FnOnce()) {
+        self.run_js("window.isOldDocument = true");
+        action();
+        let check = json!({ "script": "return !window.isOldDocument", "args": [] });
+        self.wait_until("another document is loaded", |page| {
+            page.session.post("execute/sync", &check).is_ok_and(|is_new| is_new == true)
+        });
+    }
+
     pub fn back(&self) {
         self.post("back", &json!({}));
     }

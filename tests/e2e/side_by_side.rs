@@ -77,9 +77,9 @@ fn from_one_run_to_two_and_back() {
     page.press("k");
     page.wait_for_text("n3 crashes");
     page.click("button", "Scenarios");
-    page.click("link", "Compare side by side");
+    page.leave_by(|| page.click("link", "Compare side by side"));
     page.wait_until("the run is there twice", |page| down_count(page) == 2);
-    page.click("link", "Open separately");
+    page.leave_by(|| page.click("link", "Open separately"));
     page.wait_until("the single-run page is open", |page| page.has("main", "Cluster") && down_count(page) == 1);
     page.back();
     page.wait_until("the side-by-side page is back", |page| down_count(page) == 2);
@@ -91,11 +91,13 @@ fn from_one_run_to_two_and_back() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_file_with_two_runs_opens_both() {
     let page = Page::open_paused(Device::DESKTOP).with_timeout_secs(60);
+    page.leave_by(|| {
     page.run_js(
         "const data = new DataTransfer();
          data.items.add(new File(['system etcd\\nrun 5s\\n\\r\\n Beside\\r\\nsystem consul\\nrun 5s\\n'], 'two-runs.txt'));
          window.dispatchEvent(new DragEvent('drop', { dataTransfer: data, cancelable: true, bubbles: true }))",
     );
+    });
     page.find("region", "left run: etcd");
     page.find("region", "right run: Consul");
     assert_eq!(page.clock(), 0.0);
@@ -116,7 +118,9 @@ fn the_cap_comparison_measures_every_system() {
     });
     page.emulate(Device::DESKTOP);
     // The last cell with this class in the first row counts the lost writes of asynchronous replication.
-    page.run_js("[...document.querySelectorAll('.partition tbody tr:first-child .bad-text a')].at(-1).click()");
+    page.leave_by(|| {
+        page.run_js("[...document.querySelectorAll('.partition tbody tr:first-child .bad-text a')].at(-1).click()");
+    });
     page.wait_until("the run opens", |page| page.has("main", "Cluster"));
 }
 
