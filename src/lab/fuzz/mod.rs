@@ -30,6 +30,7 @@ use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 
 use cluster::Cluster;
 pub use failing_run::FailingRun;
+#[cfg(not(target_family = "wasm"))]
 pub(crate) use plan::run_for;
 pub use plan::{FuzzViolation, Plan, PlanStep, RunResult, StepKind};
 
