@@ -39,7 +39,7 @@ pub const DEFAULT_PORT: u16 = 8080;
 static EMBEDDED_SITE: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/site.rs"));
 
 pub fn open(args: &OpenArgs) -> Result<ExitCode, BadInput> {
-    let mut site = args.site.as_deref().map(load_site).transpose()?.or_else(embedded_site).ok_or_else(|| {
+    let mut site = load_site(args.site.as_deref())?.ok_or_else(|| {
         let hint = "run `cargo xtask serve`, build a release with `cargo xtask package`, or pass --site FOLDER";
         BadInput::new("netsplit open", "this program was built without the page", hint)
     })?;
@@ -62,16 +62,15 @@ pub fn start_browser(url: &str) {
     }
 }
 
-/// Returns `None` if the program was built without the page.
-pub fn embedded_site() -> Option<Site> {
-    (!EMBEDDED_SITE.is_empty()).then(|| Site::from_gzipped(EMBEDDED_SITE))
-}
-
-pub fn load_site(folder: &Path) -> Result<Site, BadInput> {
+/// Returns the site in `folder`, or else the embedded one. Returns `None` if the program was built without the page.
+pub fn load_site(folder: Option<&Path>) -> Result<Option<Site>, BadInput> {
+    let Some(folder) = folder else {
+        return Ok((!EMBEDDED_SITE.is_empty()).then(|| Site::from_gzipped(EMBEDDED_SITE)));
+    };
     let name = folder.display().to_string();
     let site = Site::from_folder(folder).map_err(|error| BadInput::io("read", &name, &error))?;
     if site.has_page() {
-        Ok(site)
+        Ok(Some(site))
     } else {
         Err(BadInput::new(name, "the folder has no index.html", "`cargo xtask build` builds the site in dist/"))
     }

@@ -19,7 +19,7 @@ use serde_json::{Map, Value, json};
 
 use self::target::Target;
 use crate::error::BadInput;
-use crate::open::{DEFAULT_PORT, embedded_site, load_site, start_browser};
+use crate::open::{DEFAULT_PORT, load_site, start_browser};
 use crate::run::Overrides;
 use crate::terminal::{HEADING, columns, print, styled};
 
@@ -78,7 +78,7 @@ fn parse_budget(text: &str) -> Result<usize, String> {
 
 pub fn serve(args: &ServeArgs) -> Result<ExitCode, BadInput> {
     let target = Target::load(args)?;
-    let site = args.site.as_deref().map(load_site).transpose()?.or_else(embedded_site);
+    let site = load_site(args.site.as_deref())?;
     let page = site.map(|site| site.router("/").layer(middleware::from_fn(redirect_to_live_page)));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.map_err(|error| BadInput::io("start", "netsplit serve", &error))?.block_on(run(args, target, page))
