@@ -37,7 +37,7 @@ struct KeyRange<'h> {
     end: Option<&'h str>,
 }
 
-/// What is known of a key that exists.
+/// The known fields of an existing key.
 #[derive(Clone, Copy)]
 struct Pair<'h> {
     modified: Option<i64>,

@@ -32,7 +32,7 @@ use crate::pool::Pool;
 /// The front end of `netsplit serve zookeeper`.
 pub struct ZooKeeperApi;
 
-/// What the connections to one server share.
+/// The state that all connections to one server share.
 struct Member {
     cluster: Cluster,
     pool: Arc<Pool>,

@@ -14,7 +14,7 @@ const RUNTIME_INCONSISTENCY: i32 = -2;
 /// `KeeperState.SyncConnected`.
 const SYNC_CONNECTED: i32 = 3;
 
-/// What a reply needs from its request.
+/// The format of a reply, which depends on its request.
 #[derive(Debug, PartialEq)]
 pub enum Layout {
     Plain,

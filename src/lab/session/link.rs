@@ -57,7 +57,7 @@ impl OpenRun {
 
 /// 16-bit hashes of a run at one instant.
 struct Digest {
-    /// Covers what has happened, so it stays the same when a later version adds a field to the state.
+    /// Covers the progress of the run, so it stays the same when a later version adds a field to the state.
     behaviour: u16,
     /// Covers the whole state. Links of earlier versions have it instead.
     fingerprint: u16,

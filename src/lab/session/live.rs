@@ -68,7 +68,7 @@ impl OpenRun {
         self.timeline.set_horizon(Time::ZERO);
     }
 
-    /// Handles what differs in a live run. Returns the reply, or `None` if the request is to be handled as usual.
+    /// Answers or refuses the requests that a live run treats differently. Returns `None` for the others.
     pub(super) fn intercept_live(&mut self, request: &Request) -> Result<Option<Reply>, Diagnostic> {
         let Some(live) = &mut self.live else { return Ok(None) };
         match request {

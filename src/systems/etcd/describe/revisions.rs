@@ -133,7 +133,7 @@ fn pair_value(pair: &KeyValue, has_value: bool) -> Value {
     Value::list([key_text(&pair.key), number(pair.mod_revision), value])
 }
 
-/// Collects what a successful request wrote and saw.
+/// Collects the writes and reads of a successful request.
 struct Steps<'a> {
     steps: &'a mut Vec<Value>,
     /// The store's revisions around the request.

@@ -8,9 +8,9 @@ use super::{Delete, Keys, Put, Range, RangeEnd, Request, Store, StoreError};
 pub const MAX_TXN_OPS: usize = 128;
 /// The default of `--max-request-bytes`, 1.5 MiB.
 pub const MAX_REQUEST_BYTES: u64 = 1536 * 1024;
-/// What the Protobuf encoding of a large put adds to its key and value, with the request ID.
+/// The Protobuf overhead of a large put beyond its key and value, including the request ID.
 const PROPOSAL_OVERHEAD_BYTES: u64 = 23;
-/// About what it adds for each comparison and operation of a transaction.
+/// The approximate overhead of each comparison and operation of a transaction.
 const OPERATION_OVERHEAD_BYTES: u64 = 8;
 
 impl Request {
