@@ -2,15 +2,16 @@
 //! projects' test suites. See docs/conformance.md.
 
 use std::{
-    env,
     path::{Path, PathBuf},
     process::Command,
 };
 
-use anyhow::{Context as _, anyhow, ensure};
+use anyhow::{anyhow, ensure};
 
 use crate::{
-    Args, root,
+    Args,
+    program::{PROGRAM_VARIABLE, Program},
+    root,
     run::{TaskResult, run},
     target, test,
 };
@@ -20,22 +21,16 @@ const SERVED_PRODUCTS: [&str; 2] = ["etcd", "zookeeper"];
 const PARTS: [&str; 3] = ["model", "serve", "suites"];
 const DEFAULT_RUNS: u32 = 8;
 
-/// Names a `netsplit` that is already built.
-const PROGRAM: &str = "NETSPLIT_PROGRAM";
-
 pub fn conformance(mut args: Args) -> TaskResult {
     let record = args.flag("--record");
-    let runs = match args.value("--runs")? {
-        Some(runs) => runs.parse().ok().filter(|runs| *runs > 0).context("--runs needs a positive integer")?,
-        None => DEFAULT_RUNS,
-    };
+    let runs = args.positive("--runs")?.unwrap_or(DEFAULT_RUNS);
     let (only, suite, product) = (args.value("--only")?, args.value("--suite")?, args.positional());
     args.finish()?;
     let (parts, products) =
         (select("part", only.as_deref(), &PARTS)?, select("product", product.as_deref(), &PRODUCTS)?);
     ensure!(cfg!(target_os = "linux"), "the conformance experiments need Linux");
     if let Some(suite) = suite {
-        return run_suites(&netsplit()?, &[&suite]);
+        return run_suites(&Program::find_or_build(None)?.path, &[&suite]);
     }
 
     let recorded = root().join("tests/data/conformance");
@@ -50,11 +45,16 @@ pub fn conformance(mut args: Args) -> TaskResult {
         ensure!(parts.contains(&"model"), "`netsplit serve` supports only {}", SERVED_PRODUCTS.join(" and "));
         return Ok(());
     }
-    let netsplit = netsplit()?;
+    let netsplit = Program::find_or_build(None)?.path;
     if parts.contains(&"serve") {
         let real = if parts.contains(&"model") { &results } else { &recorded };
         let mut serve = runner("dev");
-        run(serve.env(PROGRAM, &netsplit).arg("serve").args([&results, real]).arg(runs.to_string()).args(&served))?;
+        run(serve
+            .env(PROGRAM_VARIABLE, &netsplit)
+            .arg("serve")
+            .args([&results, real])
+            .arg(runs.to_string())
+            .args(&served))?;
         if record {
             run_tests(&["conformance::the_manual_shows_".to_owned()], None)?;
         }
@@ -72,7 +72,11 @@ fn select(what: &str, chosen: Option<&str>, all: &[&'static str]) -> TaskResult<
 }
 
 fn run_suites(netsplit: &Path, names: &[&str]) -> TaskResult {
-    run(runner("dev").env(PROGRAM, netsplit).arg("suites").arg(target().join("conformance/suites")).args(names))
+    run(runner("dev")
+        .env(PROGRAM_VARIABLE, netsplit)
+        .arg("suites")
+        .arg(target().join("conformance/suites"))
+        .args(names))
 }
 
 /// Runs tests of tests/it/conformance.rs on new results, or without them, rewrites the manual from the recorded ones.
@@ -87,9 +91,8 @@ fn run_tests(filters: &[String], new_results: Option<&PathBuf>) -> TaskResult {
 }
 
 /// Compares `netsplit serve etcd` with a real cluster.
-pub fn bench() -> TaskResult {
-    ensure!(cfg!(target_os = "linux"), "the benchmark of `netsplit serve` needs Linux");
-    run(runner("release").env(PROGRAM, netsplit()?).arg("bench"))
+pub fn bench(program: &Program) -> TaskResult {
+    run(runner("release").env(PROGRAM_VARIABLE, &program.path).arg("bench"))
 }
 
 /// The program in baselines/conformance.
@@ -98,13 +101,4 @@ fn runner(profile: &str) -> Command {
     cargo.args(["run", "--manifest-path", test::BASELINES, "--package", "conformance", "--profile", profile, "--"]);
     cargo.current_dir(root());
     cargo
-}
-
-/// The path of an optimised `netsplit`, which is built unless the environment names one.
-fn netsplit() -> TaskResult<PathBuf> {
-    if let Some(program) = env::var_os(PROGRAM) {
-        return std::fs::canonicalize(&program).with_context(|| format!("{PROGRAM} is {}", program.display()));
-    }
-    run(Command::new("cargo").args(["build", "--release", "--bin", "netsplit"]).current_dir(root()))?;
-    Ok(target().join("release/netsplit"))
 }

@@ -8,15 +8,17 @@ mod conformance;
 mod files;
 mod install;
 mod package;
+mod program;
 mod real_clients;
 mod run;
 mod serve;
 mod site;
 mod size;
+mod soak;
 mod test;
 mod tools;
 
-use std::{env, path::PathBuf, process::ExitCode};
+use std::{env, path::PathBuf, process::ExitCode, str::FromStr};
 
 use anyhow::anyhow;
 
@@ -42,8 +44,25 @@ cargo xtask <command>
              <page#link>       of this address in the site
              --scenes          of instants that show each kind of drawing, or those with a word in their name
              --readme          export the README's animation into docs/ instead
-  bench    measure the engines natively and in Chromium, and the size of the site in dist/
-             --serve           only `netsplit serve` beside a real etcd
+  bench    measure all parts, or the named ones; ratios are medians of rounds in which the two sides take turns
+             native            the simulator (`netsplit bench`)
+             fuzzing           the fuzzer's events per second, beside release f25c2a7
+             scaling           the cost of a run ten times as long
+             raft              Raft's proposals per second, beside TiKV's raft crate
+             checkers          the model checker and the linearizability checker, beside stateright
+             serve             `netsplit serve` beside a real etcd (also --serve)
+             browser           the simulator in Chromium
+             frames            the size and the frame times of the built site
+             --rounds <n>      of fuzzing, scaling and raft, instead of 5
+             --program <path>  use this netsplit instead of building it in the release profile
+             --site <folder>   instead of dist/
+  soak     fuzz each system without seeded bugs; repeat it to continue from the progress in target/soak/
+             <systems>         only these
+             --seeds <n>       per system, instead of 1000000
+             --minutes <n>     stop after this time, which the systems share equally
+             --jobs <n>        threads, instead of one per core
+             --restart         discard the progress and the counterexamples of these systems
+             --program <path>  use this netsplit instead of building it in the release profile
   conformance
            inject the same faults into real servers, the simulator and `netsplit serve`, and compare what clients see;
            run other projects' test suites against `netsplit serve`
@@ -81,6 +100,7 @@ fn main() -> ExitCode {
         "e2e" => test::e2e(rest),
         "shots" => test::shots(rest),
         "bench" => bench::bench(rest),
+        "soak" => soak::soak(rest),
         "conformance" => conformance::conformance(rest),
         "setup" => setup(rest),
         "package" => package::package(rest),
@@ -141,6 +161,13 @@ impl Args {
         if at < self.0.len() { Ok(Some(self.0.remove(at))) } else { Err(anyhow!("{name} needs a value")) }
     }
 
+    /// Like [`Args::value`], for a number above zero.
+    pub fn positive<T: FromStr + PartialOrd + Default>(&mut self, name: &str) -> TaskResult<Option<T>> {
+        let Some(text) = self.value(name)? else { return Ok(None) };
+        let number = text.parse().ok().filter(|number: &T| *number > T::default());
+        number.map(Some).ok_or_else(|| anyhow!("{name} needs a positive number, not `{text}`"))
+    }
+
     pub fn positional(&mut self) -> Option<String> {
         let at = self.0.iter().position(|arg| !arg.starts_with('-'))?;
         Some(self.0.remove(at))
@@ -168,5 +195,11 @@ mod tests {
         assert!(args.finish().is_ok());
         assert!(Args(vec!["--port".into()]).value("--port").is_err());
         assert_eq!(Args(vec!["--port=82".into()]).value("--port").unwrap().as_deref(), Some("82"));
+    }
+
+    #[test]
+    fn a_positive_number_is_above_zero() {
+        let parse = |text: &str| Args(vec!["--minutes".into(), text.into()]).positive::<f64>("--minutes").ok();
+        assert_eq!(["0.5", "0", "-1", "NaN", "ten"].map(parse), [Some(Some(0.5)), None, None, None, None]);
     }
 }

@@ -58,7 +58,18 @@ pub fn test(mut args: Args) -> TaskResult {
     let browser_tools = (!fast).then(|| thread::spawn(install_browser_tools));
     steps.step("format", || {
         cargo(&["fmt", "--all", "--check"])?;
-        cargo(&["fmt", "--manifest-path", BASELINES, "-p", "baselines", "-p", "conformance", "--check"])
+        cargo(&[
+            "fmt",
+            "--manifest-path",
+            BASELINES,
+            "-p",
+            "baselines",
+            "-p",
+            "conformance",
+            "-p",
+            "tikv_raft",
+            "--check",
+        ])
     })?;
     steps.step("clippy", || {
         cargo(&["clippy", "--workspace", "--all-targets", "--all-features", "--", "-D", "warnings"])?;

@@ -1,6 +1,8 @@
 //! Measures `netsplit serve etcd` beside a real cluster of three members on the same machine, with the same clients.
 
 mod grpc;
+#[path = "../../../xtask/src/bench/turns.rs"]
+mod turns;
 
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -13,6 +15,7 @@ use crate::probes::wait_for;
 use crate::served::{self, Served};
 use crate::{Result, etcd};
 use grpc::Connection;
+use turns::{spread, take_turns};
 
 const PUT: &str = "/etcdserverpb.KV/Put";
 const CLIENTS: usize = 64;
@@ -39,14 +42,18 @@ struct Round {
 pub fn speed(scratch: &Path) -> Result {
     let version = etcd::version()?;
     served::check_installed()?;
-    let (mut real, mut served) = (Vec::new(), Vec::new());
-    for number in 1..=ROUNDS {
-        for (target, rounds) in [(Target::Real, &mut real), (Target::Served, &mut served)] {
+    let side = |target: Target| {
+        let mut number = 0;
+        move || -> Result<Round> {
+            number += 1;
             let run = Run::new(target, number, scratch.join("speed"))?;
-            rounds.push(measure_round(&run)?);
+            let round = measure_round(&run)?;
             fs::remove_dir_all(run.folder)?;
+            Ok(round)
         }
-    }
+    };
+    let rounds = take_turns(ROUNDS, side(Target::Real), side(Target::Served))?;
+    let (real, served): (Vec<Round>, Vec<Round>) = rounds.into_iter().unzip();
     println!("{CLIENTS} clients, values of {VALUE_BYTES} bytes; median (minimum to maximum) of {ROUNDS} rounds");
     for (name, rounds) in [(format!("etcd {version}"), &real), ("netsplit serve".to_owned(), &served)] {
         let ready = spread(rounds.iter().map(|round| round.ready_seconds), 2);
@@ -133,12 +140,4 @@ fn put_request(number: u64) -> Vec<u8> {
     let key = format!("key{:05}", number % KEYS);
     let value_header = [0x12, 0x80 | (VALUE_BYTES % 128) as u8, (VALUE_BYTES / 128) as u8];
     [&[0x0a, 8], key.as_bytes(), &value_header, &[b'a' + (number % 26) as u8; VALUE_BYTES]].concat()
-}
-
-/// `median (minimum to maximum)`
-fn spread(values: impl Iterator<Item = f64>, decimals: usize) -> String {
-    let mut values: Vec<f64> = values.collect();
-    values.sort_by(f64::total_cmp);
-    let [median, min, max] = [values.len() / 2, 0, values.len() - 1].map(|index| values[index]);
-    format!("{median:.decimals$} ({min:.decimals$} to {max:.decimals$})")
 }
