@@ -89,6 +89,7 @@ fn message_rate<S: Variant>(
 fn warmed_up((nodes, pings): (&str, &str)) -> World<PingPong<Streams>> {
     let mut world = world::<Streams>(nodes, pings, &mut ());
     deliver(&mut world, 10_000, &mut ());
+    world.share();
     world
 }
 

@@ -35,6 +35,12 @@ pub trait ClusterView: Protocol {
     /// Explains the shapes and fills that [`ClusterView::message_view`] uses.
     fn legend() -> Vec<LegendLine>;
 
+    /// Whether a running server's view can have a leader's role style. Returning false saves building that view after
+    /// each milestone.
+    fn may_be_leader(_world: &World<Self>, _id: NodeId) -> bool {
+        true
+    }
+
     /// Returns the current leader by the system's own criterion, with its epoch.
     fn leader(_world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         None

@@ -10,6 +10,12 @@ pub trait FuzzHints {
     /// hold by the system's own timeouts and keepalives.
     const FUZZ_FORGET: bool = false;
 
+    /// Whether the design assumes that no node and no connection fails with these settings. The fuzzer then injects
+    /// only pauses.
+    fn tolerates_only_pauses(_settings: &Settings) -> bool {
+        false
+    }
+
     /// Whether the properties are meant to hold with these settings. The fuzzer skips those that violate them by design.
     fn is_fuzzable(_settings: &Settings) -> bool {
         true

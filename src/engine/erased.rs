@@ -6,7 +6,7 @@ use std::marker::PhantomData;
 
 use describe::{CheckerOp, Describe};
 use litemap::LiteMap;
-use sim::trace::NoteArg;
+use sim::trace::{NoteArg, NoteDetail};
 use sim::{
     Completion, CrashKind, DisconnectReason, Fault, NodeId, Observer, OperationId, PacketId, Protocol, ProtocolTypes,
     Roster, Time, TraceEntry, TraceEvent,
@@ -15,6 +15,7 @@ use text::{Inspect, Inspected, Text};
 
 use crate::quoting::requote;
 use crate::recorder::Recorder;
+use crate::signal::Signal;
 
 pub struct ErasedEntry<'a> {
     pub number: u32,
@@ -130,27 +131,45 @@ pub struct RecordingObserver<'a, P: Protocol> {
 
 impl<P: Describe> Observer<P> for RecordingObserver<'_, P> {
     fn reads_notes(&self) -> bool {
-        !self.recorder.ignores_notes() && self.recorder.delivered_kinds.is_none()
+        !self.recorder.ignores_notes() && !self.recorder.skips_trace()
+    }
+
+    fn note_detail(&self) -> NoteDetail {
+        match (self.reads_notes(), &self.recorder.signals) {
+            (true, _) => NoteDetail::Full,
+            (false, Some(_)) => NoteDetail::Template,
+            (false, None) => NoteDetail::None,
+        }
     }
 
     fn observe(&mut self, entry: TraceEntry<'_, P>) {
+        if let Some(signals) = &mut self.recorder.signals
+            && let Some(signal) = Signal::of(&entry)
+        {
+            signals.push(signal);
+        }
         if let Some(delivered_kinds) = &mut self.recorder.delivered_kinds {
             match entry.event {
+                TraceEvent::Invoked { .. }
+                | TraceEvent::Completed { .. }
+                | TraceEvent::Milestone { .. }
+                | TraceEvent::Crashed { .. }
+                | TraceEvent::AssertionFailed { .. } => {}
                 TraceEvent::Delivered { body, .. } => {
                     delivered_kinds[usize::from(P::message_kind(body))] = true;
                     return;
                 }
-                TraceEvent::Sent { .. }
-                | TraceEvent::Unsent { .. }
-                | TraceEvent::Dropped { .. }
-                | TraceEvent::TimerFired { .. }
-                | TraceEvent::Wrote { .. }
-                | TraceEvent::SyncRequested { .. }
-                | TraceEvent::Durable { .. }
-                | TraceEvent::Output { .. } => return,
-                _ => {}
+                _ => return,
             }
         }
+        self.record(entry);
+    }
+}
+
+impl<P: Describe> RecordingObserver<'_, P> {
+    /// Not inlined, so that the skipped entries of a fuzzed run do not pay for its large stack frame.
+    #[inline(never)]
+    fn record(&mut self, entry: TraceEntry<'_, P>) {
         self.recorder.background.classify(&entry);
         let TraceEntry { number, cause, time, node, event } = entry;
         if let TraceEvent::Output { output } = event

@@ -14,6 +14,7 @@ use crate::live::LiveRunning;
 use crate::pacing::Pacing;
 use crate::recorder::OutcomeCounts;
 use crate::script::Condition;
+use crate::signal::Signal;
 use crate::trace::TraceSegment;
 
 /// A run of some system at one position.
@@ -22,7 +23,7 @@ use crate::trace::TraceSegment;
 pub trait Engine:
     Stepping + CommandExecution + ConditionEvaluation + PropertyChecking + Viewing + Tracing + LiveRunning + Send
 {
-    /// Returns an independent copy of the run. Most of the state is shared until it changes.
+    /// Returns an independent copy of the run. State that is unchanged since the last checkpoint is shared.
     fn fork(&self) -> Box<dyn Engine>;
     /// Like `fork`, but the copy stops recording the data for viewers, the formatted trace and the transcript.
     fn fork_headless(&self) -> Box<dyn Engine>;
@@ -37,6 +38,10 @@ pub trait Stepping {
     fn next_event_time(&self) -> Option<Time>;
     /// Executes the next event. Returns false if there is none.
     fn step(&mut self) -> bool;
+    /// Executes the events up to and including the time `limit`. Returns true if it stops early: after the event that
+    /// first violates an invariant, or after an event for whose signals `stop` returns true. `stop` is called only for
+    /// events with signals, and consumes them. The clock stays at the last event.
+    fn run_until(&mut self, limit: Time, stop: &mut dyn FnMut(Time, &[Signal]) -> bool) -> bool;
     /// Moves the clock forward without executing events. Does nothing if `to` is in the past.
     fn advance(&mut self, to: Time);
     /// A hash of the world's state.
@@ -84,6 +89,8 @@ pub trait PropertyChecking {
     fn properties(&self) -> Vec<PropertyReport>;
     /// The name of the first invariant that was violated. Does not check the client history.
     fn first_violated(&self) -> Option<&'static str>;
+    /// The first liveness property that does not hold now, with its message. Does not check the client history.
+    fn violated_liveness(&self) -> Option<(&'static str, Text)>;
     /// Stops checking invariants after each event, for a run that is only measured. The run itself is unchanged.
     fn skip_invariants(&mut self);
     /// A property's status in the current state, including liveness properties. Returns `None` for an unknown name.
@@ -124,6 +131,8 @@ pub trait Viewing {
     fn node_name(&self, id: sim::NodeId) -> String;
     /// One node of [`Viewing::frame`]. Like the following methods, it checks no history.
     fn node_frame(&self, id: sim::NodeId) -> worker_api::frame::NodeFrame;
+    /// The protocol's commands in a node's menu that are enabled now, as a script spells them after the node's name.
+    fn node_inputs(&self, id: sim::NodeId) -> Vec<String>;
     fn leader(&self) -> Option<sim::NodeId>;
     fn acked_writes(&self) -> describe::AckedWrites;
     fn client_history(&self) -> &ClientHistory;
@@ -135,11 +144,15 @@ pub trait Tracing {
     fn segment(&self) -> &TraceSegment;
     /// Discards the compact trace at a checkpoint. Earlier entries are recomputed on demand.
     fn begin_segment(&mut self);
-    /// Stops recording the trace, the notes and [`Stepping::last_activity`], for a headless run of which only the client
-    /// history, the milestones and the properties are read. The run itself is unchanged.
+    /// Stops recording the trace, the timeline and [`Stepping::last_activity`], for a headless run of which only the client
+    /// history, the milestone counts and the properties are read. The run itself is unchanged.
     fn skip_trace(&mut self);
     /// The kinds of the messages that were delivered since `skip_trace`, in ascending order.
     fn delivered_kinds(&self) -> Vec<u8>;
+    /// Starts collecting signals for `take_signals` and [`Stepping::run_until`].
+    fn enable_signals(&mut self);
+    /// Replaces the contents of `into` with the signals that have not been consumed yet.
+    fn take_signals(&mut self, into: &mut Vec<Signal>);
     /// Starts collecting the formatted trace for `take_trace`.
     fn enable_trace(&mut self);
     fn take_trace(&mut self) -> Vec<TraceLine>;

@@ -29,6 +29,7 @@ mod recorder;
 mod run;
 pub mod schedule;
 pub mod script;
+mod signal;
 pub mod system;
 pub mod trace;
 mod trace_text;
@@ -41,3 +42,4 @@ pub use interface::{
 pub use live::{LiveChanges, LiveRunning};
 pub use recorder::OutcomeCounts;
 pub use run::properties::consistency_property;
+pub use signal::{Signal, SignalKind};

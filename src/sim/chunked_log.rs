@@ -37,20 +37,24 @@ impl<T> ChunkedLog<T> {
     }
 
     /// Returns the number of entries that are not compacted.
+    #[inline]
     pub fn len(&self) -> u64 {
         self.next - self.first
     }
 
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.next == self.first
     }
 
     /// Returns the index of the first entry, or the next index if the log is empty.
+    #[inline]
     pub fn first_index(&self) -> u64 {
         self.first
     }
 
     /// Returns the index of the next entry to be pushed.
+    #[inline]
     pub fn next_index(&self) -> u64 {
         self.next
     }

@@ -2,7 +2,7 @@
 
 use super::time::{Span, Time};
 
-const MILLION: i128 = 1_000_000;
+const MILLION: u64 = 1_000_000;
 
 /// Converts between simulated (world) time and a node's local time.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -37,13 +37,19 @@ impl Clock {
         if self.ppm == 0 {
             return local;
         }
-        let rate = MILLION + i128::from(self.ppm);
-        saturating_span((i128::from(local.0) * MILLION + rate - 1) / rate)
+        let rate = self.rate();
+        let scaled = u128::from(local.0) * u128::from(MILLION) + u128::from(rate - 1);
+        saturating_div(scaled, rate)
     }
 
     /// Converts a duration in world time to local time, rounded down.
     pub fn local_span(&self, world: Span) -> Span {
-        saturating_span(i128::from(world.0) * (MILLION + i128::from(self.ppm)) / MILLION)
+        saturating_div(u128::from(world.0) * u128::from(self.rate()), MILLION)
+    }
+
+    /// Returns the local microseconds per second of world time.
+    fn rate(&self) -> u64 {
+        MILLION.saturating_add_signed(self.ppm.into()).max(1)
     }
 
     /// Changes the rate from `now` on, keeping the reading continuous.
@@ -59,8 +65,13 @@ impl Clock {
     }
 }
 
-fn saturating_span(micros: i128) -> Span {
-    Span(u64::try_from(micros).unwrap_or(u64::MAX))
+#[inline]
+fn saturating_div(dividend: u128, divisor: u64) -> Span {
+    // Division is much faster in 64 bits.
+    Span(match u64::try_from(dividend) {
+        Ok(dividend) => dividend / divisor,
+        Err(_) => u64::try_from(dividend / u128::from(divisor)).unwrap_or(u64::MAX),
+    })
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! Splits a world into shared components and reassembles it: each node's host, each node's outgoing links, and the ghost
 //! state. The model checker's many states consist of few distinct components, all produced by [`World::apply`].
+//! Call [`World::share`] first, or taking a component copies it.
 
-use std::sync::Arc;
-
+use super::copy_on_write::CopyOnWrite;
 use super::fingerprint::{Component, component_hash, hash_of};
 use super::host::Host;
 use super::id::NodeId;
@@ -28,12 +28,12 @@ pub struct DeliverablePacket {
 
 impl<P: Protocol> Outgoing<P> {
     pub fn ptr_eq(&self, other: &Outgoing<P>) -> bool {
-        Arc::ptr_eq(&self.0, &other.0)
+        self.0.ptr_eq(&other.0)
     }
 
     /// Whether both share the same allocation for the link to `to`.
     pub fn shares_link(&self, other: &Outgoing<P>, to: NodeId) -> bool {
-        Arc::ptr_eq(&self.0[usize::from(to.0)], &other.0[usize::from(to.0)])
+        self.0[usize::from(to.0)].ptr_eq(&other.0[usize::from(to.0)])
     }
 
     /// Hashes the link to `to`, ignoring only times, packet numbers and random state.
@@ -69,12 +69,12 @@ impl<P: Protocol> Host<P> {
 }
 
 impl<P: Protocol> World<P> {
-    pub fn shared_host(&self, id: NodeId) -> &Arc<Host<P>> {
-        &self.hosts[usize::from(id.0)]
+    pub fn shared_host(&self, id: NodeId) -> &CopyOnWrite<Host<P>> {
+        self.hosts.get(id)
     }
 
     pub fn outgoing(&self, id: NodeId) -> Outgoing<P> {
-        Outgoing(Arc::clone(&self.network.rows[usize::from(id.0)]))
+        Outgoing(self.network.rows[usize::from(id.0)].clone())
     }
 
     /// Returns the number of connection attempts so far. A step that increases it has read the peer's endpoint.
@@ -82,20 +82,20 @@ impl<P: Protocol> World<P> {
         self.connect_attempts
     }
 
-    pub fn shared_ghost(&self) -> &Arc<P::Ghost> {
+    pub fn shared_ghost(&self) -> &CopyOnWrite<P::Ghost> {
         &self.ghost
     }
 
-    pub fn set_host(&mut self, id: NodeId, host: &Arc<Host<P>>) {
-        self.hosts[usize::from(id.0)] = Arc::clone(host);
+    pub fn set_host(&mut self, id: NodeId, host: &CopyOnWrite<Host<P>>) {
+        *self.hosts.slot_mut(id) = host.clone();
     }
 
     pub fn set_outgoing(&mut self, id: NodeId, outgoing: &Outgoing<P>) {
-        self.network.rows[usize::from(id.0)] = Arc::clone(&outgoing.0);
+        self.network.rows[usize::from(id.0)] = outgoing.0.clone();
     }
 
-    pub fn set_ghost(&mut self, ghost: &Arc<P::Ghost>) {
-        self.ghost = Arc::clone(ghost);
+    pub fn set_ghost(&mut self, ghost: &CopyOnWrite<P::Ghost>) {
+        self.ghost = ghost.clone();
     }
 
     /// Returns the term of both directions of a link in the world's fingerprint.
@@ -107,8 +107,7 @@ impl<P: Protocol> World<P> {
         network_config: &NetworkConfig,
     ) -> u64 {
         let (out, back) = (&from_a.0[usize::from(b.0)], &from_b.0[usize::from(a.0)]);
-        let there = component_hash(Component::Direction(a, b), out.fingerprint(back, network_config.delivery));
-        there.wrapping_add(component_hash(Component::Direction(b, a), back.fingerprint(out, network_config.delivery)))
+        out.component_hash(a, b, back, network_config.delivery)
     }
 
     /// Returns the ghost state's term in the world's fingerprint.

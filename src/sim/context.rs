@@ -1,22 +1,25 @@
 //! The API that a node calls during a step. Calls are recorded as effects and applied in order after the step.
 
-use std::sync::Arc;
+use std::fmt::Display;
 
 use serde::{Deserialize, Serialize};
 use text::Inspect;
 
 use super::clock::Clock;
+use super::effect_buffers::EffectBuffers;
 use super::embed::Embeds;
 use super::id::NodeId;
 use super::protocol::{Protocol, ProtocolTypes};
 use super::random::{self, KeyedRng};
 use super::time::{Span, Time};
-use super::trace::NoteArg;
+use super::trace::{NoteArg, NoteDetail};
 
 /// A side effect requested by a node. See the [`Context`] method that records it.
+///
+/// Effects are moved often, so the large payloads of rare variants are boxed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Effect<K: ProtocolTypes> {
-    Send { to: NodeId, body: Arc<K::Message> },
+    Send { to: NodeId, body: K::Message },
     Connect { peer: NodeId, channel: u8 },
     Close { peer: NodeId, channel: u8 },
     SetTimer { timer: K::Timer, after: Span },
@@ -24,8 +27,8 @@ pub enum Effect<K: ProtocolTypes> {
     Write { file: u8, record: K::Record },
     Sync { file: u8 },
     Output(K::Output),
-    Invoke { operation: OperationId, body: K::Operation },
-    Complete { operation: OperationId, completion: Completion<K::Response> },
+    Invoke { operation: OperationId, body: Box<K::Operation> },
+    Complete { operation: OperationId, completion: Box<Completion<K::Response>> },
     Mark(&'static str),
     Note { template: &'static str, args: Vec<NoteArg> },
     AssertionFailed { reason: &'static str },
@@ -63,8 +66,8 @@ pub(super) struct StepState<'a> {
     pub seed: u64,
     /// Whether `random` always returns 0, as in model checking.
     pub always_lowest: bool,
-    /// Whether the observer reads notes.
-    pub notes_enabled: bool,
+    pub note_detail: NoteDetail,
+    pub child_buffers: &'a mut EffectBuffers,
     pub rng: &'a mut KeyedRng,
     pub last_operation: &'a mut u64,
     /// The number of records written by this incarnation, per file.
@@ -82,20 +85,24 @@ pub struct Context<'a, K: ProtocolTypes> {
 }
 
 impl<'a, K: ProtocolTypes> Context<'a, K> {
+    #[inline]
     pub(super) fn new(state: StepState<'a>, buffer: Vec<Effect<K>>) -> Self {
         Context { state, effects: buffer, file_base: 0, channel_base: 0 }
     }
 
+    #[inline]
     pub(super) fn into_effects(self) -> Vec<Effect<K>> {
         self.effects
     }
 
     /// Returns this node's id.
+    #[inline]
     pub fn me(&self) -> NodeId {
         self.state.me
     }
 
     /// Returns this node's monotonic clock, on which its timers run.
+    #[inline]
     pub fn monotonic(&self) -> Time {
         self.state.clock.monotonic(self.state.now)
     }
@@ -108,14 +115,13 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
     /// Sends a message by its [`ProtocolTypes::route`]. It is dropped if it is addressed to this node, or if it is a
     /// stream message and the connection is not open.
     pub fn send(&mut self, to: NodeId, body: K::Message) {
-        self.effects.push(Effect::Send { to, body: Arc::new(body) });
+        self.effects.push(Effect::Send { to, body });
     }
 
     /// Sends a message to each of the given nodes, in order.
     pub fn broadcast(&mut self, to: impl IntoIterator<Item = NodeId>, body: K::Message) {
-        let body = Arc::new(body);
         for to in to {
-            self.effects.push(Effect::Send { to, body: Arc::clone(&body) });
+            self.effects.push(Effect::Send { to, body: body.clone() });
         }
     }
 
@@ -201,7 +207,7 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
     pub fn invoke_as(&mut self, number: u64, body: K::Operation) -> OperationId {
         *self.state.last_operation = number.max(*self.state.last_operation);
         let operation = OperationId { client: self.state.me, number };
-        self.effects.push(Effect::Invoke { operation, body });
+        self.effects.push(Effect::Invoke { operation, body: Box::new(body) });
         operation
     }
 
@@ -212,7 +218,7 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
 
     /// Records the result of an operation in the client history.
     pub fn complete(&mut self, operation: OperationId, completion: Completion<K::Response>) {
-        self.effects.push(Effect::Complete { operation, completion });
+        self.effects.push(Effect::Complete { operation, completion: Box::new(completion) });
     }
 
     /// Records that a milestone from [`Protocol::MILESTONES`] was reached.
@@ -220,11 +226,22 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
         self.effects.push(Effect::Mark(milestone));
     }
 
+    /// Whether the arguments of notes are read. If not, a node need not build them.
+    #[inline]
+    pub fn notes_enabled(&self) -> bool {
+        self.state.note_detail == NoteDetail::Full
+    }
+
+    /// Formats a value as an argument of a note, unless no one reads it.
+    pub fn arg(&self, value: impl Display) -> NoteArg {
+        if self.notes_enabled() { value.to_string().into() } else { NoteArg::Number(0) }
+    }
+
     /// Like [`Context::mark`]; the transcript and the timeline show this sentence instead of the milestone's name.
     #[inline(never)]
     pub fn mark_as<const N: usize>(&mut self, milestone: &'static str, template: &'static str, args: [NoteArg; N]) {
-        if self.state.notes_enabled {
-            self.effects.push(Effect::MarkAs { milestone, template, args: args.to_vec() });
+        if self.notes_enabled() {
+            self.effects.push(Effect::MarkAs { milestone, template, args: args.into() });
         } else {
             self.mark(milestone);
         }
@@ -233,20 +250,21 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
     /// Like [`Context::note`], but always shown in the transcript. For events that a scripted client receives.
     #[inline(never)]
     pub fn report<const N: usize>(&mut self, template: &'static str, args: [NoteArg; N]) {
-        if self.state.notes_enabled {
-            self.effects.push(Effect::Report { template, args: args.to_vec() });
+        if let Some(args) = self.state.note_detail.retain(args) {
+            self.effects.push(Effect::Report { template, args });
         }
     }
 
     /// Adds a sentence to the trace. `{0}`, `{1}` refer to the arguments; the template is formatted only when it is read.
     #[inline(never)]
     pub fn note<const N: usize>(&mut self, template: &'static str, args: [NoteArg; N]) {
-        if self.state.notes_enabled {
-            self.effects.push(Effect::Note { template, args: args.to_vec() });
+        if let Some(args) = self.state.note_detail.retain(args) {
+            self.effects.push(Effect::Note { template, args });
         }
     }
 
     /// Asserts a condition. A failure is recorded as a violation; it does not panic.
+    #[inline]
     pub fn expect(&mut self, condition: bool, reason: &'static str) {
         if !condition {
             self.effects.push(Effect::AssertionFailed { reason });
@@ -267,48 +285,70 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
     ) where
         K: Embeds<C>,
     {
+        let mut child = self.child_context::<C>();
+        step(&mut child);
+        let mut effects = child.effects;
+        self.wrap_effects::<C>(&mut effects, &mut on_output);
+        if let Some(slot) = self.state.child_buffers.slot() {
+            *slot = effects;
+        }
+    }
+
+    #[inline]
+    fn child_context<C: ProtocolTypes>(&mut self) -> Context<'_, C>
+    where
+        K: Embeds<C>,
+    {
+        let effects = self.state.child_buffers.slot().map(std::mem::take).unwrap_or_default();
         let state = StepState {
             me: self.state.me,
             now: self.state.now,
             clock: self.state.clock,
             seed: self.state.seed,
             always_lowest: self.state.always_lowest,
-            notes_enabled: self.state.notes_enabled,
+            note_detail: self.state.note_detail,
+            child_buffers: self.state.child_buffers,
             rng: self.state.rng,
             last_operation: self.state.last_operation,
             records_written: self.state.records_written,
             unsent_bytes: self.state.unsent_bytes,
         };
-        let mut child = Context {
+        Context {
             state,
-            effects: Vec::new(),
+            effects,
             file_base: self.file_base + K::FILE_BASE,
             channel_base: self.channel_base + K::CHANNEL_BASE,
-        };
-        step(&mut child);
-        for effect in child.effects {
+        }
+    }
+
+    /// Moves a child's effects to this context. It takes a trait object so that it is compiled once per child.
+    fn wrap_effects<C: ProtocolTypes>(&mut self, effects: &mut Vec<Effect<C>>, on_output: &mut OutputHandler<'_, C, K>)
+    where
+        K: Embeds<C>,
+    {
+        for effect in effects.drain(..) {
             let wrapped = match effect {
                 Effect::Output(output) => {
                     on_output(output, self);
                     continue;
                 }
-                Effect::Send { to, body } => {
-                    Effect::Send { to, body: Arc::new(K::wrap_message(Arc::unwrap_or_clone(body))) }
-                }
+                Effect::Send { to, body } => Effect::Send { to, body: K::wrap_message(body) },
                 Effect::Connect { peer, channel } => Effect::Connect { peer, channel },
                 Effect::Close { peer, channel } => Effect::Close { peer, channel },
                 Effect::SetTimer { timer, after } => Effect::SetTimer { timer: K::wrap_timer(timer), after },
                 Effect::CancelTimer { timer } => Effect::CancelTimer { timer: K::wrap_timer(timer) },
                 Effect::Write { file, record } => Effect::Write { file, record: K::wrap_record(record) },
                 Effect::Sync { file } => Effect::Sync { file },
-                Effect::Invoke { operation, body } => Effect::Invoke { operation, body: K::wrap_operation(body) },
+                Effect::Invoke { operation, body } => {
+                    Effect::Invoke { operation, body: Box::new(K::wrap_operation(*body)) }
+                }
                 Effect::Complete { operation, completion } => Effect::Complete {
                     operation,
-                    completion: match completion {
+                    completion: Box::new(match *completion {
                         Completion::Ok(response) => Completion::Ok(K::wrap_response(response)),
                         Completion::Failed(reason) => Completion::Failed(reason),
                         Completion::Indeterminate(reason) => Completion::Indeterminate(reason),
-                    },
+                    }),
                 },
                 Effect::Mark(milestone) => Effect::Mark(milestone),
                 Effect::Note { template, args } => Effect::Note { template, args },
@@ -322,6 +362,9 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
         }
     }
 }
+
+/// Handles an output of the child protocol `C` in its parent `K`.
+type OutputHandler<'f, C, K> = dyn FnMut(<C as ProtocolTypes>::Output, &mut Context<'_, K>) + 'f;
 
 impl<P: Protocol> Effect<P> {
     /// Returns the name that `crash n2 before NAME` matches: a message name, `write`, `sync` or `answer`.

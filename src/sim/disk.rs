@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use text::text;
 
-use super::action::{CrashKind, QueuedEvent};
+use super::action::CrashKind;
 use super::event::Event;
 use super::id::NodeId;
 use super::protocol::Protocol;
@@ -59,6 +59,7 @@ impl<P: Protocol> Default for Disk<P> {
 
 impl<P: Protocol> Disk<P> {
     /// Returns the state that would be recovered after a crash now.
+    #[inline]
     pub fn stable(&self) -> &P::Stable {
         &self.stable
     }
@@ -73,82 +74,82 @@ impl<P: Protocol> Disk<P> {
     }
 
     /// Returns the records of a file that are not yet durable, oldest first.
-    pub fn unsynced_records(&self, file_mut: u8) -> impl Iterator<Item = &P::Record> {
-        self.files.get(usize::from(file_mut)).into_iter().flat_map(|f| f.unsynced.iter())
+    pub fn unsynced_records(&self, file: u8) -> impl Iterator<Item = &P::Record> {
+        self.files.get(usize::from(file)).into_iter().flat_map(|f| f.unsynced.iter())
     }
 
     /// Returns the files with a sync in progress.
     pub fn syncing_files(&self) -> impl Iterator<Item = u8> + '_ {
-        self.files.iter().enumerate().filter(|(_, file_mut)| file_mut.syncing.is_some()).map(|(number, _)| number as u8)
+        self.files.iter().enumerate().filter(|(_, file)| file.syncing.is_some()).map(|(number, _)| number as u8)
     }
 
     /// Returns the sync state for the fingerprint: the records that the current sync covers, and whether another follows.
     /// The count is relative to the durable prefix, so that different paths to the same state hash equally.
-    pub(super) fn sync_progress(&self, file_mut: u8) -> Option<(u64, bool)> {
-        let file_mut = self.files.get(usize::from(file_mut))?;
-        file_mut.syncing.map(|request_sync| (request_sync.upto - file_mut.durable, file_mut.next_sync_cause.is_some()))
+    pub(super) fn sync_progress(&self, file: u8) -> Option<(u64, bool)> {
+        let file = self.files.get(usize::from(file))?;
+        file.syncing.map(|request_sync| (request_sync.upto - file.durable, file.next_sync_cause.is_some()))
     }
 
     /// Returns how many records this incarnation has made durable, per file.
     pub(super) fn durable_counts(&self) -> Vec<u64> {
-        self.files.iter().map(|file_mut| file_mut.durable).collect()
+        self.files.iter().map(|file| file.durable).collect()
     }
 
-    fn file_mut(&mut self, file_mut: u8) -> &mut File<P> {
-        let index = usize::from(file_mut);
+    fn file_mut(&mut self, file: u8) -> &mut File<P> {
+        let index = usize::from(file);
         if self.files.len() <= index {
             self.files.resize(index + 1, File::default());
         }
         &mut self.files[index]
     }
 
-    pub(super) fn write(&mut self, file_mut: u8, record: P::Record) {
-        self.file_mut(file_mut).unsynced.push_back(record);
+    pub(super) fn write(&mut self, file: u8, record: P::Record) {
+        self.file_mut(file).unsynced.push_back(record);
     }
 
     /// Returns true if the sync starts now, false if it is queued behind the current one.
-    fn request_sync(&mut self, file_mut: u8, cause: u32) -> bool {
-        let file_mut = self.file_mut(file_mut);
-        if file_mut.syncing.is_some() {
-            file_mut.next_sync_cause.get_or_insert(cause);
+    fn request_sync(&mut self, file: u8, cause: u32) -> bool {
+        let file = self.file_mut(file);
+        if file.syncing.is_some() {
+            file.next_sync_cause.get_or_insert(cause);
             return false;
         }
-        file_mut.start_sync(cause);
+        file.start_sync(cause);
         true
     }
 
     /// Makes the current sync's records durable. Returns that sync, and whether another one starts now.
-    fn complete_sync(&mut self, file_mut: u8) -> Option<(PendingSync, bool)> {
+    fn complete_sync(&mut self, file: u8) -> Option<(PendingSync, bool)> {
         let stable = Arc::make_mut(&mut self.stable);
-        let file_mut = self.files.get_mut(usize::from(file_mut))?;
-        let done = file_mut.syncing.take()?;
-        while file_mut.durable < done.upto {
-            let Some(record) = file_mut.unsynced.pop_front() else { break };
+        let file = self.files.get_mut(usize::from(file))?;
+        let done = file.syncing.take()?;
+        while file.durable < done.upto {
+            let Some(record) = file.unsynced.pop_front() else { break };
             P::replay(stable, &record);
-            file_mut.durable += 1;
+            file.durable += 1;
         }
-        let next_cause = file_mut.next_sync_cause.take();
+        let next_cause = file.next_sync_cause.take();
         if let Some(cause) = next_cause {
-            file_mut.start_sync(cause);
+            file.start_sync(cause);
         }
         Some((done, next_cause.is_some()))
     }
 
     /// Fails the current sync and discards all unsynced records. Returns the trace entry that requested the sync.
-    fn fail_sync(&mut self, file_mut: u8) -> Option<u32> {
-        let file_mut = self.files.get_mut(usize::from(file_mut))?;
-        let failed = file_mut.syncing.take()?;
+    fn fail_sync(&mut self, file: u8) -> Option<u32> {
+        let file = self.files.get_mut(usize::from(file))?;
+        let failed = file.syncing.take()?;
         // Skip the discarded numbers, so that later records keep the numbers that `write` returned.
-        file_mut.durable += file_mut.unsynced.len() as u64;
-        file_mut.unsynced.clear();
-        file_mut.next_sync_cause = None;
+        file.durable += file.unsynced.len() as u64;
+        file.unsynced.clear();
+        file.next_sync_cause = None;
         Some(failed.cause)
     }
 
     /// Erases one file, or all with `None`.
-    pub(super) fn wipe(&mut self, file_mut: Option<u8>) {
-        match file_mut {
-            Some(file_mut) => P::erase(Arc::make_mut(&mut self.stable), file_mut),
+    pub(super) fn wipe(&mut self, file: Option<u8>) {
+        match file {
+            Some(file) => P::erase(Arc::make_mut(&mut self.stable), file),
             None => self.stable = Arc::default(),
         }
     }
@@ -156,14 +157,14 @@ impl<P: Protocol> Disk<P> {
     /// Discards each file's unsynced suffix; with `torn`, only its second half.
     pub(super) fn crash(&mut self, torn: bool) {
         let stable = Arc::make_mut(&mut self.stable);
-        for file_mut in &mut self.files {
+        for file in &mut self.files {
             if torn {
-                let kept = file_mut.unsynced.len().div_ceil(2);
-                for record in file_mut.unsynced.drain(..kept) {
+                let kept = file.unsynced.len().div_ceil(2);
+                for record in file.unsynced.drain(..kept) {
                     P::replay(stable, &record);
                 }
             }
-            *file_mut = File::default();
+            *file = File::default();
         }
     }
 }
@@ -178,7 +179,7 @@ impl<P: Protocol> World<P> {
     fn schedule_sync(&mut self, node: NodeId, file: u8) {
         let (now, seed) = (self.now, self.network_config.seed);
         let latency = self.network_config.disk_latency;
-        let host = Arc::make_mut(&mut self.hosts[usize::from(node.0)]);
+        let host = self.hosts.get_mut(node);
         let stream = || random::fold(&[3, u64::from(node.0), u64::from(file)]);
         let bits = host.rng.sample(seed, u64::from(file), stream, now);
         let at = now + latency.sample(bits) + host.extra_sync_latency;
@@ -188,7 +189,7 @@ impl<P: Protocol> World<P> {
             host.sync_keys.resize(index + 1, None);
         }
         host.sync_keys[index] = Some(key);
-        self.queue.insert(key, QueuedEvent::Persist { node, file });
+        self.queue.insert(key);
     }
 
     pub(super) fn persist(&mut self, node: NodeId, file: u8, observer: &mut dyn Observer<P>) -> Result<(), NoEffect> {

@@ -103,8 +103,8 @@ impl<P: Protocol> World<P> {
         let ids = || self.roster.ids();
         let hosts = ids().map(|id| self.host(id).component_hash(id));
         let pairs = ids().flat_map(|a| ids().filter(move |b| a < *b).map(move |b| (a, b)));
-        let links = pairs
-            .map(|(a, b)| Self::link_component_hash(a, b, &self.outgoing(a), &self.outgoing(b), &self.network_config));
+        let (network, delivery) = (&self.network, self.network_config.delivery);
+        let links = pairs.map(|(a, b)| network.link(a, b).component_hash(a, b, network.link(b, a), delivery));
         let ghost = Self::ghost_component_hash(self.ghost());
         hosts.chain(links).fold(ghost.wrapping_add(self.global_component_hash()), u64::wrapping_add)
     }
@@ -144,6 +144,12 @@ impl<P: Protocol> Host<P> {
 }
 
 impl<P: Protocol> Link<P> {
+    /// Returns the term of this link from `a` to `b`, and of the link `back`, in the world's fingerprint.
+    pub(super) fn component_hash(&self, a: NodeId, b: NodeId, back: &Link<P>, delivery: Delivery) -> u64 {
+        let there = component_hash(Component::Direction(a, b), self.fingerprint(back, delivery));
+        there.wrapping_add(component_hash(Component::Direction(b, a), back.fingerprint(self, delivery)))
+    }
+
     /// Hashes the link with incarnations relative to the newest one in either direction, so reconnects do not matter.
     pub(super) fn fingerprint(&self, back: &Link<P>, delivery: Delivery) -> u64 {
         self.hash(delivery, |channel, endpoint| {

@@ -1,13 +1,16 @@
 //! The machine that runs one node.
 
 use std::collections::VecDeque;
+use std::ops::Range;
 
 use litemap::LiteMap;
 
 use super::clock::Clock;
 use super::context::{Effect, OperationId};
+use super::copy_on_write::CopyOnWrite;
 use super::disk::Disk;
 use super::event::Event;
+use super::id::NodeId;
 use super::protocol::Protocol;
 use super::queue::EventKey;
 use super::random::KeyedRng;
@@ -25,6 +28,7 @@ pub enum Health {
 
 impl Health {
     /// Whether a process exists, running or paused.
+    #[inline]
     pub fn is_alive(self) -> bool {
         matches!(self, Health::Up | Health::Paused)
     }
@@ -88,8 +92,8 @@ pub struct PendingTimer {
     pub(super) cause: u32,
 }
 
-impl<P: Protocol> Host<P> {
-    pub(super) fn new() -> Host<P> {
+impl<P: Protocol> Default for Host<P> {
+    fn default() -> Self {
         Host {
             health: Health::Up,
             node: None,
@@ -109,7 +113,9 @@ impl<P: Protocol> Host<P> {
             sync_keys: Vec::new(),
         }
     }
+}
 
+impl<P: Protocol> Host<P> {
     /// Returns the pending timers, in the order of `P::Timer`.
     pub fn timers(&self) -> impl Iterator<Item = (&P::Timer, &PendingTimer)> {
         self.timers.iter()
@@ -138,6 +144,7 @@ impl<P: Protocol> Host<P> {
         self.is_stopping
     }
 
+    #[inline]
     pub fn is_up(&self) -> bool {
         self.health == Health::Up
     }
@@ -147,5 +154,49 @@ impl<P: Protocol> Host<P> {
         if !self.inbox.is_empty() {
             self.inbox.retain(|buffered| !matches!(&buffered.event, Event::Timer(fired) if fired == timer));
         }
+    }
+}
+
+/// The hosts of a world, by node id.
+#[derive(Clone, Debug)]
+pub(super) struct Hosts<P: Protocol> {
+    hosts: Vec<CopyOnWrite<Host<P>>>,
+    /// Covers the ids of the hosts that changed since `take_changed`.
+    changed: Range<u16>,
+}
+
+impl<P: Protocol> Hosts<P> {
+    pub fn new(count: usize) -> Self {
+        Hosts { hosts: vec![CopyOnWrite::default(); count], changed: 0..count as u16 }
+    }
+
+    #[inline]
+    pub fn contains(&self, id: NodeId) -> bool {
+        usize::from(id.0) < self.hosts.len()
+    }
+
+    #[inline]
+    pub fn get(&self, id: NodeId) -> &CopyOnWrite<Host<P>> {
+        &self.hosts[usize::from(id.0)]
+    }
+
+    #[inline]
+    pub fn get_mut(&mut self, id: NodeId) -> &mut Host<P> {
+        self.slot_mut(id).make_mut()
+    }
+
+    #[inline]
+    pub fn slot_mut(&mut self, id: NodeId) -> &mut CopyOnWrite<Host<P>> {
+        self.changed = self.changed.start.min(id.0)..self.changed.end.max(id.0 + 1);
+        &mut self.hosts[usize::from(id.0)]
+    }
+
+    #[inline]
+    pub fn take_changed(&mut self) -> Range<u16> {
+        std::mem::replace(&mut self.changed, Range { start: u16::MAX, end: 0 })
+    }
+
+    pub fn share(&mut self) {
+        self.hosts.iter_mut().for_each(CopyOnWrite::share);
     }
 }

@@ -78,6 +78,7 @@ impl<R> Roster<R> {
         Roster { members: self.members.iter().map(strip_role).collect() }
     }
 
+    #[inline]
     pub fn len(&self) -> usize {
         self.members.len()
     }
@@ -86,14 +87,17 @@ impl<R> Roster<R> {
         self.members.is_empty()
     }
 
+    #[inline]
     pub fn ids(&self) -> impl Iterator<Item = NodeId> + use<R> {
         (0..self.members.len() as u16).map(NodeId)
     }
 
+    #[inline]
     pub fn of_kind(&self, kind: NodeKind) -> impl Iterator<Item = NodeId> + '_ {
         self.ids().filter(move |&id| self.get(id).kind == kind)
     }
 
+    #[inline]
     pub fn get(&self, id: NodeId) -> &Member<R> {
         &self.members[id.0 as usize]
     }

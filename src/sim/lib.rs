@@ -17,14 +17,17 @@
 //! - The same settings and actions give the same trace on every platform.
 //! - Randomness is keyed, not sequential ([`random`]), and simultaneous events are ordered by content, so an extra
 //!   message does not shift unrelated ones.
-//! - Cloning a world is cheap, because hosts and links are copy-on-write.
+//! - Cloning a world copies only the hosts and links that changed since [`World::share`].
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod action;
+mod change_count;
 pub mod chunked_log;
 pub mod clock;
 pub mod context;
+mod copy_on_write;
+mod effect_buffers;
 pub mod rng;
 pub mod disk;
 mod embed;
@@ -52,9 +55,11 @@ pub mod world;
 pub mod testing;
 
 pub use action::{Action, CrashKind, Fault, Interrupt, QueuedEvent};
+pub use change_count::ChangeCount;
 pub use chunked_log::ChunkedLog;
 pub use concat::{concat, concat_all};
 pub use context::{Completion, Context, Effect, OperationId};
+pub use copy_on_write::CopyOnWrite;
 pub use embed::{Embeds, EmbedsInput, EmbedsOutput};
 pub use event::{DisconnectReason, Event};
 pub use host::{Health, Host, PendingTimer};
@@ -68,5 +73,5 @@ pub use protocol::{
 pub use settings::{EXTERNAL_CLIENTS, InvalidSetting, NETWORK_OPTIONS, OptionRange, OptionSpec, SeededBug, Settings};
 pub use time::{Span, Time};
 pub use topology::{Topology, TopologyPreset, Zone};
-pub use trace::{NoteArg, Observer, TraceEntry, TraceEvent};
+pub use trace::{NoteArg, NoteDetail, Observer, TraceEntry, TraceEvent};
 pub use world::{NoEffect, World};

@@ -1,11 +1,13 @@
 //! The state of the network: one directed link per ordered pair of nodes, with its faults, datagrams and connection
 //! endpoints. The rules that change this state are in the `transport` module.
 
+use std::cmp::Ordering;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
 use litemap::LiteMap;
 
+use super::copy_on_write::CopyOnWrite;
 use super::event::DisconnectReason;
 use super::id::NodeId;
 use super::network_config::Delivery;
@@ -136,11 +138,13 @@ impl<P: Protocol> Endpoint<P> {
     }
 
     /// Whether this end is open, with no blocked acknowledgements and no running timeout.
+    #[inline]
     pub fn is_healthy(&self) -> bool {
         matches!(self.state, ConnectionState::Open(_)) && self.unacked_bytes == 0 && self.timeout.is_none()
     }
 
     /// Whether this end is open on a connection whose packets a firewall drops.
+    #[inline]
     pub fn is_blackholed(&self) -> bool {
         matches!(self.state, ConnectionState::Open(incarnation) if incarnation <= self.blackholed_through)
     }
@@ -195,26 +199,40 @@ impl<P: Protocol> Default for Link<P> {
 }
 
 impl<P: Protocol> Link<P> {
+    #[inline]
     pub fn endpoint_mut(&mut self, channel: u8) -> &mut Endpoint<P> {
         let index = usize::from(channel);
         if self.channels.len() <= index {
-            self.channels.resize_with(index + 1, Endpoint::default);
+            self.add_channels(index + 1);
         }
         &mut self.channels[index]
     }
 
-    pub fn connection_state(&self, channel: u8) -> ConnectionState {
-        self.channels.get(usize::from(channel)).map_or(ConnectionState::Closed, |endpoint_mut| endpoint_mut.state)
+    #[cold]
+    fn add_channels(&mut self, count: usize) {
+        self.channels.resize_with(count, Endpoint::default);
     }
 
+    #[inline]
+    pub fn connection_state(&self, channel: u8) -> ConnectionState {
+        self.channels.get(usize::from(channel)).map_or(ConnectionState::Closed, |endpoint| endpoint.state)
+    }
+
+    #[inline]
     pub fn keep_alive(&self, channel: u8) -> Option<KeepAlive> {
         self.channels.get(usize::from(channel))?.keep_alive
     }
 
     /// Returns the channel and queue index of a stream packet.
     pub fn find(&self, number: u32) -> Option<(u8, usize)> {
-        self.channels.iter().enumerate().find_map(|(channel, endpoint_mut)| {
-            Some((channel as u8, endpoint_mut.queue.binary_search_by_key(&number, |packet| packet.number).ok()?))
+        self.channels.iter().enumerate().find_map(|(channel, endpoint)| {
+            // Most lookups are for the packet that arrives next.
+            let index = match endpoint.queue.front()?.number.cmp(&number) {
+                Ordering::Equal => 0,
+                Ordering::Less => endpoint.queue.binary_search_by_key(&number, |packet| packet.number).ok()?,
+                Ordering::Greater => return None,
+            };
+            Some((channel as u8, index))
         })
     }
 
@@ -233,11 +251,11 @@ impl<P: Protocol> Link<P> {
     /// Returns the packets that may be delivered next, including control packets, with their channel (`None` for datagrams).
     pub fn deliverable(&self, delivery: Delivery) -> impl Iterator<Item = (Option<u8>, &Packet<P>)> {
         let LinkFaults { cut, held, .. } = self.faults;
-        let streams = self.channels.iter().enumerate().flat_map(move |(channel, endpoint_mut)| {
-            endpoint_mut
+        let streams = self.channels.iter().enumerate().flat_map(move |(channel, endpoint)| {
+            endpoint
                 .queue
                 .iter()
-                .take(endpoint_mut.deliverable_count(delivery))
+                .take(endpoint.deliverable_count(delivery))
                 .map(move |packet| (Some(channel as u8), packet))
         });
         let packets = streams.chain(self.datagrams.values().map(|packet| (None, packet)));
@@ -245,14 +263,14 @@ impl<P: Protocol> Link<P> {
     }
 
     fn packets(&self) -> impl Iterator<Item = &Packet<P>> {
-        self.channels.iter().flat_map(|endpoint_mut| endpoint_mut.queue.iter()).chain(self.datagrams.values())
+        self.channels.iter().flat_map(|endpoint| endpoint.queue.iter()).chain(self.datagrams.values())
     }
 }
 
 /// The names of control packets, as scripts spell them.
 pub const CONTROL_PACKETS: [&str; 4] = ["SYN", "SYNACK", "FIN", "RESET"];
 
-pub(super) type OutgoingLinks<P> = Arc<Vec<Arc<Link<P>>>>;
+pub(super) type OutgoingLinks<P> = CopyOnWrite<Vec<CopyOnWrite<Link<P>>>>;
 
 /// All links, by sender. Each is copied on its first change after a clone.
 #[derive(Clone, Debug)]
@@ -273,8 +291,17 @@ pub struct InFlight<'a, P: Protocol> {
 
 impl<P: Protocol> Network<P> {
     pub(super) fn new(nodes: usize) -> Network<P> {
-        let row = || Arc::new((0..nodes).map(|_| Arc::default()).collect());
-        Network { rows: (0..nodes).map(|_| row()).collect() }
+        let row = CopyOnWrite::Shared(Arc::new(vec![CopyOnWrite::default(); nodes]));
+        Network { rows: vec![row; nodes] }
+    }
+
+    pub(super) fn share(&mut self) {
+        for row in &mut self.rows {
+            if let CopyOnWrite::Owned(links) = row {
+                links.iter_mut().for_each(CopyOnWrite::share);
+            }
+            row.share();
+        }
     }
 
     #[inline]
@@ -282,11 +309,12 @@ impl<P: Protocol> Network<P> {
         &self.rows[usize::from(from.0)][usize::from(to.0)]
     }
 
+    #[inline]
     pub(super) fn link_mut(&mut self, from: NodeId, to: NodeId) -> &mut Link<P> {
-        let row = Arc::make_mut(&mut self.rows[usize::from(from.0)]);
-        Arc::make_mut(&mut row[usize::from(to.0)])
+        self.rows[usize::from(from.0)].make_mut()[usize::from(to.0)].make_mut()
     }
 
+    #[inline]
     pub fn faults(&self, from: NodeId, to: NodeId) -> LinkFaults {
         self.link(from, to).faults
     }
@@ -297,11 +325,13 @@ impl<P: Protocol> Network<P> {
     }
 
     /// Returns the state of the connection to `peer` at the node `at`.
+    #[inline]
     pub fn connection_state(&self, at: NodeId, peer: NodeId, channel: u8) -> ConnectionState {
         self.link(at, peer).connection_state(channel)
     }
 
     /// Whether `at` still has a connection open on this channel whose packets a firewall drops.
+    #[inline]
     pub fn is_blackholed(&self, at: NodeId, peer: NodeId, channel: u8) -> bool {
         self.link(at, peer).channels.get(usize::from(channel)).is_some_and(Endpoint::is_blackholed)
     }

@@ -23,6 +23,12 @@ impl PropertyChecks {
         }
     }
 
+    /// Returns a number that grows whenever a result changes, as an input digest. Several can be added.
+    #[inline]
+    pub fn version(&self) -> u64 {
+        u64::from(self.checked) + self.violations.len() as u64
+    }
+
     /// Returns a property's result so far: vacuous if it was never checked.
     #[inline]
     pub fn result<R>(&self, property: u8, roster: &Roster<R>) -> PropertyResult {

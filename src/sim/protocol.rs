@@ -209,21 +209,33 @@ pub struct Property<P: Protocol> {
     pub check: fn(&World<P>) -> PropertyResult,
     /// See [`Property::with_inputs`].
     pub inputs: Option<InputDigest<P>>,
+    /// See [`Property::with_node_inputs`].
+    pub node_inputs: Option<NodeInputDigest<P>>,
 }
 
 /// Returns a digest of a part of a world.
 pub type InputDigest<P> = fn(&World<P>) -> u64;
+/// Returns a digest of a part of one node's host.
+pub type NodeInputDigest<P> = fn(&World<P>, NodeId) -> u64;
 
 impl<P: Protocol> Property<P> {
     /// Declares an invariant.
     pub const fn always(name: &'static str, description: &'static str, check: fn(&World<P>) -> PropertyResult) -> Self {
-        Property { name, description, expectation: Expectation::Always, check, inputs: None }
+        Property { name, description, expectation: Expectation::Always, check, inputs: None, node_inputs: None }
     }
 
-    /// Makes an expensive check incremental: after an event, it runs only if `inputs` has changed. The digest must cover
-    /// everything that the check reads. Adjacent properties with the same function share one call of it.
+    /// Makes the check incremental: after an event, it runs only if one of its digests has changed. Together, the
+    /// digests must change whenever its result does; [`Settings::audits_inputs`] tests that.
+    ///
+    /// `inputs` is called after every event. Properties with the same function share one call.
     pub const fn with_inputs(self, inputs: InputDigest<P>) -> Self {
         Property { inputs: Some(inputs), ..self }
+    }
+
+    /// Like [`Property::with_inputs`], with one digest per node. It is called only for the nodes that an event changed,
+    /// so it may read only that node's host and the configuration.
+    pub const fn with_node_inputs(self, node_inputs: NodeInputDigest<P>) -> Self {
+        Property { node_inputs: Some(node_inputs), ..self }
     }
 
     /// Declares a property that must hold in at least one state.
@@ -232,7 +244,7 @@ impl<P: Protocol> Property<P> {
         description: &'static str,
         check: fn(&World<P>) -> PropertyResult,
     ) -> Self {
-        Property { name, description, expectation: Expectation::Sometimes, check, inputs: None }
+        Property { name, description, expectation: Expectation::Sometimes, check, inputs: None, node_inputs: None }
     }
 
     /// Declares a liveness property.
@@ -241,7 +253,7 @@ impl<P: Protocol> Property<P> {
         description: &'static str,
         check: fn(&World<P>) -> PropertyResult,
     ) -> Self {
-        Property { name, description, expectation: Expectation::Eventually, check, inputs: None }
+        Property { name, description, expectation: Expectation::Eventually, check, inputs: None, node_inputs: None }
     }
 }
 
@@ -264,4 +276,29 @@ pub enum PropertyResult {
         message: Text,
         nodes: Vec<NodeId>,
     },
+}
+
+impl PropertyResult {
+    /// Combines results: the first violation if there is one, else `Holds` if any holds, else `Vacuous`.
+    pub fn all(results: impl IntoIterator<Item = PropertyResult>) -> PropertyResult {
+        let mut combined = PropertyResult::Vacuous;
+        for result in results {
+            match result {
+                PropertyResult::Vacuous => {}
+                PropertyResult::Holds => combined = PropertyResult::Holds,
+                PropertyResult::Violated { .. } => return result,
+            }
+        }
+        combined
+    }
+
+    /// Returns a different number for each variant, as an input digest.
+    #[inline]
+    pub fn digest(&self) -> u64 {
+        match self {
+            PropertyResult::Vacuous => 0,
+            PropertyResult::Holds => 1,
+            PropertyResult::Violated { .. } => 2,
+        }
+    }
 }

@@ -1,12 +1,11 @@
 //! The event queue. Simultaneous events are ordered by content, not by a global counter, so that an extra event does
 //! not reorder the others.
 
-use super::action::QueuedEvent;
 use super::id::NodeId;
-use super::protocol::Protocol;
 use super::time::Time;
 
-/// Orders events by time, rank, receiver, sender and ordinal.
+/// Identifies an event, and orders events by time, rank, receiver, sender and ordinal. The ordinal is the packet number,
+/// the sequence number of the timer, the file or the channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EventKey(u128);
 
@@ -32,87 +31,91 @@ impl EventKey {
     pub fn time(self) -> Time {
         Time((self.0 >> 64) as u64)
     }
+
+    /// Returns the rank, the receiver, the sender and the ordinal.
+    #[inline]
+    pub fn parts(self) -> (EventRank, NodeId, NodeId, u32) {
+        let order = self.0 as u64;
+        let node = |shift: u32| NodeId((order >> shift) as u16 & 0x3fff);
+        let rank = match order >> 60 {
+            0 => EventRank::Persist,
+            1 => EventRank::Arrive,
+            2 => EventRank::Fire,
+            3 => EventRank::TransportTimeout,
+            _ => EventRank::KeepAliveProbe,
+        };
+        (rank, node(46), node(32), order as u32)
+    }
 }
 
-#[derive(Clone, Debug)]
-pub struct EventQueue<P: Protocol> {
-    events: SortedBlocks<QueuedEvent<P>>,
+#[derive(Clone, Debug, Default)]
+pub struct EventQueue {
+    events: SortedBlocks,
     /// Set by the model checker, which applies all events manually and needs no order.
     is_disabled: bool,
 }
 
-impl<P: Protocol> Default for EventQueue<P> {
-    fn default() -> Self {
-        EventQueue { events: SortedBlocks::new(), is_disabled: false }
-    }
-}
-
-impl<P: Protocol> EventQueue<P> {
-    pub fn insert(&mut self, key: EventKey, event: QueuedEvent<P>) {
+impl EventQueue {
+    #[inline]
+    pub fn insert(&mut self, key: EventKey) {
         if !self.is_disabled {
-            self.events.insert(key, event);
+            self.events.insert(key);
         }
     }
 
     pub fn disable(&mut self) {
-        self.events = SortedBlocks::new();
-        self.is_disabled = true;
+        *self = EventQueue { events: SortedBlocks::default(), is_disabled: true };
     }
 
     /// Removes an event. A key before the head of the queue was already popped, so the lookup is skipped.
     #[inline]
     pub fn remove(&mut self, key: EventKey) {
-        if self.events.first_key().is_some_and(|first| first <= key) {
+        if self.events.first().is_some_and(|first| first <= key) {
             self.events.remove(key);
         }
     }
 
     #[inline]
     pub fn next_time(&self) -> Option<Time> {
-        self.events.first_key().map(EventKey::time)
+        self.events.first().map(EventKey::time)
     }
 
     #[inline]
-    pub fn pop(&mut self) -> Option<(Time, QueuedEvent<P>)> {
-        self.events.pop_first().map(|(key, event)| (key.time(), event))
+    pub fn pop(&mut self) -> Option<EventKey> {
+        self.events.pop_first()
     }
 }
 
 const MAX_BLOCK_LEN: usize = 128;
 
-/// A sorted map for the queue's access pattern: most events are inserted near the head, and all leave from there. It is
+/// A sorted set for the queue's access pattern: most events are inserted near the head, and all leave from there. It is
 /// one descending list, split into blocks so that an insertion moves a bounded number of entries.
-#[derive(Clone, Debug)]
-struct SortedBlocks<T> {
-    /// The block with the earliest keys. It is empty only if the map is.
-    head: Vec<(EventKey, T)>,
+#[derive(Clone, Debug, Default)]
+struct SortedBlocks {
+    /// The block with the earliest keys. It is empty only if the set is.
+    head: Vec<EventKey>,
     /// The other blocks, latest first. None is empty.
-    later: Vec<Vec<(EventKey, T)>>,
+    later: Vec<Vec<EventKey>>,
 }
 
-impl<T> SortedBlocks<T> {
-    fn new() -> Self {
-        SortedBlocks { head: Vec::new(), later: Vec::new() }
-    }
-
+impl SortedBlocks {
     #[inline]
-    fn first_key(&self) -> Option<EventKey> {
-        self.head.last().map(|(key, _)| *key)
+    fn first(&self) -> Option<EventKey> {
+        self.head.last().copied()
     }
 
     /// The index in `later` of the block that a key belongs to, or the length of `later` for the head.
     #[inline]
     fn block_of(&self, key: EventKey) -> usize {
-        self.later.partition_point(|block| block.last().is_some_and(|(earliest, _)| *earliest > key))
+        self.later.partition_point(|block| block.last().is_some_and(|earliest| *earliest > key))
     }
 
-    /// Replaces the value of an existing key.
-    fn insert(&mut self, key: EventKey, value: T) {
+    fn insert(&mut self, key: EventKey) {
         let index = self.block_of(key);
         let block = self.later.get_mut(index).unwrap_or(&mut self.head);
-        match block.binary_search_by(|(other, _)| key.cmp(other)) {
-            Ok(position) => block[position].1 = value,
-            Err(position) => block.insert(position, (key, value)),
+        let position = block.partition_point(|other| *other > key);
+        if block.get(position) != Some(&key) {
+            block.insert(position, key);
         }
         if block.len() > MAX_BLOCK_LEN {
             let latest = block.drain(..MAX_BLOCK_LEN / 2).collect();
@@ -123,7 +126,8 @@ impl<T> SortedBlocks<T> {
     fn remove(&mut self, key: EventKey) {
         let index = self.block_of(key);
         let block = self.later.get_mut(index).unwrap_or(&mut self.head);
-        if let Ok(position) = block.binary_search_by(|(other, _)| key.cmp(other)) {
+        let position = block.partition_point(|other| *other > key);
+        if block.get(position) == Some(&key) {
             block.remove(position);
         }
         if self.later.get(index).is_some_and(Vec::is_empty) {
@@ -133,7 +137,7 @@ impl<T> SortedBlocks<T> {
     }
 
     #[inline]
-    fn pop_first(&mut self) -> Option<(EventKey, T)> {
+    fn pop_first(&mut self) -> Option<EventKey> {
         let first = self.head.pop();
         self.refill_head();
         first
@@ -151,33 +155,33 @@ impl<T> SortedBlocks<T> {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeMap;
+    use std::collections::BTreeSet;
 
     use super::*;
     use crate::rng::Rng;
 
     #[test]
-    fn sorted_blocks_behave_like_a_btree_map() {
+    fn sorted_blocks_behave_like_a_btree_set() {
         for seed in 0..8 {
-            let (mut rng, mut blocks, mut map) = (Rng::new(seed), SortedBlocks::new(), BTreeMap::new());
-            // The map grows to many blocks, and then shrinks by removals or by pops.
+            let (mut rng, mut blocks, mut set) = (Rng::new(seed), SortedBlocks::default(), BTreeSet::new());
+            // The set grows to many blocks, and then shrinks by removals or by pops.
             for (insert_percent, pop_percent) in [(80, 50), (5, seed * 14), (60, 50)] {
-                for value in 0..3_000 {
+                for _ in 0..3_000 {
                     let key = EventKey(rng.below(1_500).into());
                     if rng.chance(insert_percent) {
-                        blocks.insert(key, value);
-                        map.insert(key, value);
+                        blocks.insert(key);
+                        set.insert(key);
                     } else if rng.chance(pop_percent) {
-                        assert_eq!(blocks.pop_first(), map.pop_first());
+                        assert_eq!(blocks.pop_first(), set.pop_first());
                     } else {
-                        let key = map.range(key..).next().filter(|_| rng.chance(80)).map_or(key, |(key, _)| *key);
+                        let key = set.range(key..).next().filter(|_| rng.chance(80)).map_or(key, |key| *key);
                         blocks.remove(key);
-                        map.remove(&key);
+                        set.remove(&key);
                     }
-                    assert_eq!(blocks.first_key(), map.keys().next().copied());
+                    assert_eq!(blocks.first(), set.first().copied());
                 }
             }
-            assert!(std::iter::from_fn(|| blocks.pop_first()).eq(map));
+            assert!(std::iter::from_fn(|| blocks.pop_first()).eq(set));
         }
     }
 }

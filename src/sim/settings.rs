@@ -157,6 +157,9 @@ pub const NETWORK_OPTIONS: &[OptionSpec] = &[
 pub struct Settings {
     pub seed: u64,
     pub topology: Topology,
+    /// Whether the engine also checks each incremental property from scratch after every event, and reports a
+    /// different result as a failed assertion. For testing input digests; scripts cannot set it.
+    pub audits_inputs: bool,
     values: BTreeMap<&'static str, String>,
     bugs: BTreeSet<&'static str>,
 }

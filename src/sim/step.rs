@@ -4,12 +4,13 @@ use std::sync::Arc;
 
 use super::action::{CrashKind, Interrupt};
 use super::context::{Context, Effect, StepState};
+use super::effect_buffers::EffectBuffers;
 use super::event::Event;
 use super::host::{BufferedEvent, Health, Host, SuspendedStep};
 use super::id::NodeId;
 use super::network::{ConnectionState, PacketId, Payload};
 use super::protocol::{BootInfo, Protocol};
-use super::trace::{Observer, TraceEvent};
+use super::trace::{NoteDetail, Observer, TraceEvent};
 use super::world::{Failpoint, World};
 
 /// A connection event that is dispatched after the current action, so that steps never nest.
@@ -87,7 +88,8 @@ impl<P: Protocol> World<P> {
             clock: *clock,
             seed: self.network_config.seed,
             always_lowest: self.network_config.always_lowest,
-            notes_enabled: false,
+            note_detail: NoteDetail::None,
+            child_buffers: &mut EffectBuffers::default(),
             rng: &mut rng.clone(),
             last_operation: &mut last_operation.clone(),
             records_written: &mut records_written.clone(),
@@ -125,15 +127,15 @@ impl<P: Protocol> World<P> {
     ) {
         let buffer = std::mem::take(&mut self.effect_buffer);
         let (network, window) = (&self.network, self.network_config.send_window);
-        let Host { node, disk, clock, rng, last_operation, records_written, .. } =
-            Arc::make_mut(&mut self.hosts[usize::from(id.0)]);
+        let Host { node, disk, clock, rng, last_operation, records_written, .. } = self.hosts.get_mut(id);
         let state = StepState {
             me: id,
             now: self.now,
             clock: *clock,
             seed: self.network_config.seed,
             always_lowest: self.network_config.always_lowest,
-            notes_enabled: observer.reads_notes(),
+            note_detail: observer.note_detail(),
+            child_buffers: &mut self.child_buffers,
             rng,
             last_operation,
             records_written,
@@ -150,7 +152,7 @@ impl<P: Protocol> World<P> {
         let mut rest = effects.drain(..);
         while let Some(effect) = rest.next() {
             if !self.failpoints.is_empty()
-                && let Some(interrupt) = self.check_failpoints(id, &effect)
+                && let Some(interrupt) = effect.name().and_then(|name| self.check_failpoints(id, name))
             {
                 match interrupt {
                     Interrupt::Crash(kind) => {
@@ -177,8 +179,7 @@ impl<P: Protocol> World<P> {
         self.effect_buffer = effects;
     }
 
-    fn check_failpoints(&mut self, id: NodeId, effect: &Effect<P>) -> Option<Interrupt> {
-        let name = effect.name()?;
+    fn check_failpoints(&mut self, id: NodeId, name: &str) -> Option<Interrupt> {
         let is_match = |failpoint: &Failpoint| failpoint.node == id && failpoint.before == name;
         if let Some(index) = self.failpoints.iter().position(|failpoint| is_match(failpoint) && failpoint.nth <= 1) {
             return Some(self.failpoints.remove(index).interrupt);
@@ -192,7 +193,7 @@ impl<P: Protocol> World<P> {
 
     fn apply_effect(&mut self, id: NodeId, effect: Effect<P>, observer: &mut dyn Observer<P>) {
         match effect {
-            Effect::Send { to, body } => self.send(id, to, body, observer),
+            Effect::Send { to, body } => self.send(id, to, Arc::new(body), observer),
             Effect::Connect { peer, channel } => self.connect(id, peer, channel, observer),
             Effect::Close { peer, channel } if !self.has_seen_connection(id, peer, channel) => {}
             Effect::Close { peer, channel } => self.close(id, peer, channel, observer),

@@ -1,10 +1,7 @@
 //! Timers. They run on their node's monotonic clock and are rescheduled when its rate changes.
 
-use std::sync::Arc;
-
 use text::text;
 
-use super::action::QueuedEvent;
 use super::event::Event;
 use super::host::PendingTimer;
 use super::id::NodeId;
@@ -17,7 +14,7 @@ use super::world::{NoEffect, World};
 impl<P: Protocol> World<P> {
     pub(super) fn set_timer(&mut self, id: NodeId, timer: P::Timer, after: Span) {
         let (now, cause) = (self.now, self.cause);
-        let host = Arc::make_mut(&mut self.hosts[usize::from(id.0)]);
+        let host = self.hosts.get_mut(id);
         host.discard_buffered_timer(&timer);
         let deadline = host.clock.monotonic(now) + after;
         let span = host.clock.world_span(after);
@@ -25,10 +22,10 @@ impl<P: Protocol> World<P> {
         host.timers_set += 1;
         let key = EventKey::new(fires_at, EventRank::Fire, id, id, host.timers_set);
         let pending = PendingTimer { fires_at, span, deadline, key, sequence: host.timers_set, cause };
-        if let Some(old) = host.timers.insert(timer.clone(), pending) {
+        if let Some(old) = host.timers.insert(timer, pending) {
             self.queue.remove(old.key);
         }
-        self.queue.insert(key, QueuedEvent::Fire { node: id, timer });
+        self.queue.insert(key);
     }
 
     pub(super) fn cancel_timer(&mut self, id: NodeId, timer: &P::Timer) {
@@ -58,16 +55,16 @@ impl<P: Protocol> World<P> {
     /// Changes the rate of a node's clock and reschedules its timers.
     pub(super) fn skew_clock(&mut self, id: NodeId, ppm: i32) {
         let now = self.now;
-        let host = Arc::make_mut(&mut self.hosts[usize::from(id.0)]);
+        let host = self.hosts.get_mut(id);
         let old = host.clock;
         host.clock.set_skew(now, ppm);
         let monotonic_now = host.clock.monotonic(now);
-        for (timer, pending) in host.timers.iter_mut() {
+        for (_, pending) in host.timers.iter_mut() {
             self.queue.remove(pending.key);
             pending.span = host.clock.world_span(old.local_span(pending.span));
             pending.fires_at = now + host.clock.world_span(pending.deadline.since(monotonic_now));
             pending.key = EventKey::new(pending.fires_at, EventRank::Fire, id, id, pending.sequence);
-            self.queue.insert(pending.key, QueuedEvent::Fire { node: id, timer: timer.clone() });
+            self.queue.insert(pending.key);
         }
     }
 }

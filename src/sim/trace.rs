@@ -112,6 +112,10 @@ pub enum TraceEvent<'a, P: Protocol> {
 pub trait Observer<P: Protocol> {
     /// Whether nodes should record notes for this observer.
     fn reads_notes(&self) -> bool;
+    /// How much of each note nodes should record. The default follows [`Observer::reads_notes`].
+    fn note_detail(&self) -> NoteDetail {
+        if self.reads_notes() { NoteDetail::Full } else { NoteDetail::None }
+    }
     fn observe(&mut self, entry: TraceEntry<'_, P>);
 }
 
@@ -121,6 +125,26 @@ impl<P: Protocol> Observer<P> for () {
     }
 
     fn observe(&mut self, _entry: TraceEntry<'_, P>) {}
+}
+
+/// How much of a note is recorded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoteDetail {
+    None,
+    /// The template without its arguments, which tells the fuzzer which branch a node took.
+    Template,
+    Full,
+}
+
+impl NoteDetail {
+    /// Returns the arguments to record, or `None` to record no note.
+    pub(super) fn retain<const N: usize>(self, args: [NoteArg; N]) -> Option<Vec<NoteArg>> {
+        match self {
+            NoteDetail::None => None,
+            NoteDetail::Template => Some(Vec::new()),
+            NoteDetail::Full => Some(args.into()),
+        }
+    }
 }
 
 /// An argument of a note.

@@ -7,29 +7,31 @@ use text::{Text, text};
 
 use super::action::{Action, Interrupt, QueuedEvent};
 use super::context::Effect;
+use super::copy_on_write::CopyOnWrite;
+use super::effect_buffers::EffectBuffers;
 use super::event::Event;
-use super::host::Host;
+use super::host::{Host, Hosts};
 use super::id::{NodeId, Roster};
-use super::network::{InFlight, Network};
+use super::network::{InFlight, Network, PacketId};
 use super::network_config::NetworkConfig;
 use super::protocol::{Observation, Protocol};
-use super::queue::EventQueue;
+use super::queue::{EventQueue, EventRank};
 use super::settings::Settings;
 use super::step::DeferredEvent;
 use super::time::Time;
 use super::trace::{Observer, TraceEntry, TraceEvent};
 
-/// All nodes, links, disks, clocks and pending events at one instant. Cloning is cheap.
+/// All nodes, links, disks, clocks and pending events at one instant. See [`World::share`] for the cost of cloning.
 #[derive(Clone, Debug)]
 pub struct World<P: Protocol> {
     pub(super) now: Time,
     pub(super) network_config: NetworkConfig,
     pub(super) config: Arc<P::Config>,
     pub(super) roster: Arc<Roster<P::Role>>,
-    pub(super) hosts: Vec<Arc<Host<P>>>,
+    pub(super) hosts: Hosts<P>,
     pub(super) network: Network<P>,
-    pub(super) queue: EventQueue<P>,
-    pub(super) ghost: Arc<P::Ghost>,
+    pub(super) queue: EventQueue,
+    pub(super) ghost: CopyOnWrite<P::Ghost>,
     updates_ghost: bool,
     /// Whether the event queue is frozen.
     pub(super) held: bool,
@@ -41,6 +43,7 @@ pub struct World<P: Protocol> {
     pub(super) deferred: VecDeque<DeferredEvent<P>>,
     /// Always empty between steps; kept to reuse its allocation.
     pub(super) effect_buffer: Vec<Effect<P>>,
+    pub(super) child_buffers: EffectBuffers,
 }
 
 /// Interrupts a node before its `nth` next effect named `before`.
@@ -65,12 +68,12 @@ impl<P: Protocol> World<P> {
         let mut world = World {
             now: Time::ZERO,
             network_config: NetworkConfig::new(settings, &roster.without_roles()),
-            hosts: roster.ids().map(|_| Arc::new(Host::new())).collect(),
+            hosts: Hosts::new(roster.len()),
             network: Network::new(roster.len()),
             config: Arc::new(config),
             roster: Arc::new(roster),
             queue: EventQueue::default(),
-            ghost: Arc::default(),
+            ghost: CopyOnWrite::default(),
             updates_ghost: true,
             held: false,
             failpoints: Vec::new(),
@@ -79,6 +82,7 @@ impl<P: Protocol> World<P> {
             cause: 0,
             deferred: VecDeque::new(),
             effect_buffer: Vec::new(),
+            child_buffers: EffectBuffers::default(),
         };
         for id in world.roster().ids() {
             world.cause = 0;
@@ -88,31 +92,52 @@ impl<P: Protocol> World<P> {
         world
     }
 
+    /// Makes the next clones cheap: a clone copies the hosts, links and ghost state that have changed since this call,
+    /// and shares the others.
+    pub fn share(&mut self) {
+        self.hosts.share();
+        self.network.share();
+        self.ghost.share();
+    }
+
+    /// Returns the nodes whose hosts may have changed since the previous call. After most events it is one.
+    #[inline]
+    pub fn take_changed_nodes(&mut self) -> impl Iterator<Item = NodeId> + use<P> {
+        self.hosts.take_changed().map(NodeId)
+    }
+
+    #[inline]
     pub fn now(&self) -> Time {
         self.now
     }
 
+    #[inline]
     pub fn roster(&self) -> &Roster<P::Role> {
         &self.roster
     }
 
+    #[inline]
     pub fn config(&self) -> &P::Config {
         &self.config
     }
 
+    #[inline]
     pub fn network_config(&self) -> &NetworkConfig {
         &self.network_config
     }
 
+    #[inline]
     pub fn host(&self, id: NodeId) -> &Host<P> {
-        &self.hosts[usize::from(id.0)]
+        self.hosts.get(id)
     }
 
     /// Returns a node's volatile state, or `None` if it is down.
+    #[inline]
     pub fn node(&self, id: NodeId) -> Option<&P::Node> {
         self.host(id).node.as_ref()
     }
 
+    #[inline]
     pub fn network(&self) -> &Network<P> {
         &self.network
     }
@@ -123,6 +148,7 @@ impl<P: Protocol> World<P> {
         ids().flat_map(move |from| ids().flat_map(move |to| self.network.in_flight(from, to)))
     }
 
+    #[inline]
     pub fn ghost(&self) -> &P::Ghost {
         &self.ghost
     }
@@ -133,6 +159,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Whether the event queue is frozen.
+    #[inline]
     pub fn is_held(&self) -> bool {
         self.held
     }
@@ -148,6 +175,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Returns the time of the next queued event, or `None` if the queue is empty or frozen.
+    #[inline]
     pub fn next_event_time(&self) -> Option<Time> {
         if self.held { None } else { self.queue.next_time().map(|time| time.max(self.now)) }
     }
@@ -157,9 +185,19 @@ impl<P: Protocol> World<P> {
         if self.held {
             return None;
         }
-        let (time, event) = self.queue.pop()?;
-        self.now = self.now.max(time);
-        Some(Action::Queued(event))
+        let key = self.queue.pop()?;
+        self.now = self.now.max(key.time());
+        let (rank, node, peer, ordinal) = key.parts();
+        Some(Action::Queued(match rank {
+            EventRank::Persist => QueuedEvent::Persist { node, file: ordinal as u8 },
+            EventRank::Arrive => QueuedEvent::Arrive(PacketId { from: peer, to: node, number: ordinal }),
+            EventRank::Fire => {
+                let (timer, _) = self.host(node).timers().find(|(_, pending)| pending.sequence == ordinal)?;
+                QueuedEvent::Fire { node, timer: timer.clone() }
+            }
+            EventRank::TransportTimeout => QueuedEvent::TransportTimeout { node, peer, channel: ordinal as u8 },
+            EventRank::KeepAliveProbe => QueuedEvent::KeepAliveProbe { node, peer, channel: ordinal as u8 },
+        }))
     }
 
     /// Advances the clock, but never backwards and never past a queued event.
@@ -196,7 +234,7 @@ impl<P: Protocol> World<P> {
 
     /// Resets the ghost state and stops updating it, for a run that has no end and checks no properties.
     pub fn disable_ghost(&mut self) {
-        self.ghost = Arc::default();
+        self.ghost = CopyOnWrite::default();
         self.updates_ghost = false;
     }
 
@@ -237,8 +275,9 @@ impl<P: Protocol> World<P> {
         Ok(())
     }
 
+    #[inline]
     pub(super) fn host_mut(&mut self, id: NodeId) -> &mut Host<P> {
-        Arc::make_mut(&mut self.hosts[usize::from(id.0)])
+        self.hosts.get_mut(id)
     }
 
     /// Passes an event to the ghost state and the observer. Returns its trace entry's number.
@@ -246,7 +285,7 @@ impl<P: Protocol> World<P> {
         // Only a live run gets long enough to wrap, and it keeps no trace.
         self.trace_len = self.trace_len.wrapping_add(1);
         if size_of::<P::Ghost>() > 0 && self.updates_ghost {
-            P::observe(Arc::make_mut(&mut self.ghost), Observation { now: self.now, node, event: &event });
+            P::observe(self.ghost.make_mut(), Observation { now: self.now, node, event: &event });
         }
         let number = self.trace_len;
         observer.observe(TraceEntry { number, cause: self.cause, time: self.now, node, event });

@@ -143,6 +143,7 @@ struct ModelChecker<'a, P: Describe> {
 fn start<P: Describe>(settings: &Settings) -> World<P> {
     let mut start = World::new(settings, &mut ());
     start.disable_queue();
+    start.share();
     start
 }
 

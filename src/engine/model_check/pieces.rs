@@ -1,12 +1,10 @@
 //! Represents a state as the ids of its interned pieces. A million worlds consist of a few thousand distinct hosts,
 //! links and ghost states, so each piece is stored and hashed only once.
 
-use std::sync::Arc;
-
 use describe::Describe;
 use sim::components::{DeliverablePacket, Outgoing};
 use sim::fingerprint::hash_of;
-use sim::{Action, ConnectionState, Host, NetworkConfig, NodeId, QueuedEvent, World};
+use sim::{Action, ConnectionState, CopyOnWrite, Host, NetworkConfig, NodeId, QueuedEvent, World};
 
 use super::tables::{FastMap, IdAllocator, InternTable};
 
@@ -64,7 +62,7 @@ impl State {
 
 /// A node's host, and the actions that it can take without receiving a message.
 struct HostPiece<P: Describe> {
-    host: Arc<Host<P>>,
+    host: CopyOnWrite<Host<P>>,
     fingerprint_term: u64,
     local_actions: Box<[(u32, Action<P>)]>,
 }
@@ -77,7 +75,7 @@ struct OutgoingPiece<P: Describe> {
 }
 
 struct GhostPiece<P: Describe> {
-    ghost: Arc<P::Ghost>,
+    ghost: CopyOnWrite<P::Ghost>,
     fingerprint_term: u64,
 }
 
@@ -159,7 +157,7 @@ impl<'a, P: Describe> Pieces<'a, P> {
                 continue;
             }
             let host = world.shared_host(id);
-            if !Arc::ptr_eq(host, earlier.shared_host(id)) {
+            if !host.ptr_eq(earlier.shared_host(id)) {
                 state.set_host(node, self.intern_slot(id, host));
             }
             let outgoing = world.outgoing(id);
@@ -168,7 +166,7 @@ impl<'a, P: Describe> Pieces<'a, P> {
                 state.set_outgoing(node, self.intern_outgoing(id, outgoing, state.nodes(), similar));
             }
         }
-        if !Arc::ptr_eq(world.shared_ghost(), earlier.shared_ghost()) {
+        if !world.shared_ghost().ptr_eq(earlier.shared_ghost()) {
             state.set_ghost(self.intern_ghost(world.shared_ghost()));
         }
         self.update_fingerprint(before, state);
@@ -224,7 +222,7 @@ impl<'a, P: Describe> Pieces<'a, P> {
             .or_insert_with(|| World::link_component_hash(from, to, sent(a), sent(b), network_config))
     }
 
-    fn intern_slot(&self, id: NodeId, host: &Arc<Host<P>>) -> u32 {
+    fn intern_slot(&self, id: NodeId, host: &CopyOnWrite<Host<P>>) -> u32 {
         self.interner.hosts.intern(hash_of(&(id, host.exact_hash())), || {
             let syncs = host.disk.syncing_files().map(|file| Action::Queued(QueuedEvent::Persist { node: id, file }));
             let timers =
@@ -234,7 +232,7 @@ impl<'a, P: Describe> Pieces<'a, P> {
             let local_actions =
                 syncs.chain(timers).chain(choices).map(|action| (self.event_id(hash_of(&action)), action));
             HostPiece {
-                host: Arc::clone(host),
+                host: host.clone(),
                 fingerprint_term: host.component_hash(id),
                 local_actions: local_actions.collect(),
             }
@@ -265,9 +263,9 @@ impl<'a, P: Describe> Pieces<'a, P> {
         })
     }
 
-    fn intern_ghost(&self, ghost: &Arc<P::Ghost>) -> u32 {
+    fn intern_ghost(&self, ghost: &CopyOnWrite<P::Ghost>) -> u32 {
         let fingerprint_term = World::<P>::ghost_component_hash(ghost);
-        self.interner.ghosts.intern(fingerprint_term, || GhostPiece { ghost: Arc::clone(ghost), fingerprint_term })
+        self.interner.ghosts.intern(fingerprint_term, || GhostPiece { ghost: ghost.clone(), fingerprint_term })
     }
 
     /// The id of the action with this hash.

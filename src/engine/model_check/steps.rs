@@ -8,8 +8,6 @@
 //! reads only link cuts and power losses, which the search never injects. The effect on the ghost state is memoized per
 //! ghost state.
 
-use std::sync::Arc;
-
 use describe::Describe;
 use sim::fingerprint::hash_of;
 use sim::{Action, ConnectionState, NodeId, Observer, PacketId, QueuedEvent, TraceEntry, TraceEvent, World};
@@ -184,6 +182,7 @@ impl<'a> Stepper<'a> {
         }
         let (mut world, mut observer) = (scratch.world.clone(), AssertionObserver(None));
         world.apply(action, &mut observer).ok()?;
+        world.share();
         let node = usize::from(transition.node.0);
         let known_pieces = known.map(|known| self.outcomes.get(known));
         let known_pieces = known_pieces.map(|outcome| (transition.node, outcome.host, outcome.outgoing));
@@ -214,7 +213,7 @@ fn is_local<P: Describe>(transition: &Transition<P>, before: &World<P>, after: &
     };
     before.connect_attempts() == after.connect_attempts()
         && before.roster().ids().filter(|id| *id != transition.node).all(|id| {
-            Arc::ptr_eq(before.shared_host(id), after.shared_host(id))
+            before.shared_host(id).ptr_eq(after.shared_host(id))
                 && (sender == Some(id) || before.outgoing(id).ptr_eq(&after.outgoing(id)))
         })
 }

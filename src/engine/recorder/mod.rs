@@ -34,6 +34,7 @@ use crate::client_history::ClientHistory;
 use crate::erased::NameTable;
 use crate::live::LiveChanges;
 use crate::pacing::Pacing;
+use crate::signal::Signal;
 use crate::system::RecordOptions;
 use crate::trace_text::labelled;
 
@@ -66,6 +67,8 @@ pub struct Recorder {
     pub trace: TraceLog,
     /// Present if the trace is skipped: whether a message of each kind has been delivered.
     pub delivered_kinds: Option<Vec<bool>>,
+    /// Present if signals are enabled: those that have not been taken yet.
+    pub signals: Option<Vec<Signal>>,
     /// Present while a script player collects a transcript.
     pub transcript: Option<Box<Transcript>>,
     /// Present in a live run.
@@ -140,12 +143,20 @@ impl Recorder {
             properties: PropertyLog::new(P::PROPERTIES.len()),
             trace: TraceLog::new(options),
             delivered_kinds: None,
+            signals: None,
             transcript: None,
             live: None,
         }
     }
 
+    /// Whether only the client history, the milestone counts and the properties are recorded.
+    #[inline]
+    pub fn skips_trace(&self) -> bool {
+        self.delivered_kinds.is_some()
+    }
+
     /// Whether a live run can skip notes, which only the trace hash would read.
+    #[inline]
     pub fn ignores_notes(&self) -> bool {
         self.live.is_some() && self.trace.hash.is_none()
     }

@@ -20,7 +20,9 @@ impl Recorder {
         let ErasedEntry { time, node, .. } = *entry;
         let at = Position { time, seq: self.seq };
         let is_background = self.background.is_current;
-        self.trace.push(entry, at, &self.names, is_background);
+        if !self.skips_trace() {
+            self.trace.push(entry, at, &self.names, is_background);
+        }
         self.changes.are_tracks_stale |= !is_traffic(&entry.event);
         self.changes.is_leader_stale |= may_change_leader(&entry.event);
         if let Some(live) = &mut self.live {
@@ -50,7 +52,7 @@ impl Recorder {
                 let (template, args) = sentence.unwrap_or((milestone, &[]));
                 let mark = StoredMark::Milestone { at, node, template, args: args.into() };
                 self.transcribe(time, |this| this.render_mark(&mark).text.to_string());
-                if !is_background {
+                if !is_background && !self.skips_trace() {
                     self.timeline.marks.push(mark);
                 }
             }
@@ -64,7 +66,9 @@ impl Recorder {
                     });
                 }
             }
-            ErasedEvent::AssertionFailed { reason } => self.record_assertion_failure(at, node, reason),
+            ErasedEvent::AssertionFailed { reason } => {
+                self.record_assertion_failure(at, self.with_node_prefix(node, Text::from(*reason)), vec![node]);
+            }
             ErasedEvent::SyncRequested { file } | ErasedEvent::Durable { file, .. }
                 if self.has_viewer && !is_background =>
             {
@@ -121,11 +125,10 @@ impl Recorder {
         }
     }
 
-    fn record_assertion_failure(&mut self, at: Position, node: NodeId, reason: &'static str) {
-        let message = self.with_node_prefix(node, Text::from(reason));
+    pub(super) fn record_assertion_failure(&mut self, at: Position, message: Text, nodes: Vec<NodeId>) {
         self.transcribe(at.time, |_| format!("violated: {message}"));
         self.add_mark(at.time, message.clone(), MarkKind::Violation);
-        self.properties.assertion_failure.get_or_insert(Violation { at, message, nodes: vec![node] });
+        self.properties.assertion_failure.get_or_insert(Violation { at, message, nodes });
         self.properties.first_violated.get_or_insert(ASSERTIONS_PROPERTY);
     }
 
@@ -194,7 +197,7 @@ impl Recorder {
                 // Narrate the result of an operation that took time, unless a note of the protocol has covered it.
                 let is_narrated = self.narrates_operations
                     && self.notes.newest_time().is_some_and(|newest| newest >= frame.invoked_at);
-                if frame.invoked_at < time && !is_narrated {
+                if frame.invoked_at < time && !is_narrated && !self.skips_trace() {
                     let (request, result) = (frame.request.clone(), frame.result.clone().unwrap_or_default());
                     let args = vec![NoteArg::Node(operation.client), Text::verbatim(request).into(), result.into()];
                     self.notes.push_routine(time, "{0}: `{1}` returned {2}", args, &self.timeline.marks);

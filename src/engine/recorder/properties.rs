@@ -1,14 +1,25 @@
 //! The results of a run's property checks so far.
 
 use describe::Guarantee;
-use text::Text;
-use worker_api::frame::Violation;
+use sim::{Expectation, PropertyResult, Time};
+use text::{Text, text};
+use worker_api::MarkKind;
+use worker_api::frame::{Position, Violation};
+
+use super::Recorder;
 
 /// The name of the built-in property that the assertions in a protocol's code hold.
 pub const ASSERTIONS_PROPERTY: &str = "expectations_of_the_code";
 
+/// One bit per property of the protocol.
+pub type PropertySet = u128;
+
 #[derive(Clone, Debug, Default)]
 pub struct PropertyLog {
+    /// The number of states so far in which the invariants were checked, incrementally or not.
+    pub checked_states: u64,
+    /// The invariants that have been violated, and are no longer checked.
+    pub violated: PropertySet,
     /// One per property of the protocol, in the same order.
     pub states: Vec<PropertyState>,
     pub assertion_failure: Option<Violation>,
@@ -23,12 +34,10 @@ pub struct PropertyLog {
 
 #[derive(Clone, Debug, Default)]
 pub struct PropertyState {
-    /// How many checks were not vacuous.
-    pub times_exercised: u64,
-    /// The digest of the property's inputs at its latest check, if it has one.
-    pub inputs: Option<u64>,
-    /// Whether the latest check was not vacuous.
-    pub held: bool,
+    /// The number of states before `holds_since` in which the property was not vacuous.
+    exercised_earlier: u64,
+    /// If the latest check held: the number of checked states before it.
+    holds_since: Option<u64>,
     pub violation: Option<Violation>,
 }
 
@@ -42,5 +51,54 @@ pub struct CheckingEnded {
 impl PropertyLog {
     pub fn new(property_count: usize) -> PropertyLog {
         PropertyLog { states: vec![PropertyState::default(); property_count], ..PropertyLog::default() }
+    }
+
+    /// Returns the number of checked states in which a property was not vacuous.
+    pub fn times_exercised(&self, index: usize) -> u64 {
+        let state = &self.states[index];
+        state.exercised_earlier + state.holds_since.map_or(0, |since| self.checked_states - since)
+    }
+}
+
+/// The result of one check, with what the recorder needs to know about the property.
+pub struct CheckedProperty {
+    pub index: usize,
+    pub name: &'static str,
+    pub expectation: Expectation,
+    pub result: PropertyResult,
+}
+
+impl Recorder {
+    /// Records a property's result in the latest checked state. It also stands for later states, until the next call.
+    pub fn record_check(&mut self, time: Time, CheckedProperty { index, name, expectation, result }: CheckedProperty) {
+        let earlier_states = self.properties.checked_states - 1;
+        let state = &mut self.properties.states[index];
+        state.exercised_earlier += state.holds_since.take().map_or(0, |since| earlier_states - since);
+        match result {
+            PropertyResult::Holds => state.holds_since = Some(earlier_states),
+            PropertyResult::Violated { message, nodes } if expectation == Expectation::Always => {
+                state.exercised_earlier += 1;
+                state.violation =
+                    Some(Violation { at: Position { time, seq: self.seq }, message: message.clone(), nodes });
+                self.properties.violated |= 1 << index;
+                self.properties.first_violated.get_or_insert(name);
+                self.add_mark(time, message, MarkKind::Violation);
+            }
+            PropertyResult::Vacuous | PropertyResult::Violated { .. } => {}
+        }
+    }
+
+    /// Records a failed assertion if the result of a check from scratch differs from the recorded one.
+    pub fn audit_check(&mut self, time: Time, CheckedProperty { index, name, expectation, result }: CheckedProperty) {
+        let holds = self.properties.states[index].holds_since.is_some();
+        let agrees = match result {
+            PropertyResult::Holds => holds,
+            PropertyResult::Vacuous => !holds,
+            PropertyResult::Violated { .. } => !holds && expectation != Expectation::Always,
+        };
+        if !agrees && self.properties.assertion_failure.is_none() {
+            let message = text!("the result of `{name}` changed, but its input digests did not");
+            self.record_assertion_failure(Position { time, seq: self.seq }, message, Vec::new());
+        }
     }
 }

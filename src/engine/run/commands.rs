@@ -18,6 +18,11 @@ impl<P: Describe> CommandExecution for Run<P> {
     }
 
     fn execute(&mut self, command: &Command) -> Result<(), NoEffect> {
+        if self.recorder.skips_trace() {
+            let outcome = self.dispatch(command);
+            self.after_step(None);
+            return outcome;
+        }
         let active_command = || ActiveCommand { line: command.to_string(), heal_command: self.heal_command(command) };
         self.recorder.active_command = command.is_fault().then(active_command);
         let outcome = self.dispatch(command);

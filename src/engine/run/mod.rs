@@ -2,6 +2,7 @@
 
 mod commands;
 mod conditions;
+mod inputs;
 mod live;
 pub mod properties;
 mod selectors;
@@ -17,6 +18,7 @@ use describe::Describe;
 use sim::{Action, NoEffect, NodeKind, Settings, Time, World};
 use worker_api::frame::Position;
 
+use self::inputs::InputTracker;
 use self::workload::Workload;
 use crate::client_history::HistoryMonitor;
 use crate::erased::{PendingOperations, RecordingObserver};
@@ -24,7 +26,7 @@ use crate::legacy_spellings::LegacySpellings;
 use crate::recorder::Recorder;
 use crate::system::{CheckerLookup, RecordOptions};
 use crate::zones::Zones;
-use crate::{Engine, Stepping};
+use crate::{Engine, Signal, Stepping};
 
 #[derive(Clone)]
 pub struct Run<P: Describe> {
@@ -34,6 +36,8 @@ pub struct Run<P: Describe> {
     pending: PendingOperations<P>,
     event_count: u64,
     checks_invariants: bool,
+    inputs: InputTracker<P>,
+    audits_inputs: bool,
     workloads: Arc<Vec<Workload>>,
     history_monitor: RefCell<HistoryMonitor>,
     checkers: CheckerLookup,
@@ -56,6 +60,8 @@ impl<P: Describe> Run<P> {
             pending,
             event_count: 0,
             checks_invariants: true,
+            inputs: InputTracker::new(roster.len()),
+            audits_inputs: settings.audits_inputs,
             workloads: Arc::default(),
             history_monitor: RefCell::default(),
             checkers,
@@ -64,6 +70,27 @@ impl<P: Describe> Run<P> {
         run.recorder.properties.initial_guarantee = P::guarantee(&run.world);
         run.after_step(None);
         run
+    }
+
+    /// Executes the next event if it is due by `limit`. Returns whether there was one.
+    fn step_until(&mut self, limit: Time) -> bool {
+        let due = self.world.next_event_time();
+        let tick = self.next_workload_tick().filter(|(at, ..)| due.is_none_or(|due| *at < due));
+        let Some(next) = tick.map(|(at, ..)| at).or(due).filter(|next| *next <= limit) else { return false };
+        if next > self.world.now() {
+            self.recorder.seq = 0;
+        }
+        self.recorder.seq += 1;
+        if let Some((_, index, tick)) = tick {
+            self.world.advance_to(next);
+            self.submit_workload_input(index, tick);
+        } else if let Some(action) = self.world.pop_event() {
+            // A queued event need not have an effect, so ignore the result.
+            let _stale = self.apply(action);
+        }
+        self.event_count += 1;
+        self.after_step(None);
+        true
     }
 
     /// Runs after each event and command: updates the view data and checks the invariants.
@@ -107,27 +134,27 @@ impl<P: Describe> Stepping for Run<P> {
     }
 
     fn next_event_time(&self) -> Option<Time> {
-        [self.world.next_event_time(), self.next_workload_tick().map(|(at, ..)| at)].into_iter().flatten().min()
+        let due = self.world.next_event_time();
+        self.next_workload_tick().map_or(due, |(tick, ..)| Some(due.map_or(tick, |due| due.min(tick))))
     }
 
     fn step(&mut self) -> bool {
-        let due = self.world.next_event_time();
-        let tick = self.next_workload_tick().filter(|(at, ..)| due.is_none_or(|due| *at < due));
-        let Some(next) = tick.map(|(at, ..)| at).or(due) else { return false };
-        if next > self.world.now() {
-            self.recorder.seq = 0;
+        self.step_until(Time::MAX)
+    }
+
+    fn run_until(&mut self, limit: Time, stop: &mut dyn FnMut(Time, &[Signal]) -> bool) -> bool {
+        let was_violated = self.recorder.properties.first_violated.is_some();
+        while self.step_until(limit) {
+            let mut should_stop = !was_violated && self.recorder.properties.first_violated.is_some();
+            if let Some(signals) = self.recorder.signals.as_mut().filter(|signals| !signals.is_empty()) {
+                should_stop |= stop(self.world.now(), signals);
+                signals.clear();
+            }
+            if should_stop {
+                return true;
+            }
         }
-        self.recorder.seq += 1;
-        if let Some((_, index, tick)) = tick {
-            self.world.advance_to(next);
-            self.submit_workload_input(index, tick);
-        } else if let Some(action) = self.world.pop_event() {
-            // A queued event need not have an effect, so ignore the result.
-            let _stale = self.apply(action);
-        }
-        self.event_count += 1;
-        self.after_step(None);
-        true
+        false
     }
 
     fn advance(&mut self, to: Time) {

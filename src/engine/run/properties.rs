@@ -3,14 +3,13 @@
 use describe::{ConsistencyModel, Describe, Guarantee};
 use sim::{Expectation, PropertyResult, Time};
 use text::{Text, text};
-use worker_api::MarkKind;
 use worker_api::frame::Violation;
 
 use super::Run;
 use crate::client_history::{HistoryViolation, row_name};
-use crate::recorder::properties::{ASSERTIONS_PROPERTY, CheckingEnded};
+use crate::recorder::properties::{ASSERTIONS_PROPERTY, CheckedProperty, CheckingEnded};
 use crate::trace_text::labelled;
-use crate::{PropertyChecking, PropertyReport, PropertyStatus, Stepping};
+use crate::{PropertyChecking, PropertyReport, PropertyStatus};
 
 /// The name and description of the property that stands for a consistency model.
 pub fn consistency_property(model: ConsistencyModel) -> (&'static str, &'static str) {
@@ -28,11 +27,12 @@ pub fn consistency_property(model: ConsistencyModel) -> (&'static str, &'static 
 
 impl<P: Describe> PropertyChecking for Run<P> {
     fn properties(&self) -> Vec<PropertyReport> {
-        let own = P::PROPERTIES.iter().zip(&self.recorder.properties.states).map(|(property, state)| PropertyReport {
+        let own = P::PROPERTIES.iter().zip(&self.recorder.properties.states).enumerate();
+        let own = own.map(|(index, (property, state))| PropertyReport {
             name: property.name,
             description: property.description,
             expectation: property.expectation,
-            times_exercised: state.times_exercised,
+            times_exercised: self.recorder.properties.times_exercised(index),
             violation: state.violation.clone(),
             unchecked_reason: self.unchecked_reason(property.expectation).filter(|_| state.violation.is_none()),
         });
@@ -69,6 +69,14 @@ impl<P: Describe> PropertyChecking for Run<P> {
         self.recorder.properties.first_violated
     }
 
+    fn violated_liveness(&self) -> Option<(&'static str, Text)> {
+        let mut liveness = P::PROPERTIES.iter().filter(|property| property.expectation == Expectation::Eventually);
+        liveness.find_map(|property| match (property.check)(&self.world) {
+            PropertyResult::Violated { message, .. } => Some((property.name, message)),
+            PropertyResult::Holds | PropertyResult::Vacuous => None,
+        })
+    }
+
     fn property_status(&self, name: &str) -> Option<PropertyStatus> {
         let status_of = |violation: Option<Violation>| {
             violation.map_or(PropertyStatus::Holds, |violation| PropertyStatus::Violated(violation.message))
@@ -92,7 +100,7 @@ impl<P: Describe> PropertyChecking for Run<P> {
             return Some(PropertyStatus::Unchecked(message));
         }
         Some(match property.expectation {
-            Expectation::Sometimes if self.recorder.properties.states[index].times_exercised == 0 => {
+            Expectation::Sometimes if self.recorder.properties.times_exercised(index) == 0 => {
                 PropertyStatus::Violated(text!("it never happened in this run"))
             }
             Expectation::Sometimes | Expectation::Always => PropertyStatus::Holds,
@@ -120,36 +128,31 @@ impl<P: Describe> Run<P> {
         if self.recorder.properties.disk_lost.is_some() {
             return;
         }
-        let mut latest_digest: Option<(sim::protocol::InputDigest<P>, u64)> = None;
+        self.recorder.properties.checked_states += 1;
+        let mut stale = self.inputs.take_stale(&mut self.world) & !self.recorder.properties.violated;
+        while stale != 0 {
+            let checked = self.check_property(stale.trailing_zeros() as usize);
+            self.recorder.record_check(now, checked);
+            stale &= stale - 1;
+        }
+        if self.audits_inputs {
+            self.audit_inputs(now);
+        }
+    }
+
+    fn check_property(&self, index: usize) -> CheckedProperty {
+        let property = &P::PROPERTIES[index];
+        let result = (property.check)(&self.world);
+        CheckedProperty { index, name: property.name, expectation: property.expectation, result }
+    }
+
+    /// Compares the recorded result of each property with a check from scratch.
+    #[cold]
+    fn audit_inputs(&mut self, now: Time) {
         for (index, property) in P::PROPERTIES.iter().enumerate() {
-            let state = &mut self.recorder.properties.states[index];
-            if property.expectation == Expectation::Eventually || state.violation.is_some() {
-                continue;
-            }
-            if let Some(inputs) = property.inputs {
-                let shared = latest_digest.filter(|(other, _)| std::ptr::fn_addr_eq(*other, inputs));
-                let digest = shared.map_or_else(|| inputs(&self.world), |(_, digest)| digest);
-                latest_digest = Some((inputs, digest));
-                if state.inputs.replace(digest) == Some(digest) {
-                    state.times_exercised += u64::from(state.held);
-                    continue;
-                }
-            }
-            let result = (property.check)(&self.world);
-            state.held = matches!(result, PropertyResult::Holds);
-            match result {
-                PropertyResult::Vacuous => {}
-                PropertyResult::Holds => self.recorder.properties.states[index].times_exercised += 1,
-                PropertyResult::Violated { message, nodes } => {
-                    if property.expectation == Expectation::Always {
-                        let at = self.position();
-                        self.recorder.properties.states[index].times_exercised += 1;
-                        self.recorder.properties.states[index].violation =
-                            Some(Violation { at, message: message.clone(), nodes });
-                        self.recorder.properties.first_violated.get_or_insert(property.name);
-                        self.recorder.add_mark(now, message, MarkKind::Violation);
-                    }
-                }
+            if property.expectation != Expectation::Eventually && self.recorder.properties.violated >> index & 1 == 0 {
+                let checked = self.check_property(index);
+                self.recorder.audit_check(now, checked);
             }
         }
     }

@@ -5,9 +5,9 @@ use sim::Time;
 use worker_api::TraceLine;
 
 use super::Run;
-use crate::Tracing;
 use crate::recorder::Transcript;
 use crate::trace::TraceSegment;
+use crate::{Signal, Tracing};
 
 impl<P: Describe> Tracing for Run<P> {
     fn segment(&self) -> &TraceSegment {
@@ -16,6 +16,7 @@ impl<P: Describe> Tracing for Run<P> {
 
     fn begin_segment(&mut self) {
         self.recorder.trace.segment = TraceSegment::starting_at(u64::from(self.world.trace_len()) + 1);
+        self.world.share();
     }
 
     fn skip_trace(&mut self) {
@@ -25,6 +26,17 @@ impl<P: Describe> Tracing for Run<P> {
     fn delivered_kinds(&self) -> Vec<u8> {
         let kinds = self.recorder.delivered_kinds.iter().flatten().zip(0..=u8::MAX);
         kinds.filter_map(|(is_delivered, kind)| is_delivered.then_some(kind)).collect()
+    }
+
+    fn enable_signals(&mut self) {
+        self.recorder.signals.get_or_insert_default();
+    }
+
+    fn take_signals(&mut self, into: &mut Vec<Signal>) {
+        into.clear();
+        if let Some(signals) = &mut self.recorder.signals {
+            std::mem::swap(signals, into);
+        }
     }
 
     fn enable_trace(&mut self) {

@@ -106,6 +106,11 @@ impl<P: Describe> Viewing for Run<P> {
         frame::node_frame(&self.world, id, self.leader())
     }
 
+    fn node_inputs(&self, id: NodeId) -> Vec<String> {
+        let actions = P::node_actions(&self.world, id).into_iter();
+        actions.filter(|action| action.disabled_reason.is_none()).map(|action| action.input).collect()
+    }
+
     fn leader(&self) -> Option<NodeId> {
         P::leader(&self.world).map(|(id, _)| id)
     }
@@ -158,6 +163,7 @@ impl<P: Describe> Run<P> {
             return Vec::new();
         }
         let ids = self.world.roster().ids().filter(|id| Some(*id) != leader && self.world.node(*id).is_some());
+        let ids = ids.filter(|id| P::may_be_leader(&self.world, *id));
         let views =
             ids.filter(|id| is_server(self.world.roster().get(*id).kind)).map(|id| (id, P::node_view(&self.world, id)));
         views

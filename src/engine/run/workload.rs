@@ -31,6 +31,12 @@ impl Workload {
     }
 }
 
+fn earliest_tick(workloads: &[Workload], now: Time) -> Option<(Time, usize, u64)> {
+    let ticks = workloads.iter().enumerate();
+    let ticks = ticks.filter_map(|(index, workload)| workload.next(now).map(|(at, tick)| (at, index, tick)));
+    ticks.min_by_key(|(at, ..)| *at)
+}
+
 impl<P: Describe> Run<P> {
     /// Replaces the node's workload, if it has one.
     pub(super) fn start_workload(&mut self, node: NodeId, kind: &str, every: Span, until: Option<Time>) {
@@ -49,13 +55,12 @@ impl<P: Describe> Run<P> {
     }
 
     /// The earliest workload tick, as (time, workload index, tick number).
+    #[inline]
     pub(super) fn next_workload_tick(&self) -> Option<(Time, usize, u64)> {
-        if self.world.is_held() {
+        if self.workloads.is_empty() || self.world.is_held() {
             return None;
         }
-        let now = self.world.now();
-        let ticks = self.workloads.iter().enumerate();
-        ticks.filter_map(|(index, workload)| workload.next(now).map(|(at, tick)| (at, index, tick))).min()
+        earliest_tick(&self.workloads, self.world.now())
     }
 
     pub(super) fn submit_workload_input(&mut self, index: usize, tick: u64) {

@@ -117,6 +117,10 @@ impl<P: Describe> System for SystemAdapter<P> {
         P::FUZZ_STOP
     }
 
+    fn tolerates_only_pauses(&self, settings: &Settings) -> bool {
+        P::tolerates_only_pauses(settings)
+    }
+
     fn fuzzes_forget(&self) -> bool {
         P::FUZZ_FORGET
     }

@@ -62,6 +62,8 @@ pub trait System: Sync {
     fn fuzzes_stop(&self) -> bool;
     /// Whether the fuzzer injects `forget`.
     fn fuzzes_forget(&self) -> bool;
+    /// Whether the fuzzer injects only pauses with these settings.
+    fn tolerates_only_pauses(&self, settings: &Settings) -> bool;
     /// A clause that says which node becomes leader; empty if there is no such rule.
     fn election_rule(&self) -> &'static str;
     /// The short names of messages, indexed by message kind.

@@ -14,7 +14,7 @@ const CONTROL_PACKET_BYTES: u32 = 40;
 
 impl<P: Protocol> World<P> {
     pub(crate) fn connect(&mut self, at: NodeId, peer: NodeId, channel: u8, observer: &mut dyn Observer<P>) {
-        let is_invalid_peer = at == peer || usize::from(peer.0) >= self.hosts.len();
+        let is_invalid_peer = at == peer || !self.hosts.contains(peer);
         if is_invalid_peer || self.network.connection_state(at, peer, channel) != ConnectionState::Closed {
             return;
         }
@@ -188,9 +188,11 @@ impl<P: Protocol> World<P> {
     /// Whether the process has handled the `Connected` event of its host's current connection. After a pause it may still
     /// be handling events of an earlier connection, and its replies to those must not use the new one.
     pub(crate) fn has_seen_connection(&self, id: NodeId, peer: NodeId, channel: u8) -> bool {
-        let connected = Event::Connected { peer, channel };
-        !self.host(id).inbox.iter().any(|arrival| arrival.event == connected)
-            && !self.deferred.iter().any(|deferred| deferred.node == id && deferred.event == connected)
+        let is_connected = |event: &Event<P>| matches!(*event, Event::Connected { peer: other, channel: number } if (other, number) == (peer, channel));
+        let inbox = &self.host(id).inbox;
+        inbox.is_empty() && self.deferred.is_empty()
+            || !inbox.iter().any(|arrival| is_connected(&arrival.event))
+                && !self.deferred.iter().any(|deferred| deferred.node == id && is_connected(&deferred.event))
     }
 
     pub(crate) fn close(&mut self, at: NodeId, peer: NodeId, channel: u8, observer: &mut dyn Observer<P>) {

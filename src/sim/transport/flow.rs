@@ -1,6 +1,5 @@
 //! Flow control for streams: cuts, holds, the send window, bandwidth, retransmission and timeouts.
 
-use crate::action::QueuedEvent;
 use crate::host::Health;
 use crate::id::NodeId;
 use crate::network::{ConnectionState, Endpoint, Link, Packet, PacketId, Payload, PendingTimeout};
@@ -38,6 +37,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Whether acknowledgements cannot reach the sender `from`.
+    #[inline]
     pub(super) fn are_acks_blocked(&self, from: NodeId, to: NodeId, channel: u8) -> bool {
         self.network.faults(to, from).cut
             || self.host(to).health == Health::PowerLost
@@ -80,7 +80,9 @@ impl<P: Protocol> World<P> {
                 *index += 1;
             }
         }
-        self.update_timeout(from, to, channel);
+        if acks_blocked || faults.cut || !link.endpoint_mut(channel).is_healthy() {
+            self.update_timeout(from, to, channel);
+        }
     }
 
     /// Starts or stops an endpoint's timeout. It runs while connecting, and while queued data cannot be acknowledged.
@@ -115,7 +117,7 @@ impl<P: Protocol> World<P> {
             let expiry = EventKey::new(self.now + limit, EventRank::TransportTimeout, from, to, u32::from(channel));
             let cause = endpoint.queue.front().map_or(self.cause, |packet| packet.cause);
             endpoint.timeout = Some(PendingTimeout { expiry, cause });
-            self.queue.insert(expiry, QueuedEvent::TransportTimeout { node: from, peer: to, channel });
+            self.queue.insert(expiry);
         }
     }
 
@@ -195,6 +197,7 @@ impl<P: Protocol> World<P> {
 
 impl<P: Protocol> Link<P> {
     /// Reserves the link for a packet and returns when its last byte is sent.
+    #[inline]
     pub(super) fn reserve_bandwidth(&mut self, now: Time, bytes: u32, limit: u64) -> Time {
         let rate = self.faults.bandwidth.unwrap_or(limit).max(1);
         let transmission_time = Span(u64::from(bytes) * 1_000_000 / rate);

@@ -2,7 +2,6 @@
 
 use text::text;
 
-use crate::action::QueuedEvent;
 use crate::event::DisconnectReason;
 use crate::id::NodeId;
 use crate::network::{ConnectionState, KeepAlive, Payload};
@@ -31,7 +30,7 @@ impl<P: Protocol> World<P> {
 
     /// Turns keepalive on or changes its period. Does nothing unless this end is open.
     pub(crate) fn keep_alive(&mut self, at: NodeId, peer: NodeId, channel: u8, after: Span) {
-        let is_known = usize::from(peer.0) < self.hosts.len();
+        let is_known = self.hosts.contains(peer);
         if is_known
             && matches!(self.network.connection_state(at, peer, channel), ConnectionState::Open(_))
             && self.has_seen_connection(at, peer, channel)
@@ -91,8 +90,7 @@ impl<P: Protocol> World<P> {
         let probe_at = last_traffic + after;
         let keep_alive = KeepAlive { after, last_traffic, probe_at, cause: self.cause };
         self.network.link_mut(at, peer).endpoint_mut(channel).keep_alive = Some(keep_alive);
-        self.queue
-            .insert(probe_key(probe_at, at, peer, channel), QueuedEvent::KeepAliveProbe { node: at, peer, channel });
+        self.queue.insert(probe_key(probe_at, at, peer, channel));
     }
 }
 

@@ -13,7 +13,6 @@ use std::sync::Arc;
 
 use text::text;
 
-use super::action::QueuedEvent;
 use super::event::Event;
 use super::host::Health;
 use super::id::NodeId;
@@ -27,7 +26,7 @@ use super::world::{NoEffect, World};
 
 impl<P: Protocol> World<P> {
     pub(super) fn send(&mut self, from: NodeId, to: NodeId, body: Arc<P::Message>, observer: &mut dyn Observer<P>) {
-        if from == to || usize::from(to.0) >= self.hosts.len() {
+        if from == to || !self.hosts.contains(to) {
             self.record(from, TraceEvent::Unsent { to, body: &body }, observer);
             return;
         }
@@ -65,8 +64,7 @@ impl<P: Protocol> World<P> {
     /// Handles a packet's arrival, scheduled or manual.
     pub(super) fn arrive(&mut self, packet_id: PacketId, observer: &mut dyn Observer<P>) -> Result<(), NoEffect> {
         let PacketId { from, to, number } = packet_id;
-        let link = self.network.link(from, to);
-        match if link.datagrams.contains_key(&number) { None } else { link.find(number) } {
+        match self.network.link(from, to).find(number) {
             Some((channel, index)) => self.receive_stream_packet(packet_id, channel, index, observer),
             None => self.receive_datagram(packet_id, observer),
         }
@@ -93,19 +91,23 @@ impl<P: Protocol> World<P> {
             return Err(NoEffect(reason.into()));
         }
         let keeps_packet = delivery == Delivery::Set && matches!(endpoint.queue[index].payload, Payload::Data(_));
-        let taken = if keeps_packet { endpoint.queue.get(index).cloned() } else { endpoint.queue.remove(index) };
+        let taken = match index {
+            _ if keeps_packet => endpoint.queue.get(index).cloned(),
+            0 => endpoint.queue.pop_front(),
+            _ => endpoint.queue.remove(index),
+        };
         let Some(packet) = taken else { return Ok(()) };
         if acks_blocked {
             endpoint.unacked_bytes += u64::from(packet.bytes);
         }
         let is_blackholed = packet.incarnation <= endpoint.blackholed_through;
-        let is_acknowledged = !acks_blocked
-            && endpoint.keep_alive.is_some()
-            && endpoint.state == ConnectionState::Open(packet.incarnation);
-        self.queue.cancel_arrival(packet_id, packet.arrives_at);
-        if is_acknowledged {
-            self.record_traffic(from, to, channel);
+        if !acks_blocked
+            && endpoint.state == ConnectionState::Open(packet.incarnation)
+            && let Some(keep_alive) = &mut endpoint.keep_alive
+        {
+            keep_alive.last_traffic = self.now;
         }
+        self.queue.cancel_arrival(packet_id, packet.arrives_at);
         self.cause = packet.cause;
         match (&packet.payload, self.host(to).health) {
             _ if is_blackholed => {
@@ -161,11 +163,13 @@ impl<P: Protocol> World<P> {
     }
 }
 
-impl<P: Protocol> EventQueue<P> {
+impl EventQueue {
+    #[inline]
     fn schedule_arrival(&mut self, packet_id: PacketId, at: Time) {
-        self.insert(EventKey::of_arrival(packet_id, at), QueuedEvent::Arrive(packet_id));
+        self.insert(EventKey::of_arrival(packet_id, at));
     }
 
+    #[inline]
     fn cancel_arrival(&mut self, packet_id: PacketId, expected: Option<Time>) {
         if let Some(at) = expected {
             self.remove(EventKey::of_arrival(packet_id, at));
@@ -174,6 +178,7 @@ impl<P: Protocol> EventQueue<P> {
 }
 
 impl EventKey {
+    #[inline]
     fn of_arrival(packet_id: PacketId, at: Time) -> EventKey {
         EventKey::new(at, EventRank::Arrive, packet_id.to, packet_id.from, packet_id.number)
     }
