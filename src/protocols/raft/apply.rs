@@ -13,7 +13,7 @@ use super::{Rules, config};
 impl<M: Machine> Server<M> {
     /// Advances the commit index (`raftLog.commitTo`).
     pub(crate) fn commit_to(&mut self, index: u64, ctx: &mut Ctx<'_, M>) {
-        ctx.expect(index <= self.log.last().index, "the commit index is beyond the end of the log");
+        ctx.expect(index <= self.log.last_index(), "the commit index is beyond the end of the log");
         self.committed = self.committed.max(index);
     }
 
@@ -137,7 +137,7 @@ impl<M: Machine> Server<M> {
             }
         }
         let ServerState::Leader(leader) = &mut self.state else { return };
-        let (members, next) = (self.members.all_members(), self.log.last().index + 1);
+        let (members, next) = (self.members.all_members(), self.log.last_index() + 1);
         leader.followers.retain(|id, _| members.contains(id));
         for id in members.into_iter().filter(|id| *id != self.me) {
             leader.followers.entry(id).or_insert_with(|| Progress::new(next, true, ctx.monotonic()));
@@ -155,7 +155,7 @@ impl<M: Machine> Server<M> {
     /// A removed leader steps down once a majority has its whole log. Any earlier, the remaining servers might need its
     /// vote and be refused it (dissertation, §4.2.2).
     pub(crate) fn step_down_if_removed(&mut self, ctx: &mut Ctx<'_, M>) {
-        let last = self.log.last().index;
+        let last = self.log.last_index();
         let is_caught_up = |id| self.progress(id).is_some_and(|progress| progress.matched == last);
         if self.is_leader() && self.is_outside_config() && self.members.has_quorum(&is_caught_up) {
             self.become_follower(self.term, None, ctx);
@@ -172,7 +172,7 @@ impl<M: Machine> Server<M> {
     /// A server that is added again keeps its ID here, so only a server whose configuration is current rejects it.
     pub(crate) fn rejects_as_removed(&self, peer: NodeId) -> bool {
         let is_current = || {
-            let is_only_voter = self.members.is_only_voter(self.me) && self.applied == self.log.last().index;
+            let is_only_voter = self.members.is_only_voter(self.me) && self.applied == self.log.last_index();
             (self.config.peer_streams && self.is_leader()) || is_only_voter || self.members.is_forced()
         };
         self.members.removed.contains(&peer) && self.config.rules == Rules::Etcd && is_current()

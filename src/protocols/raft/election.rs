@@ -94,7 +94,7 @@ impl<M: Machine> Server<M> {
         let Message::Vote { term, is_pre, is_transfer, .. } = *body else { return false };
         let has_live_leader = self.has_live_leader(ctx.monotonic());
         // A server with an empty log does not know the configuration yet.
-        let is_non_member = !self.members.contains(from) && self.log.last().index > 0;
+        let is_non_member = !self.members.contains(from) && self.log.last_index() > 0;
         let (has_leader, is_non_member) = match self.config.rules {
             Rules::Etcd => (has_live_leader && self.config.check_quorum && term > self.term, false),
             Rules::Hashicorp => (self.lead.is_some_and(|leader| leader != from), is_non_member),

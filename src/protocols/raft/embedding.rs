@@ -22,14 +22,17 @@ pub trait RaftSystem:
 impl RaftSystem for Raft {
     type Machine = super::machine::KeyValue;
 
+    #[inline]
     fn raft_config(config: &Config) -> &Config {
         config
     }
 
+    #[inline]
     fn raft_ghost(ghost: &Ghost) -> &Ghost {
         ghost
     }
 
+    #[inline]
     fn raft_server(node: &Node) -> Option<&Server> {
         match node {
             Node::Server(server) => Some(server),
@@ -37,6 +40,7 @@ impl RaftSystem for Raft {
         }
     }
 
+    #[inline]
     fn raft_stable(stable: &Stable) -> &Stable {
         stable
     }
@@ -50,11 +54,13 @@ impl RaftSystem for Raft {
 }
 
 /// The Raft server on a node, unless the node is down or has none.
+#[inline]
 pub fn server<P: RaftSystem>(world: &World<P>, id: NodeId) -> Option<&Server<P::Machine>> {
     world.node(id).and_then(P::raft_server)
 }
 
 /// The servers that the invariants cover: all but crashed ones, a second cluster and those left behind by a recovery.
+#[inline]
 pub fn servers<P: RaftSystem>(world: &World<P>) -> impl Iterator<Item = &Server<P::Machine>> {
     let config = P::raft_config(world.config());
     let ghost = P::raft_ghost(world.ghost());

@@ -25,7 +25,7 @@ impl<M: Machine> Server<M> {
             self.send_after_sync(leader, Message::AppResp { term, index: self.committed, hint: None });
             return;
         }
-        let last = self.log.last().index;
+        let last = self.log.last_index();
         let skips_check = self.config.bugs.append_without_check && prev.index <= last;
         if !self.log.contains(prev) && !skips_check {
             let hint = self.log.find_conflict_by_term(prev.index.min(last), prev.term);
@@ -35,7 +35,7 @@ impl<M: Machine> Server<M> {
         let last_new_index = prev.index + entries.len() as u64;
         self.is_catching_up = commit > last_new_index;
         self.append_entries(prev.index, entries, ctx);
-        let last_matched = if self.config.bugs.commit_beyond_match { self.log.last().index } else { last_new_index };
+        let last_matched = if self.config.bugs.commit_beyond_match { self.log.last_index() } else { last_new_index };
         self.commit_to(commit.min(last_matched), ctx);
         self.send_after_sync(leader, Message::AppResp { term, index: last_new_index, hint: None });
     }
@@ -56,7 +56,7 @@ impl<M: Machine> Server<M> {
     }
 
     fn truncate_after(&mut self, after: u64, ctx: &mut Ctx<'_, M>) {
-        let last = self.log.last().index;
+        let last = self.log.last_index();
         if after >= last {
             return;
         }
@@ -93,7 +93,7 @@ impl<M: Machine> Server<M> {
 
     /// The leader has capped `commit` at this follower's match index (`raft.handleHeartbeat`).
     pub fn on_heartbeat(&mut self, leader: NodeId, commit: u64, reads: u64, sent: Time, ctx: &mut Ctx<'_, M>) {
-        self.committed = self.committed.max(commit.min(self.log.last().index));
+        self.committed = self.committed.max(commit.min(self.log.last_index()));
         self.send(leader, Message::HeartbeatResp { term: self.term, reads, sent });
         self.sync_commit_index(ctx);
     }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use litemap::LiteMap;
 use sim::ChunkedLog;
+use sim::fingerprint::hash_of;
 use sim::{NodeId, Observation, OperationId, PropertyChecks, Time, TraceEvent};
 use text::{Inspect, Inspected, Text, text};
 
@@ -159,6 +160,7 @@ pub struct Ghost {
 }
 
 impl Ghost {
+    #[inline]
     pub fn observe<P: RaftSystem>(&mut self, observation: &Observation<'_, P>) {
         let node = observation.node;
         match observation.event {
@@ -203,6 +205,25 @@ impl Ghost {
     /// The leadership with the highest term.
     pub fn latest_leadership(&self) -> Option<&Leadership> {
         self.leaderships.last()
+    }
+
+    /// The term of the first leader that committed `index`, if it did so with an entry of its own.
+    pub(crate) fn commit_term(&self, index: u64) -> Option<u32> {
+        let committed_index = |leadership: &Leadership| leadership.committed.map_or(0, |(index, _)| index);
+        let first = self.leaderships.iter().find(|leadership| committed_index(leadership) >= index)?;
+        first.prefix_hashes.get(committed_index(first)).map(|_| first.term)
+    }
+
+    /// Whether a server has been started with a forced configuration.
+    #[inline]
+    pub(crate) fn has_recovery(&self) -> bool {
+        !self.forced_voters.is_empty()
+    }
+
+    /// Changes with the results of [`Ghost::has_recovery`] and [`Ghost::is_in_cluster`].
+    #[inline]
+    pub(crate) fn recovery_digest(&self) -> u64 {
+        if self.has_recovery() { hash_of(&self.survivors) } else { 0 }
     }
 
     fn on_output<M: Machine>(&mut self, node: NodeId, output: &Output<M>, now: Time) {
@@ -297,17 +318,16 @@ impl Ghost {
         self.check(Invariant::ElectionSafety, other.is_none(), &nodes, || text!("were both elected in term {term}"));
         // A candidate may learn of its election late. It does not need the entries committed in later terms.
         let earlier = self.leaderships.iter().filter(|leadership| leadership.term < term);
-        let committed: Vec<(u64, u64)> = earlier.filter_map(|leadership| leadership.committed).collect();
-        for (index, prefix_hash) in committed {
+        for (index, prefix_hash) in earlier.filter_map(|leadership| leadership.committed) {
             // Equal hashes at an index mean equal logs up to it.
             let has_all = log.prefix_hash(index) == Some(prefix_hash) || index < log.base().index;
-            self.check(Invariant::LeaderCompleteness, has_all, &[node], || {
+            self.checks.check(Invariant::LeaderCompleteness as u8, has_all, &[node], || {
                 text!("became leader in term {term} without committed entry {index}")
             });
         }
         if other.is_none() {
             let position = self.leaderships.partition_point(|leadership| leadership.term < term);
-            let prefix_hashes = ChunkedLog::starting_at(log.last().index + 1);
+            let prefix_hashes = ChunkedLog::starting_at(log.last_index() + 1);
             self.leaderships.insert(position, Leadership { term, leader: node, prefix_hashes, committed: None });
         }
     }

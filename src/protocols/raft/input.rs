@@ -85,6 +85,7 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("appends", "appends a letter to one of three keys"),
     ("members", "writes, with a membership change as every fourth request"),
     ("local", "reads one of three keys locally, from the connected server"),
+    ("roaming", "half writes, half reads, with a change of server as every fourth command"),
 ];
 
 pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<Input> {
@@ -95,6 +96,8 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
             let id = NodeId(below(bits, 5) as u16);
             Call::Change(Change(vec![if bits & 1 == 0 { ChangeStep::AddVoter(id) } else { ChangeStep::Remove(id) }]))
         }
+        "roaming" if ordinal.is_multiple_of(4) => return Some(Input::UseServer(NodeId(below(bits, 5) as u16))),
+        "roaming" => Call::Execute(offer("mixed")?),
         "members" => Call::Execute(offer("writes")?),
         _ => Call::Execute(offer(kind)?),
     };

@@ -76,7 +76,7 @@ impl<M: Machine> Server<M> {
         if let Some(Request { command: Command::Change(change), .. }) = &request {
             self.trace_change_proposed(change);
             if let ServerState::Leader(leader) = &mut self.state {
-                leader.pending_conf_index = self.log.last().index + 1;
+                leader.pending_conf_index = self.log.last_index() + 1;
             }
         } else {
             self.trace_state("Replicate");
@@ -131,12 +131,13 @@ impl<M: Machine> Server<M> {
         let prev_index = progress.next - 1;
         let Some(prev_term) = self.log.term_at(prev_index) else { return self.maybe_send_snapshot(to, ctx) };
         let is_full = progress.state == ProgressState::Replicate && progress.is_full(self.config.max_inflight_messages);
-        let limit = if is_full { 0 } else { self.config.max_append_entries as usize };
-        let entries: Vec<Entry<M>> =
-            self.log.iter_from(prev_index + 1).take(limit).map(|(_, entry)| entry.clone()).collect();
-        if entries.is_empty() && !send_if_empty {
+        let limit = if is_full { 0 } else { self.config.max_append_entries };
+        let count = limit.min(self.log.last_index() - prev_index) as usize;
+        if count == 0 && !send_if_empty {
             return false;
         }
+        let mut entries = Vec::with_capacity(count);
+        entries.extend(self.log.iter_from(prev_index + 1).take(count).map(|(_, entry)| entry.clone()));
         progress.sent_entries(entries.len() as u64, self.config.max_inflight_messages);
         progress.sent_commit = self.committed;
         let prev = EntryId { term: prev_term, index: prev_index };
@@ -171,7 +172,7 @@ impl<M: Machine> Server<M> {
         }
         // After an unsafe recovery, a follower can have committed entries that the leader does not have. (The
         // seeded bug has the same effect, and there the leader trusts the response, as etcd's library would.)
-        if index > self.log.last().index && !self.config.bugs.vote_without_log_check {
+        if index > self.log.last_index() && !self.config.bugs.vote_without_log_check {
             return;
         }
         let ends_probe = progress.matched == index && progress.state == ProgressState::Probe;
@@ -231,20 +232,21 @@ impl<M: Machine> Server<M> {
     pub(crate) fn broadcast_heartbeat(&mut self, now: Time) {
         let ServerState::Leader(leader) = &mut self.state else { return };
         let (term, reads) = (self.term, leader.read_only.heartbeat_context());
-        let mut heartbeats = Vec::with_capacity(leader.followers.len());
-        for (id, progress) in leader.followers.iter_mut() {
+        for (_, progress) in leader.followers.iter_mut() {
             let matched = if self.config.bugs.commit_beyond_match { u64::MAX } else { progress.matched };
-            let commit = self.committed.min(matched);
-            progress.sent_commit = commit;
-            heartbeats.push((*id, commit));
+            progress.sent_commit = self.committed.min(matched);
         }
-        for (id, commit) in heartbeats {
-            self.send(id, Message::Heartbeat { term, commit, reads, sent: now });
+        let mut position = 0;
+        while let ServerState::Leader(leader) = &self.state
+            && let Some((&id, progress)) = leader.followers.get_indexed(position)
+        {
+            self.send(id, Message::Heartbeat { term, commit: progress.sent_commit, reads, sent: now });
+            position += 1;
         }
     }
 
     pub(crate) fn on_heartbeat_resp(&mut self, from: NodeId, reads: u64, sent: Time, ctx: &mut Ctx<'_, M>) {
-        let last = self.log.last().index;
+        let last = self.log.last_index();
         let ServerState::Leader(leader) = &mut self.state else { return };
         let Some(progress) = leader.followers.get_mut(&from) else { return };
         // SOFAJRaft's lease starts when the heartbeat was sent (`lastRpcSendTimestamp`), which makes lease reads safe.

@@ -85,6 +85,7 @@ impl<M: Machine> Log<M> {
     }
 
     /// The last compacted entry; zero if nothing was compacted.
+    #[inline]
     pub fn base(&self) -> EntryId {
         self.base
     }
@@ -93,9 +94,16 @@ impl<M: Machine> Log<M> {
     #[inline]
     pub fn last(&self) -> EntryId {
         let last = self.entries.last();
-        last.map_or(self.base, |hashed| EntryId { term: hashed.entry.term, index: self.entries.next_index() - 1 })
+        last.map_or(self.base, |hashed| EntryId { term: hashed.entry.term, index: self.last_index() })
     }
 
+    /// The index of [`Log::last`].
+    #[inline]
+    pub fn last_index(&self) -> u64 {
+        self.entries.next_index() - 1
+    }
+
+    #[inline]
     pub fn get(&self, index: u64) -> Option<&Entry<M>> {
         self.entries.get(index).map(|hashed| &hashed.entry)
     }
@@ -110,6 +118,7 @@ impl<M: Machine> Log<M> {
         if index == self.base.index { Some(self.base.term) } else { self.get(index).map(|entry| entry.term) }
     }
 
+    #[inline]
     pub fn contains(&self, id: EntryId) -> bool {
         self.term_at(id.index) == Some(id.term)
     }

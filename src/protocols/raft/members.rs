@@ -53,6 +53,7 @@ pub enum VoteResult {
     Pending,
 }
 
+#[inline]
 fn is_majority(ids: &[NodeId], is_included: &dyn Fn(NodeId) -> bool) -> bool {
     ids.is_empty() || 2 * ids.iter().filter(|id| is_included(**id)).count() > ids.len()
 }
@@ -78,6 +79,7 @@ impl Members {
     }
 
     /// Whether the selected servers are a majority of the voters and, during joint consensus, of the outgoing voters.
+    #[inline]
     pub fn has_quorum(&self, is_included: &dyn Fn(NodeId) -> bool) -> bool {
         is_majority(&self.voters, is_included) && is_majority(&self.outgoing, is_included)
     }

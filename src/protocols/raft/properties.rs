@@ -4,11 +4,11 @@ use sim::random::mix;
 use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
-use super::Raft;
 use super::embedding::{RaftSystem, leader, server, servers};
 use super::ghost::Invariant;
 use super::log::EntryId;
 use super::server::Server;
+use super::{Raft, Stable};
 
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
@@ -16,6 +16,14 @@ macro_rules! ghost_checked {
         Property::always($name, $description, |world| {
             P::raft_ghost(world.ghost()).checks.result($invariant as u8, world.roster())
         })
+        .with_inputs(digest_of_checks)
+    };
+}
+
+/// An invariant over the servers' logs, in memory and on disk.
+macro_rules! log_checked {
+    ($name:literal, $description:literal, $check:expr) => {
+        Property::always($name, $description, $check).with_inputs(digest_of_commit).with_node_inputs(digest_of_server)
     };
 }
 
@@ -51,23 +59,21 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
             Invariant::StateMachineSafety,
             "State machine safety: servers apply the same entries in the same order and reach the same state"
         ),
-        Property::always(
+        log_checked!(
             "committed_on_a_quorum",
             "Committed entries stay on the disks of a majority",
-            committed_on_a_quorum,
+            committed_on_a_quorum
         ),
-        Property::always(
+        log_checked!(
             "recent_logs_have_all_committed",
             "A log that is at least as up to date as another contains the other's committed entries",
-            recent_logs_have_all_committed,
-        )
-        .with_inputs(digest_of_logs),
-        Property::always(
+            recent_logs_have_all_committed
+        ),
+        log_checked!(
             "leaders_log_is_longest",
             "No server has more entries from a leader's term than that leader",
-            leaders_log_is_longest,
-        )
-        .with_inputs(digest_of_logs),
+            leaders_log_is_longest
+        ),
         Property::always(
             "acks_are_durable",
             "A server acknowledges entries only after they are on disk",
@@ -84,14 +90,16 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
             } else {
                 PropertyResult::Holds
             }
-        }),
+        })
+        .with_inputs(digest_of_checks),
         Property::sometimes("a_write_is_acknowledged", "A write is acknowledged", |world| {
             if P::raft_ghost(world.ghost()).acknowledged.is_empty() {
                 PropertyResult::Vacuous
             } else {
                 PropertyResult::Holds
             }
-        }),
+        })
+        .with_inputs(digest_of_checks),
         Property::eventually(
             "everyone_catches_up",
             "After faults heal, there is a leader and every member catches up with it",
@@ -100,13 +108,48 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
     ]
 }
 
+/// Covers the ghost's checks, and whether there has been an election and an acknowledged write.
+fn digest_of_checks<P: RaftSystem>(world: &World<P>) -> u64 {
+    let ghost = P::raft_ghost(world.ghost());
+    ghost.checks.version() << 2
+        | u64::from(ghost.leaderships.is_empty()) << 1
+        | u64::from(ghost.acknowledged.is_empty())
+}
+
+/// Covers the latest committed entry, which also determines its quorum, and the effects of unsafe recoveries.
+fn digest_of_commit<P: RaftSystem>(world: &World<P>) -> u64 {
+    let ghost = P::raft_ghost(world.ghost());
+    let committed = ghost.committed.as_ref().map_or(0, |(id, _)| u64::from(id.term) << 40 ^ id.index);
+    committed ^ ghost.recovery_digest()
+}
+
+/// Covers a server's log in memory and on disk, and its commit index, term and role. Most events change none of them.
+fn digest_of_server<P: RaftSystem>(world: &World<P>, id: NodeId) -> u64 {
+    if !P::raft_config(world.config()).is_server(id) {
+        return 0;
+    }
+    let disk_log = &stable(world, id).log;
+    let on_disk = disk_log.last_hash().wrapping_add(disk_log.base().index);
+    let Some(server) = server(world, id) else { return on_disk };
+    let flags = u64::from(server.is_leader())
+        | u64::from(server.is_installing()) << 1
+        | u64::from(server.members.is_forced()) << 2;
+    let role = u64::from(server.term) << 32 | 1 << 3 | flags;
+    let indexes = server.committed ^ server.log.base().index.rotate_left(32);
+    mix(mix(server.log.last_hash() ^ role) ^ indexes) ^ on_disk
+}
+
+fn stable<P: RaftSystem>(world: &World<P>, id: NodeId) -> &Stable<P::Machine> {
+    P::raft_stable(world.host(id).disk.stable())
+}
+
 fn violated(message: Text, nodes: Vec<NodeId>) -> PropertyResult {
     PropertyResult::Violated { message, nodes }
 }
 
 /// Whether a server would still have a committed entry after a crash now.
 pub fn is_on_disk<P: RaftSystem>(world: &World<P>, id: NodeId, entry_id: EntryId) -> bool {
-    P::raft_stable(world.host(id).disk.stable()).contains(entry_id)
+    stable(world, id).contains(entry_id)
 }
 
 fn committed_on_a_quorum<P: RaftSystem>(world: &World<P>) -> PropertyResult {
@@ -129,24 +172,31 @@ fn committed_on_a_quorum<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     )
 }
 
-/// Covers each server's log, commit index, term and role. Most events change none of them.
-fn digest_of_logs<P: RaftSystem>(world: &World<P>) -> u64 {
-    let mut digest = 0_u64;
-    for server in servers(world) {
-        let flags = u64::from(server.is_leader())
-            | u64::from(server.is_installing()) << 1
-            | u64::from(server.members.is_forced()) << 2;
-        let role = u64::from(server.term) << 32 | u64::from(server.me.0) << 16 | flags;
-        let indexes = server.committed ^ server.log.base().index.rotate_left(32);
-        digest = digest.wrapping_add(mix(mix(server.log.last_hash() ^ role) ^ indexes));
+fn recent_logs_have_all_committed<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+    match check_running_servers(world) {
+        violation @ PropertyResult::Violated { .. } => violation,
+        result => find_recent_disk_without_commit(world).unwrap_or(result),
     }
-    digest
 }
 
-fn recent_logs_have_all_committed<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+pub(crate) fn check_running_servers<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     // If the logs agree, no pair can violate the invariant, and one pair shows that it is not vacuous.
     let limit = if committed_prefixes_agree(world) { 1 } else { usize::MAX };
     check_log_pairs(world, limit)
+}
+
+fn logs_differ(index: u64, one: NodeId, other: NodeId) -> PropertyResult {
+    violated(text!("the logs differ at committed entry {index}"), vec![one, other])
+}
+
+/// Finds a server, running or not, whose log on disk is at least as up to date as the latest committed entry but lacks
+/// it. The servers whose logs end with that entry would vote for it (§5.4.2).
+fn find_recent_disk_without_commit<P: RaftSystem>(world: &World<P>) -> Option<PropertyResult> {
+    let (config, ghost) = (P::raft_config(world.config()), P::raft_ghost(world.ghost()));
+    let (committed, _) = ghost.committed.as_ref().filter(|_| !ghost.has_recovery())?;
+    let lacks_commit = |disk: &Stable<P::Machine>| disk.log.last() >= *committed && !disk.contains(*committed);
+    let id = config.server_ids().find(|id| !config.is_in_second_cluster(*id) && lacks_commit(stable(world, *id)))?;
+    Some(logs_differ(committed.index, id, ghost.latest_leadership()?.leader))
 }
 
 /// A recovered server counts once a leader has been elected under its configuration.
@@ -159,7 +209,7 @@ fn comparable_servers<P: RaftSystem>(world: &World<P>) -> impl Iterator<Item = &
 pub(crate) fn committed_prefixes_agree<P: RaftSystem>(world: &World<P>) -> bool {
     let Some(furthest) = comparable_servers(world).max_by_key(|server| server.committed) else { return true };
     comparable_servers(world).all(|server| {
-        let index = furthest.committed.min(server.log.last().index);
+        let index = furthest.committed.min(server.log.last_index());
         server.log.prefix_hash(index).is_some_and(|hash| furthest.log.prefix_hash(index) == Some(hash))
     })
 }
@@ -178,8 +228,13 @@ pub(crate) fn check_log_pairs<P: RaftSystem>(world: &World<P>, limit: usize) -> 
                 continue;
             };
             if own_hash != committed {
-                let message = text!("the logs differ at committed entry {index}", index = other.committed);
-                return violated(message, vec![server.me, other.me]);
+                // A follower that is catching up can know that an entry is committed before it has the later entry
+                // that committed it. A log that ends before that later entry's term cannot win an election.
+                let commit_term = P::raft_ghost(world.ghost()).commit_term(other.committed);
+                if commit_term.is_some_and(|term| server.log.last().term < term) {
+                    continue;
+                }
+                return logs_differ(other.committed, server.me, other.me);
             }
             checked += 1;
             if checked == limit {
@@ -202,7 +257,7 @@ fn leaders_log_is_longest<P: RaftSystem>(world: &World<P>) -> PropertyResult {
         if let Some(other) = servers(world).find(is_ahead_of_leader) {
             let message = text!(
                 "a server has entry {index} from the leader's term, but the leader does not",
-                index = other.log.last().index
+                index = other.log.last_index()
             );
             return violated(message, vec![other.me, leader.me]);
         }
@@ -214,9 +269,8 @@ fn leaders_log_is_longest<P: RaftSystem>(world: &World<P>) -> PropertyResult {
 fn acks_are_durable<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     let acks = &P::raft_ghost(world.ghost()).acks;
     let is_durable = |id: NodeId, entry_id: EntryId| {
-        let stable = P::raft_stable(world.host(id).disk.stable());
         let is_current = server(world, id).is_some_and(|server| server.term == entry_id.term);
-        !is_current || stable.log.last().index.max(stable.log.base().index) >= entry_id.index
+        !is_current || stable(world, id).log.last_index() >= entry_id.index
     };
     match acks.iter().find(|(id, entry_id)| !is_durable(*id, *entry_id)) {
         Some((id, entry_id)) => {

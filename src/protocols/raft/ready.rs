@@ -92,12 +92,14 @@ impl<M: Machine> DiskWriter<M> {
 }
 
 impl<M: Machine> Server<M> {
+    #[inline]
     pub(crate) fn send(&mut self, to: NodeId, body: Message<M>) {
         self.trace_sent(to, &body);
         self.disk.messages.push((to, body));
     }
 
     /// Sends a message once the server's current state is on disk. A message to the server itself is handled then.
+    #[inline]
     pub(crate) fn send_after_sync(&mut self, to: NodeId, body: Message<M>) {
         self.trace_sent(to, &body);
         self.disk.messages_after_append.push((to, body));
@@ -111,6 +113,7 @@ impl<M: Machine> Server<M> {
         self.disk.installing = Some(PendingInstall { snapshot, has_file: false, is_recovery });
     }
 
+    #[inline]
     pub fn is_installing(&self) -> bool {
         self.disk.installing.is_some()
     }
@@ -136,7 +139,7 @@ impl<M: Machine> Server<M> {
             self.disk.batch = Some(WriteBatch { file: SNAP_FILE, record, last_index: 0, messages: Vec::new() });
             return true;
         }
-        let (state, old, last_index) = (self.hard_state(), self.disk.hard_state, self.log.last().index);
+        let (state, old, last_index) = (self.hard_state(), self.disk.hard_state, self.log.last_index());
         // `raft.MustSync`. The TLA+ specification also treats the commit index as durable.
         let must_sync = self.disk.first_unwritten_index <= last_index
             || (state.term, state.vote) != (old.term, old.vote)

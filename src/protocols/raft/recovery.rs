@@ -67,7 +67,7 @@ impl<M: Machine> Server<M> {
     /// Forces a new configuration. Must be called directly after [`Server::boot`]. Does nothing, and says so, if the
     /// log is empty or a peer is not a server of this cluster.
     pub fn recover(&mut self, recovery: &Recovery, ctx: &mut Ctx<'_, M>) {
-        let last = self.log.last().index;
+        let last = self.log.last_index();
         let (voters, index) = match recovery {
             Recovery::ForceNewCluster => (vec![self.me], self.committed),
             Recovery::Peers(peers) => (peers.clone(), last),

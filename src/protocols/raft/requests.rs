@@ -193,10 +193,8 @@ impl<M: Machine> Server<M> {
             (None, _, _) if xid == 0 => {}
             (None, _, command) => {
                 let request = Request { client, xid, command };
-                ctx.note(
-                    "{0} has no leader and queues `{1}`",
-                    [self.me.into(), Text::verbatim(request.label()).into()],
-                );
+                let label = if ctx.notes_enabled() { request.label() } else { String::new() };
+                ctx.note("{0} has no leader and queues `{1}`", [self.me.into(), Text::verbatim(label).into()]);
                 self.requests.waiting.push_back(request);
             }
             (Some(leader), _, command) if leader != self.me => {

@@ -115,12 +115,12 @@ impl<M: Machine> Server<M> {
             state: ServerState::Follower,
             committed: hard_state
                 .commit
-                .clamp(snapshot.last_included.index, log.last().index.max(snapshot.last_included.index)),
+                .clamp(snapshot.last_included.index, log.last_index().max(snapshot.last_included.index)),
             applied: snapshot.last_included.index,
             machine: snapshot.state.clone(),
             members: snapshot.members.clone(),
             snapshot,
-            disk: DiskWriter::recovered(hard_state, log.last().index),
+            disk: DiskWriter::recovered(hard_state, log.last_index()),
             log,
             requests: RequestTracker::default(),
             election_timer: ElectionTimer::new(&config, ctx),
@@ -280,6 +280,7 @@ impl<M: Machine> Server<M> {
         }
     }
 
+    #[inline]
     pub fn is_leader(&self) -> bool {
         matches!(self.state, ServerState::Leader(_))
     }

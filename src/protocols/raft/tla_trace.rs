@@ -99,6 +99,7 @@ impl TracedMessage {
 }
 
 impl<M: Machine> Server<M> {
+    #[cold]
     fn push_tla_event(&mut self, name: &'static str, about: TlaPayload) {
         let role = match self.state {
             ServerState::Follower => "StateFollower",
@@ -112,13 +113,14 @@ impl<M: Machine> Server<M> {
             vote: self.vote,
             commit: self.committed,
             role,
-            last: self.log.last().index,
+            last: self.log.last_index(),
             voters: self.members.voters.clone(),
             outgoing: self.members.outgoing.clone(),
             about,
         });
     }
 
+    #[inline]
     pub fn trace_state(&mut self, name: &'static str) {
         if self.config.traces_tla {
             self.push_tla_event(name, TlaPayload::State);
@@ -137,12 +139,14 @@ impl<M: Machine> Server<M> {
         }
     }
 
+    #[inline]
     pub fn trace_sent(&mut self, to: NodeId, body: &Message<M>) {
         if self.config.traces_tla {
             self.trace_message(TracedMessage::from_message(self.me, to, body), false);
         }
     }
 
+    #[inline]
     pub fn trace_received(&mut self, from: NodeId, body: &Message<M>) {
         if self.config.traces_tla {
             self.trace_message(TracedMessage::from_message(from, self.me, body), true);

@@ -43,7 +43,7 @@ impl<M: Machine> Server<M> {
     /// Tells the transferee to campaign once it has the whole log.
     pub(crate) fn maybe_send_timeout_now(&mut self, to: NodeId) {
         let ServerState::Leader(leader) = &self.state else { return };
-        if leader.transferee == Some(to) && self.progress(to).is_some_and(|peer| peer.matched == self.log.last().index)
+        if leader.transferee == Some(to) && self.progress(to).is_some_and(|peer| peer.matched == self.log.last_index())
         {
             self.send(to, Message::TimeoutNow { term: self.term });
         }

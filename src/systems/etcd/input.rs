@@ -134,7 +134,7 @@ impl Input {
         match words[..] {
             ["register", name] => Ok(Input::Register { key: directory(name)?, value: Bytes::default() }),
             ["lookup", name] => {
-                Ok(unary_input(Request::Range(Range::new(Keys::with_prefix(directory(name)?), Selection::All))))
+                Ok(unary_input(Request::range(Range::new(Keys::with_prefix(directory(name)?), Selection::All))))
             }
             ["register", key, value] => Ok(Input::Register { key: Bytes::parse(key)?, value: Bytes::parse(value)? }),
             ["cache", prefix] => Bytes::parse(prefix).map(Input::Cache),
@@ -260,8 +260,8 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
     };
     Some(match kind {
         "writes" => put(key, value),
-        "reads" => unary_input(Request::Range(get(key))),
-        "mixed" if bits & 1 == 0 => unary_input(Request::Range(get(key))),
+        "reads" => unary_input(Request::range(get(key))),
+        "mixed" if bits & 1 == 0 => unary_input(Request::range(get(key))),
         "mixed" => put(key, value),
         "locks" => match ordinal % 6 {
             1 => Input::Lock("printer".into()),

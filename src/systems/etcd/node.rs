@@ -69,14 +69,17 @@ impl Node {
 impl RaftSystem for Etcd {
     type Machine = Store;
 
+    #[inline]
     fn raft_config(config: &Config) -> &raft::Config {
         &config.raft
     }
 
+    #[inline]
     fn raft_ghost(ghost: &Ghost) -> &raft::Ghost {
         &ghost.raft
     }
 
+    #[inline]
     fn raft_server(node: &Node) -> Option<&Replica> {
         match node {
             Node::Server(server) => Some(&server.raft),
@@ -84,6 +87,7 @@ impl RaftSystem for Etcd {
         }
     }
 
+    #[inline]
     fn raft_stable(stable: &Stable) -> &raft::Stable<Store> {
         &stable.raft
     }
@@ -97,10 +101,12 @@ impl RaftSystem for Etcd {
 }
 
 impl ServiceSystem for Etcd {
+    #[inline]
     fn service_config(config: &Config) -> &services::Config {
         &config.services
     }
 
+    #[inline]
     fn application(node: &Node) -> Option<&Application> {
         match node {
             Node::Client(client) => client.application.as_deref(),
@@ -108,6 +114,7 @@ impl ServiceSystem for Etcd {
         }
     }
 
+    #[inline]
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
     }

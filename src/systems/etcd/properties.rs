@@ -12,6 +12,10 @@ fn ghost_result(world: &World<Etcd>, invariant: Invariant) -> PropertyResult {
     world.ghost().checks.result(invariant as u8, world.roster())
 }
 
+fn digest_of_checks(world: &World<Etcd>) -> u64 {
+    world.ghost().checks.version()
+}
+
 /// A timely renewal is required only on a network that neither loses nor delays packets without a fault.
 fn healthy_clients_keep_leases(world: &World<Etcd>) -> PropertyResult {
     let network_config = world.network_config();
@@ -58,27 +62,32 @@ const OWN_PROPERTIES: &[Property<Etcd>] = &[
         "watchers_miss_nothing",
         "A watch delivers every event once and in order, or fails with a compaction error",
         |world| ghost_result(world, Invariant::WatchEvents),
-    ),
+    )
+    .with_inputs(digest_of_checks),
     Property::always(
         "holders_have_their_key",
         "A client acquires a lock only if its key exists and is first in the queue",
         |world| ghost_result(world, Invariant::Holders),
-    ),
+    )
+    .with_inputs(digest_of_checks),
     Property::always(
         "accepted_revisions_never_decrease",
         "The fencing tokens of accepted writes never decrease",
         |world| ghost_result(world, Invariant::Fencing),
-    ),
+    )
+    .with_inputs(digest_of_checks),
     Property::always(
         "healthy_clients_keep_leases",
         "A client that can reach a healthy quorum keeps its lease",
         healthy_clients_keep_leases,
-    ),
+    )
+    .with_inputs(digest_of_checks),
     Property::always(
         "watches_start_at_creation",
         "A watch delivers every event from its creation on, even if it reconnects before the first",
         |world| ghost_result(world, Invariant::WatchStart),
-    ),
+    )
+    .with_inputs(digest_of_checks),
 ];
 
 /// All properties: Raft's, then etcd's own, then those of the services.

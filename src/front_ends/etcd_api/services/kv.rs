@@ -53,7 +53,7 @@ pub fn range_request(request: RangeRequest) -> Result<Request, Status> {
     else {
         return Err(errors::status(errors::INVALID_SORT_OPTION));
     };
-    Ok(Request::Range(store::Range {
+    Ok(Request::range(store::Range {
         keys: Keys::from_wire(request.key.into(), request.range_end.into()),
         revision: positive(request.revision),
         is_serializable: request.serializable,

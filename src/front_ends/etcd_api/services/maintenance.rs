@@ -106,5 +106,5 @@ pub async fn check_health(caller: &Caller, query: &str) -> Result<(), String> {
         }
     }
     let read = Range { keys: Keys::exact("health"), is_serializable, ..Range::default() };
-    caller.request(Request::Range(read)).await.map(drop).map_err(range_error)
+    caller.request(Request::range(read)).await.map(drop).map_err(range_error)
 }

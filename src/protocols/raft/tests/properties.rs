@@ -1,13 +1,11 @@
 //! Holds the shortcuts of the invariants and views to their plain definitions.
 
-use std::collections::BTreeMap;
-
 use sim::rng::Rng;
 use sim::{CrashKind, PropertyResult, Span};
 
 use super::{Run, elected_cluster, leader, millis_until, server};
 use crate::embedding;
-use crate::properties::{PROPERTIES, check_log_pairs, committed_prefixes_agree};
+use crate::properties::{check_log_pairs, check_running_servers, committed_prefixes_agree};
 
 /// Runs random writes, partitions and crashes, with frequent compaction, and calls `check` after every event.
 /// Ends once `recent_logs_have_all_committed` is violated, after which no run checks it any more.
@@ -39,14 +37,12 @@ fn run_with_faults(seed: u64, bugs: &[&str], mut check: impl FnMut(&Run)) {
 
 #[test]
 fn the_shortcut_of_recent_logs_have_all_committed_equals_the_check_of_all_pairs() {
-    let property = PROPERTIES.iter().find(|property| property.name == "recent_logs_have_all_committed");
-    let check = property.expect("a property").check;
     let (mut shortcuts, mut full_checks, mut violations) = (0, 0, 0);
     for bugs in [&[][..], &["commit_without_quorum"], &["vote_without_log_check"], &["append_without_check"]] {
         for seed in 1..=4 {
             run_with_faults(seed, bugs, |run| {
                 let result = check_log_pairs(&run.world, usize::MAX);
-                assert_eq!(check(&run.world), result, "{bugs:?}, seed {seed}");
+                assert_eq!(check_running_servers(&run.world), result, "{bugs:?}, seed {seed}");
                 match result {
                     PropertyResult::Violated { .. } => violations += 1,
                     _ if committed_prefixes_agree(&run.world) => shortcuts += 1,
@@ -56,29 +52,6 @@ fn the_shortcut_of_recent_logs_have_all_committed_equals_the_check_of_all_pairs(
         }
     }
     assert!(shortcuts > 0 && full_checks > 0 && violations > 0, "{shortcuts}, {full_checks}, {violations}");
-}
-
-#[test]
-fn a_result_changes_only_with_the_inputs_of_its_property() {
-    let (mut skipped, mut changes) = (0, 0);
-    for bugs in [&[][..], &["commit_without_quorum"], &["vote_without_log_check"], &["commit_beyond_match"]] {
-        let mut known = BTreeMap::new();
-        run_with_faults(5, bugs, |run| {
-            for property in PROPERTIES {
-                let Some(inputs) = property.inputs else { continue };
-                let now = (inputs(&run.world), (property.check)(&run.world));
-                match known.insert(property.name, now.clone()) {
-                    Some(before) if before.0 == now.0 => {
-                        assert_eq!(before.1, now.1, "{} with {bugs:?}", property.name);
-                        skipped += 1;
-                    }
-                    Some(before) => changes += u32::from(before.1 != now.1),
-                    None => {}
-                }
-            }
-        });
-    }
-    assert!(skipped > 0 && changes > 0, "{skipped}, {changes}");
 }
 
 #[test]

@@ -23,3 +23,73 @@ fn transfers_learners_and_server_switches_violate_no_property() {
     ];
     lab::testing::fuzz_with_commands(SYSTEM, &[("clients", "2")], &commands, 1..100, |_, _| {});
 }
+
+/// n2 catches up one entry at a time, and learns that entry 2 of term 1 is committed. n5's log ends in term 2, so it is
+/// more up to date than n2's. It still cannot win, because a majority has the later entry that committed entry 2.
+#[test]
+fn a_log_that_cannot_win_an_election_may_lack_the_committed_entries_of_a_lagging_follower() {
+    let script = "\
+system raft
+option batch 1
+option pre_vote off
+option check_quorum off
+fire n1 election
+until committed
+run 200ms
+partition n1 c1 | n2 n3 n4 n5 c2
+c1 put x 1
+c1 put x 2
+run 20ms
+fire n5 election
+until elected
+partition n1 n3 n4 c1 c2 | n2 | n5
+run 20ms
+heal
+partition n1 n3 n4 c1 c2 | n2 | n5
+until stepped down
+fire n1 election
+until committed
+run 200ms
+heal
+isolate n5
+run 200ms
+expect recent_logs_have_all_committed holds
+";
+    lab::testing::play(SYSTEM, script);
+}
+
+/// The first half of Figure 8. n3 is down, but its disk has an entry with which it can win the next election.
+#[test]
+fn an_unsafe_commit_is_a_violation_before_the_entry_is_overwritten() {
+    let script = "\
+system raft
+option voters 3
+option pre_vote off
+option check_quorum off
+flaw commit_of_old_terms
+
+fire n1 election
+until elected
+partition n1 c1 | n2 n3 c2
+c1 use n1
+c1 put x 1
+run 20ms
+crash n1 power
+fire n3 election
+until elected
+partition n3 c2 | n1 n2 c1
+c2 use n3
+c2 put x 2
+run 20ms
+crash n3 power
+restart n1
+heal
+fire n1 election
+run 20ms
+fire n1 election
+until elected
+until committed
+expect recent_logs_have_all_committed violated
+";
+    lab::testing::play(SYSTEM, script);
+}

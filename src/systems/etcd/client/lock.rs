@@ -47,7 +47,7 @@ pub enum Phase {
 }
 
 fn range_request(keys: Keys, pick: Selection) -> Request {
-    Request::Range(Range::new(keys, pick))
+    Request::range(Range::new(keys, pick))
 }
 
 impl Lock {
@@ -144,10 +144,7 @@ impl Client {
         let Some(lock) = self.locks.iter_mut().find(|lock| lock.id == id) else { return };
         lock.phase = Phase::Held;
         let (key, token) = (lock.key.clone(), lock.create_revision);
-        ctx.note(
-            "{0} holds lock \"{1}\" with fencing token {2}",
-            [ctx.me().into(), lock.name.to_string().into(), token.into()],
-        );
+        ctx.note("{0} holds lock \"{1}\" with fencing token {2}", [ctx.me().into(), ctx.arg(&lock.name), token.into()]);
         ctx.mark_as(config::LOCK_ACQUIRED, "lock \"{0}\" acquired", [Text::data(&lock.name).into()]);
         ctx.output(Output::LockAcquired { key, revision, token, is_election: lock.is_election });
         if let Some(operation) = lock.operation.take() {

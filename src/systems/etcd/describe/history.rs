@@ -25,12 +25,11 @@ pub fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<C
     let (function, value) = match request {
         Request::Put(Put { key, value, lease: None, .. }) => ("put", pair(key, Value::text(&value.to_string()))),
         Request::Delete(Delete { keys: Keys { key, end: RangeEnd::Exact }, .. }) => ("delete", pair(key, Value::Nil)),
-        Request::Range(Range {
-            keys: Keys { key, end: RangeEnd::Exact },
-            revision: None,
-            pick: Selection::All,
-            ..
-        }) => {
+        Request::Range(range) => {
+            let Range { keys: Keys { key, end: RangeEnd::Exact }, revision: None, pick: Selection::All, .. } = &**range
+            else {
+                return None;
+            };
             let value_read = match response {
                 Some(Outcome::Store(response)) => match &response.body {
                     ResponseBody::Range(result) => {

@@ -169,6 +169,9 @@ impl Server {
     }
 
     pub(super) fn poll_leader_calls(&mut self, ctx: &mut Ctx<'_>) {
+        if self.forwarding.calls.is_empty() && self.forwarding.wakeup.is_none() {
+            return;
+        }
         let mut waiting = Vec::new();
         // A finished renewal starts the next one of its stream.
         while !self.forwarding.calls.is_empty() {

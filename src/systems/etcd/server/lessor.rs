@@ -47,7 +47,7 @@ impl Server {
         let mut start = ctx.monotonic();
         if primary_term != self.lessor.primary_term {
             self.lessor = Lessor { primary_term, ..Lessor::default() };
-            report_to_ghost(self.config, Output::Primary(is_primary), ctx);
+            report_to_ghost(&self.config, Output::Primary(is_primary), ctx);
             start += self.config.raft.election_timeout;
             if is_primary && !leases.is_empty() {
                 ctx.mark(config::LEASES_RESET);
@@ -97,7 +97,7 @@ impl Server {
             _ => {}
         }
         report_to_ghost(
-            self.config,
+            &self.config,
             Output::LeaseNotFound { lease, term: self.raft.term, applied: self.raft.applied },
             ctx,
         );
@@ -129,7 +129,7 @@ impl Server {
             if self.lessor.revoking.insert(lease, now).is_none() {
                 ctx.note("{1} revokes lease {0}, which was not renewed in time", [lease.into(), ctx.me().into()]);
                 ctx.mark_as(config::LEASE_EXPIRED, "lease {0} expired", [lease.into()]);
-                report_to_ghost(self.config, Output::LeaseExpired { lease, term: self.raft.term }, ctx);
+                report_to_ghost(&self.config, Output::LeaseExpired { lease, term: self.raft.term }, ctx);
             }
             self.propose(Request::Revoke { lease }, ctx);
         }

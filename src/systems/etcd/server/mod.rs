@@ -77,7 +77,7 @@ impl Server {
         let mut replica = None;
         ctx.embed::<StoreRaft>(
             |ctx| replica = Some(Replica::boot(config.raft, &stable.raft, ctx)),
-            |output, ctx| report_to_ghost(config, Output::Raft(output), ctx),
+            |output, ctx| report_to_ghost(&config, Output::Raft(output), ctx),
         );
         let Some(mut raft) = replica else { unreachable!("`embed` runs its closure") };
         raft.machine.new_changes.clear();
@@ -191,7 +191,7 @@ impl Server {
 
     /// Runs Raft, and reports each entry's changes to the ghost before the response to that entry is sent.
     fn with_raft(&mut self, ctx: &mut Ctx<'_>, step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, Store>)) {
-        let (raft, config, applied) = (&mut self.raft, self.config, RefCell::new(VecDeque::new()));
+        let (raft, config, applied) = (&mut self.raft, &self.config, RefCell::new(VecDeque::new()));
         ctx.embed::<StoreRaft>(
             |ctx| {
                 step(raft, ctx);
@@ -245,7 +245,7 @@ impl Server {
         if self.restores != self.raft.machine.restores {
             // A real restore restarts the members, which ends every stream.
             self.restores = self.raft.machine.restores;
-            report_to_ghost(self.config, Output::Restored, ctx);
+            report_to_ghost(&self.config, Output::Restored, ctx);
             self.cancel_watchers(|_| true, errors::STOPPED, ctx);
             self.end_streams(&|_| true, Some(errors::STOPPED), ctx);
         }
@@ -291,7 +291,7 @@ impl Server {
 }
 
 /// Reports to the ghost, unless this member belongs to a second cluster: the properties are about the first.
-fn report_to_ghost(config: Config, output: Output, ctx: &mut Ctx<'_>) {
+fn report_to_ghost(config: &Config, output: Output, ctx: &mut Ctx<'_>) {
     if !config.raft.is_in_second_cluster(ctx.me()) {
         ctx.output(output);
     }

@@ -37,10 +37,10 @@ impl Store {
     /// see the state before the request (`compareToPath`, `checkTxn`).
     pub(super) fn plan(&self, request: &Request, path: &mut Vec<bool>) -> Result<(), StoreError> {
         match request {
-            Request::Range(Range { revision: Some(revision), .. }) if *revision > self.revision => {
+            Request::Range(range) if range.revision.is_some_and(|revision| revision > self.revision) => {
                 Err(StoreError::FutureRevision)
             }
-            Request::Range(Range { revision: Some(revision), .. }) if *revision < self.compacted => {
+            Request::Range(range) if range.revision.is_some_and(|revision| revision < self.compacted) => {
                 Err(StoreError::Compacted)
             }
             Request::Put(put) => {

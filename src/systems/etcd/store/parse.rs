@@ -110,7 +110,7 @@ fn parse_command(words: &[&str]) -> Result<Request, Text> {
     match arguments[..] {
         ["put", key] if flags.has("--ignore-value") => parse_put(key, Bytes::default(), &flags),
         ["put", key, value] => parse_put(key, Bytes::parse(value)?, &flags),
-        ["get", ref keys @ ..] => parse_get(keys, &flags).map(Request::Range),
+        ["get", ref keys @ ..] => parse_get(keys, &flags).map(Request::range),
         ["del", ref keys @ ..] => {
             flags.allow(&["--prefix", "--from-key", "--prev-kv"])?;
             Ok(Request::Delete(Delete { keys: flags.keys(keys)?, prev_kv: flags.has("--prev-kv") }))

@@ -138,7 +138,8 @@ pub struct Compare {
 /// The order of the variants is part of the hash of a log entry, so new ones go at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Inspect)]
 pub enum Request {
-    Range(Range),
+    /// Boxed, because its size would otherwise be that of every message and event.
+    Range(Box<Range>),
     Put(Put),
     Delete(Delete),
     /// Executes `then` if all comparisons hold and `otherwise` if not, in one revision. A branch holds ranges, puts,
@@ -199,6 +200,10 @@ pub enum Request {
 }
 
 impl Request {
+    pub fn range(range: Range) -> Request {
+        Request::Range(Box::new(range))
+    }
+
     pub fn put(key: impl Into<Bytes>, value: impl Into<Bytes>, lease: Option<u64>) -> Request {
         Request::Put(Put::new(key, value, lease))
     }
@@ -231,7 +236,8 @@ impl Request {
     /// The total length of the keys and values in the request.
     pub fn payload_bytes(&self) -> u64 {
         match self {
-            Request::Range(Range { keys, .. }) | Request::Delete(Delete { keys, .. }) => keys.payload_bytes(),
+            Request::Range(range) => range.keys.payload_bytes(),
+            Request::Delete(Delete { keys, .. }) => keys.payload_bytes(),
             Request::Put(Put { key, value, .. }) => (key.len() + value.len()) as u64,
             Request::Txn { when, then, otherwise } => {
                 let compared = when.iter().map(Compare::payload_bytes);

@@ -2,7 +2,7 @@
 
 use machines::{Bytes, Machine};
 
-use super::{Delete, Keys, Put, Range, RangeEnd, Request, Store, StoreError};
+use super::{Delete, Keys, Put, RangeEnd, Request, Store, StoreError};
 
 /// The default of `--max-txn-ops`.
 pub const MAX_TXN_OPS: usize = 128;
@@ -43,7 +43,8 @@ fn check_keys(keys: &Keys) -> Result<(), StoreError> {
 /// A nested transaction may have as many operations as its parents leave of the limit (`checkTxnRequest`).
 fn check_fields(request: &Request, max_operations: usize) -> Result<(), StoreError> {
     match request {
-        Request::Range(Range { keys, .. }) | Request::Delete(Delete { keys, .. }) => check_keys(keys),
+        Request::Range(range) => check_keys(&range.keys),
+        Request::Delete(Delete { keys, .. }) => check_keys(keys),
         Request::Put(Put { key, .. }) if key.is_empty() => Err(StoreError::EmptyKey),
         Request::Put(Put { ignore_value: true, value, .. }) if !value.is_empty() => Err(StoreError::ValueProvided),
         Request::Put(Put { ignore_lease: true, lease: Some(_), .. }) => Err(StoreError::LeaseProvided),

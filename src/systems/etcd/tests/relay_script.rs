@@ -40,7 +40,7 @@ fn call(rng: &mut Rng) -> Call {
         4 => rng.choose(&[Request::Status, Request::LeaseList, Request::MemberList, Request::Defragment]).clone(),
         5 => rng.choose(&[Request::MemberPromote(member), Request::MemberUpdate(member)]).clone(),
         6 => Request::TimeToLive { lease: number(rng), with_keys: rng.chance(50) },
-        7 => Request::Range(Range { is_serializable: rng.chance(50), ..Range::new(keys(rng), Selection::All) }),
+        7 => Request::range(Range { is_serializable: rng.chance(50), ..Range::new(keys(rng), Selection::All) }),
         8 => {
             let then = vec![Request::Put(Put::new(bytes(rng), bytes(rng), None))];
             Request::Txn { when: Vec::new(), then, otherwise: vec![Request::delete(keys(rng))] }

@@ -88,7 +88,7 @@ fn compare(rng: &mut Rng, revision: u64) -> Compare {
 
 fn operation(rng: &mut Rng, revision: u64, depth: u64) -> Request {
     match rng.below(if depth < 3 { 10 } else { 8 }) {
-        0..=2 => Request::Range(range(rng, revision)),
+        0..=2 => Request::range(range(rng, revision)),
         3..=6 => {
             let ignore_value = rng.chance(10);
             Request::Put(Put {
