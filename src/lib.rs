@@ -78,7 +78,7 @@ pub struct FuzzReport {
 pub fn fuzz(target: &FuzzTarget, seeds: Range<u64>) -> Result<FuzzReport, Diagnostic> {
     let fuzzer = Fuzzer::new(catalogue::SYSTEMS, target)?;
     let outcome = parallel_fuzz::run_seeds(&fuzzer, seeds, parallel_fuzz::jobs(None), &mut |_| {});
-    let failing_run = outcome.seed.and_then(|seed| parallel_fuzz::shrink_seed(&fuzzer, seed));
+    let failing_run = outcome.failure.map(|failure| failure.shrink(fuzzer.system));
     let counterexample = failing_run.map(|run| lab::counterexample(&fuzzer, &run));
     Ok(FuzzReport { stats: outcome.stats, counterexample })
 }

@@ -3,8 +3,9 @@
 use catalogue::SYSTEMS;
 use engine::command::{Command, NodeSelector};
 use engine::system::{RecordOptions, Settings, System};
-use lab::fuzz::Fuzzer;
+use lab::fuzz::{Fuzzer, Search};
 use sim::{Span, Time};
+use worker_api::fuzz_stats::FuzzStats;
 
 use super::{Clock, Measurement, Unit};
 
@@ -19,9 +20,10 @@ pub fn measurements(clock: Clock<'_>) -> Vec<Measurement> {
 
 fn runs_per_second(clock: Clock<'_>, system: &'static dyn System) -> Measurement {
     let fuzzer = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
+    let (mut search, mut stats) = (Search::new(fuzzer), FuzzStats::default());
     let started = clock();
     for seed in 1..=SEEDS {
-        std::hint::black_box(fuzzer.run(seed));
+        std::hint::black_box(search.run(seed, &mut stats));
     }
     let value = SEEDS * 1_000_000 / (clock() - started).max(1);
     Measurement { name: system.title(), value, unit: Unit::RunsPerSecond }

@@ -6,12 +6,12 @@ use engine::play;
 use engine::script::Script;
 use engine::system::{RecordOptions, Systems};
 use worker_api::frame::Position;
-use worker_api::fuzz::{BatchResult, Counterexample, FuzzTarget};
+use worker_api::fuzz::{BatchResult, Counterexample, FuzzSubject};
 use worker_api::fuzz_stats::FuzzStats;
 use worker_api::{Diagnostic, Reply};
 
-use crate::fuzz::{FailingRun, Fuzzer};
-use crate::shrink;
+use crate::assess::base_settings;
+use crate::fuzz::{FailingRun, Failure, Fuzzer, Search};
 
 type Clock<'a> = &'a dyn Fn() -> u64;
 
@@ -19,44 +19,73 @@ type Clock<'a> = &'a dyn Fn() -> u64;
 const BATCH_MICROS: u64 = 100_000;
 const PROGRESS_INTERVAL_MICROS: u64 = 200_000;
 
-pub fn fuzz_batch(systems: Systems, target: &FuzzTarget, seeds: Range<u64>, clock: Clock) -> Result<Reply, Diagnostic> {
-    let fuzzer = Fuzzer::new(systems, target)?;
-    let (started, from) = (clock(), seeds.start);
-    let mut stats = FuzzStats::default();
-    for seed in seeds {
-        let (result, run_stats) = fuzzer.run_with_stats(seed);
-        stats.add(&run_stats);
-        let has_violation = result.violation.is_some();
-        if has_violation || clock() - started >= BATCH_MICROS {
-            return Ok(Reply::FuzzBatch(BatchResult { seeds: from..seed + 1, stats, has_violation }));
-        }
-    }
-    Ok(Reply::FuzzBatch(BatchResult { seeds: from..from + stats.runs, stats, has_violation: false }))
+/// A worker's search. It is kept between requests, so that a campaign continues without a replay.
+pub struct FuzzJob {
+    subject: FuzzSubject,
+    search: Search,
+    latest_failure: Option<Failure>,
 }
 
-pub fn shrink_seed(
-    systems: Systems,
-    target: &FuzzTarget,
-    seed: u64,
-    clock: Clock,
-    on_progress: &mut dyn FnMut(Reply),
-) -> Result<Reply, Diagnostic> {
-    let fuzzer = Fuzzer::new(systems, target)?;
-    let plan = fuzzer.plan(seed);
-    let result = plan.run(fuzzer.system);
-    let mut reported_at = None;
-    let failing = shrink::shrink(fuzzer.system, seed, plan, result, &mut |progress| {
-        if reported_at.is_none_or(|reported_at| clock() - reported_at >= PROGRESS_INTERVAL_MICROS) {
-            let failing = FailingRun { seed, violation: progress.violation.clone(), plan: progress.plan.clone() };
-            on_progress(Reply::ShrinkProgress {
-                attempts: progress.attempts,
-                counterexample: Box::new(counterexample(&fuzzer, &failing)),
-            });
-            reported_at = Some(clock());
+impl FuzzJob {
+    /// Returns the job in `slot`, after replacing one that has another subject.
+    pub fn resume(
+        slot: &mut Option<FuzzJob>,
+        systems: Systems,
+        subject: FuzzSubject,
+    ) -> Result<&mut FuzzJob, Diagnostic> {
+        let job = match slot.take().filter(|job| job.subject == subject) {
+            Some(job) => job,
+            None => FuzzJob { search: Search::new(fuzzer(systems, &subject)?), subject, latest_failure: None },
+        };
+        Ok(slot.insert(job))
+    }
+
+    /// Runs seeds for one time slice. The batch is empty if the slice went into replaying earlier seeds of the campaign.
+    pub fn run_batch(&mut self, seeds: Range<u64>, clock: Clock) -> Reply {
+        let started = clock();
+        let mut batch =
+            BatchResult { seeds: seeds.start..seeds.start, stats: FuzzStats::default(), has_violation: false };
+        while batch.seeds.end < seeds.end {
+            let seed = batch.seeds.end;
+            if !self.search.replay_towards(seed) {
+                self.latest_failure = self.search.run(seed, &mut batch.stats);
+                (batch.seeds.end, batch.has_violation) = (seed + 1, self.latest_failure.is_some());
+            }
+            if batch.has_violation || clock() - started >= BATCH_MICROS {
+                break;
+            }
         }
-        true
-    });
-    Ok(Reply::Shrunk(failing.map(|failing| Box::new(counterexample(&fuzzer, &failing)))))
+        Reply::FuzzBatch(batch)
+    }
+
+    pub fn shrink(&mut self, seed: u64, clock: Clock, on_progress: &mut dyn FnMut(Reply)) -> Reply {
+        let known = self.latest_failure.take().filter(|failure| failure.seed == seed);
+        let Some(failure) = known.or_else(|| self.search.run(seed, &mut FuzzStats::default())) else {
+            return Reply::Shrunk(None);
+        };
+        let (fuzzer, mut reported_at) = (self.search.fuzzer(), None);
+        let failing = failure.shrink_with_progress(fuzzer.system, &mut |progress| {
+            if reported_at.is_none_or(|reported_at| clock() - reported_at >= PROGRESS_INTERVAL_MICROS) {
+                let failing = FailingRun { seed, violation: progress.violation.clone(), plan: progress.plan.clone() };
+                on_progress(Reply::ShrinkProgress {
+                    attempts: progress.attempts,
+                    counterexample: Box::new(counterexample(fuzzer, &failing)),
+                });
+                reported_at = Some(clock());
+            }
+        });
+        Reply::Shrunk(Some(Box::new(counterexample(fuzzer, &failing))))
+    }
+}
+
+fn fuzzer(systems: Systems, subject: &FuzzSubject) -> Result<Fuzzer, Diagnostic> {
+    match subject {
+        FuzzSubject::System(target) => Fuzzer::new(systems, target),
+        FuzzSubject::Cluster { script } => {
+            let (system, settings) = base_settings(systems, &Script::parse(script)?)?;
+            Ok(Fuzzer::for_cluster(system, settings))
+        }
+    }
 }
 
 /// Formats a failing run for display: its script, with the playhead shortly before the violation.

@@ -8,7 +8,7 @@ use engine::lexer::Lexer;
 use engine::system::{self, System};
 use sim::{CrashKind, Expectation, OptionRange, Settings, Span};
 
-use crate::fuzz::{FailingRun, FuzzViolation, Plan, PlanStep, RunResult, StepKind};
+use crate::fuzz::{FailingRun, FuzzViolation, Plan, PlanStep, StepKind};
 
 /// The limit on the number of runs.
 pub const MAX_ATTEMPTS: u32 = 4_000;
@@ -22,19 +22,16 @@ pub struct ShrinkProgress<'a> {
     pub violation: &'a FuzzViolation,
 }
 
-/// Returns the smallest plan found that violates the same property, or `None` if `result` has no violation.
+/// Returns the smallest plan found that violates the same property.
 ///
-/// `should_continue` is called before each run. Returning false stops with the best plan so far.
-pub fn shrink(
+/// `effective` says for each step whether it had an effect. `on_progress` is called before each run.
+pub(crate) fn shrink(
     system: &'static dyn System,
-    seed: u64,
-    plan: Plan,
-    result: RunResult,
-    should_continue: &mut dyn FnMut(&ShrinkProgress) -> bool,
-) -> Option<FailingRun> {
-    let violation = result.violation.clone()?;
-    let mut shrinker =
-        Shrinker { system, plan, violation, effective: result.effective, attempts_left: MAX_ATTEMPTS, should_continue };
+    FailingRun { seed, violation, plan }: FailingRun,
+    effective: Vec<bool>,
+    on_progress: &mut dyn FnMut(&ShrinkProgress),
+) -> FailingRun {
+    let mut shrinker = Shrinker { system, plan, violation, effective, attempts_left: MAX_ATTEMPTS, on_progress };
     shrinker.truncate_at_violation();
     loop {
         let before = shrinker.plan.clone();
@@ -49,7 +46,7 @@ pub fn shrink(
         if shrinker.plan == before || shrinker.attempts_left == 0 {
             shrinker.attempts_left += 1;
             shrinker.drop_ineffective_if(|_, _| true);
-            return Some(FailingRun { seed, violation: shrinker.violation, plan: shrinker.plan });
+            return FailingRun { seed, violation: shrinker.violation, plan: shrinker.plan };
         }
     }
 }
@@ -61,24 +58,20 @@ struct Shrinker<'a> {
     /// For each step of the plan, whether it had an effect.
     effective: Vec<bool>,
     attempts_left: u32,
-    should_continue: &'a mut dyn FnMut(&ShrinkProgress) -> bool,
+    on_progress: &'a mut dyn FnMut(&ShrinkProgress),
 }
 
 impl Shrinker<'_> {
     /// Runs `plan`, and adopts it if it still violates the property. Returns whether it did.
     fn try_plan(&mut self, plan: Plan) -> bool {
-        if self.system.validate(&plan.settings).is_err() {
+        if self.attempts_left == 0 || self.system.validate(&plan.settings).is_err() {
             return false;
         }
-        let progress = ShrinkProgress {
+        (self.on_progress)(&ShrinkProgress {
             attempts: MAX_ATTEMPTS - self.attempts_left,
             plan: &self.plan,
             violation: &self.violation,
-        };
-        if self.attempts_left == 0 || !(self.should_continue)(&progress) {
-            self.attempts_left = 0;
-            return false;
-        }
+        });
         self.attempts_left -= 1;
         let result = plan.run(self.system);
         match result.violation {
@@ -255,7 +248,8 @@ impl Shrinker<'_> {
 }
 
 fn node_names(system: &'static dyn System, settings: &Settings) -> Vec<String> {
-    system.start(settings, system::RecordOptions::default()).frame().nodes.into_iter().map(|node| node.name).collect()
+    let roster = system.roster(settings);
+    roster.ids().map(|id| roster.name(id).to_owned()).collect()
 }
 
 /// Replaces each removed node in the commands by the last node of its kind that no command names.

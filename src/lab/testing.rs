@@ -21,8 +21,7 @@ use sim::rng::Rng;
 use text::Diagnostic;
 use worker_api::fuzz::FuzzTarget;
 
-use crate::fuzz::{Fuzzer, Plan, PlanStep, StepKind, run_for};
-use crate::shrink::shrink;
+use crate::fuzz::{Failure, Fuzzer, Plan, PlanStep, Search, StepKind, run_for};
 
 /// Defines the standard tests of a system, given the path of its type: `lab::system_tests!(raft::Raft);`.
 ///
@@ -112,7 +111,7 @@ pub fn play(system: &'static dyn System, script: &str) -> Playback {
     playback
 }
 
-/// Fuzzes the seeds with sampled options, and asserts that no property is violated.
+/// Runs the plans that the fuzzer samples in advance for the seeds ([`Fuzzer::plan`]), and asserts that no property is violated.
 #[track_caller]
 pub fn fuzz(system: &'static dyn System, seeds: Range<u64>) -> FuzzStats {
     fuzz_with(system, &[], seeds)
@@ -153,8 +152,9 @@ pub fn fuzz_with_commands(
         let mut plan = fuzzer.plan(seed);
         insert_commands(&mut plan, &commands, &mut Rng::new(!seed));
         let (result, mut engine) = plan.run_once(system);
-        stats.add(&fuzzer.stats(&plan, &result));
-        if let Some(failing) = shrink(system, seed, plan, result, &mut |_| true) {
+        fuzzer.add_stats(&mut stats, &plan, &result);
+        if let Some(failure) = Failure::new(seed, plan, result) {
+            let failing = failure.shrink(system);
             panic!("seed {seed} violates {}:\n\n{}", failing.violation.property, failing.script(&fuzzer));
         }
         inspect(seed, engine.as_mut());
@@ -164,8 +164,8 @@ pub fn fuzz_with_commands(
 
 /// Fuzzes with a seeded bug enabled, and returns the property that the first failing seed violates.
 pub fn find_violation(system: &'static dyn System, seeded_bug: &str, mut seeds: Range<u64>) -> Option<&'static str> {
-    let fuzzer = fuzzer(system, &[], Some(seeded_bug));
-    seeds.find_map(|seed| Some(fuzzer.run(seed).violation?.property))
+    let mut search = Search::new(fuzzer(system, &[], Some(seeded_bug)));
+    seeds.find_map(|seed| Some(search.run(seed, &mut FuzzStats::default())?.property()))
 }
 
 /// Continues a run with commands and `run` lines, and asserts that no invariant is violated and that the client history

@@ -1,5 +1,5 @@
-//! Dispatches the page's requests. Fuzzing and "Why?" are stateless, so several workers can run them in parallel; only
-//! the interactive session keeps state between requests.
+//! Dispatches the page's requests. The results of fuzzing and "Why?" do not depend on earlier requests, so several workers
+//! can run them in parallel.
 
 use engine::play;
 use engine::script::Script;
@@ -7,7 +7,7 @@ use engine::system::{RecordOptions, Systems};
 use worker_api::why::WhyRequest;
 use worker_api::{Diagnostic, Reply, Request};
 
-use crate::fuzz_requests;
+use crate::fuzz_requests::FuzzJob;
 use crate::session::Session;
 use crate::why::explain;
 
@@ -23,6 +23,7 @@ fn answer_why(systems: Systems, request: &WhyRequest, on_progress: &mut dyn FnMu
 
 pub struct Worker {
     session: Session,
+    fuzz_job: Option<FuzzJob>,
     systems: Systems,
     /// Monotonic wall-clock time in microseconds.
     clock: Box<dyn Fn() -> u64>,
@@ -30,16 +31,17 @@ pub struct Worker {
 
 impl Worker {
     pub fn new(systems: Systems, clock: impl Fn() -> u64 + 'static) -> Worker {
-        Worker { session: Session::new(systems), systems, clock: Box::new(clock) }
+        Worker { session: Session::new(systems), fuzz_job: None, systems, clock: Box::new(clock) }
     }
 
     /// Returns the final reply. Long requests report their progress through `on_progress`.
     pub fn handle(&mut self, request: Request, on_progress: &mut dyn FnMut(Reply)) -> Reply {
         let result = match request {
-            Request::Fuzz { target, seeds } => fuzz_requests::fuzz_batch(self.systems, &target, seeds, &*self.clock),
-            Request::Shrink { target, seed } => {
-                fuzz_requests::shrink_seed(self.systems, &target, seed, &*self.clock, on_progress)
+            Request::Fuzz { subject, seeds } => {
+                FuzzJob::resume(&mut self.fuzz_job, self.systems, subject).map(|job| job.run_batch(seeds, &*self.clock))
             }
+            Request::Shrink { subject, seed } => FuzzJob::resume(&mut self.fuzz_job, self.systems, subject)
+                .map(|job| job.shrink(seed, &*self.clock, on_progress)),
             Request::Why { request } => answer_why(self.systems, &request, on_progress),
             request => return self.session.handle(request),
         };

@@ -15,7 +15,16 @@ pub struct FuzzTarget {
     pub bugs: Vec<String>,
 }
 
-/// The result of running a batch of seeds. `seeds` is the range that was actually run.
+/// What the page asks a worker to fuzz.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FuzzSubject {
+    /// Random configurations of a system.
+    System(FuzzTarget),
+    /// The cluster of a script. Its options, zones and seeded bugs are kept, and its commands are not run.
+    Cluster { script: String },
+}
+
+/// The result of running a batch of seeds. `seeds` is the range that was actually run, and can be empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BatchResult {
     pub seeds: Range<u64>,

@@ -8,7 +8,7 @@ use text::Text;
 
 use crate::comparison::BranchComparison;
 use crate::frame::Position;
-use crate::fuzz::{BatchResult, Counterexample, FuzzTarget};
+use crate::fuzz::{BatchResult, Counterexample, FuzzSubject};
 use crate::history::{CheckedRecording, HistoryView, Recording};
 use crate::outage::WhatIf;
 use crate::why::{Explanation, WhyRequest};
@@ -62,9 +62,9 @@ pub enum Request {
     /// Exports the branch with a playhead and a selection. Replies with [`Reply::Link`].
     Link { at: Position, selection: Option<String> },
     /// Runs seeds in order for one time slice, or up to the first violation. Replies with [`Reply::FuzzBatch`].
-    Fuzz { target: FuzzTarget, seeds: Range<u64> },
+    Fuzz { subject: FuzzSubject, seeds: Range<u64> },
     /// Shrinks the run of a failing seed. Replies with [`Reply::Shrunk`].
-    Shrink { target: FuzzTarget, seed: u64 },
+    Shrink { subject: FuzzSubject, seed: u64 },
     /// Finds the causes of a fact by re-running without each candidate. Replies with [`Reply::Explanation`].
     Why { request: WhyRequest },
     /// Checks a recorded history against a model. Replies with [`Reply::CheckedRecording`].

@@ -6,6 +6,17 @@ use std::ops::Range;
 
 use super::fuzz_stats::FuzzStats;
 
+/// The number of consecutive seeds that share a corpus.
+pub const CAMPAIGN_SEEDS: u64 = 1_000;
+
+/// The seeds of the campaign that `seed` belongs to. A run depends on the earlier runs of its campaign, and on no others.
+///
+/// Seed 0 is a campaign of its own, so that one begins at the default first seed.
+pub fn campaign_of(seed: u64) -> Range<u64> {
+    let start = seed - seed % CAMPAIGN_SEEDS;
+    if seed == 0 { 0..1 } else { start.max(1)..start.saturating_add(CAMPAIGN_SEEDS) }
+}
+
 #[derive(Clone, Debug, Default)]
 pub struct SeedQueue {
     unassigned: Range<u64>,
@@ -24,6 +35,7 @@ pub struct SeedQueue {
 pub struct FuzzCheckpoint {
     pub runs: u64,
     pub meaningful_runs: u64,
+    pub events: u64,
     pub next_seed: u64,
 }
 
@@ -31,6 +43,12 @@ impl SeedQueue {
     pub fn new(seeds: Range<u64>) -> SeedQueue {
         let checkpoint = FuzzCheckpoint { next_seed: seeds.start, ..FuzzCheckpoint::default() };
         SeedQueue { merged_until: seeds.start, unassigned: seeds, checkpoint, ..SeedQueue::default() }
+    }
+
+    /// Assigns the seeds up to the end of the next campaign. One worker should run them, in order.
+    pub fn take_campaign(&mut self) -> Option<Range<u64>> {
+        let from = self.unassigned.start;
+        self.take(campaign_of(from).end - from)
     }
 
     /// Assigns the next batch of at most `max_len` seeds. Seeds from a known failing one on are not assigned.
@@ -67,6 +85,7 @@ impl SeedQueue {
                 self.checkpoint = FuzzCheckpoint {
                     runs: self.stats.runs,
                     meaningful_runs: self.stats.meaningful_runs,
+                    events: self.stats.events,
                     next_seed: end,
                 };
             }
@@ -76,6 +95,13 @@ impl SeedQueue {
     /// The statistics of all seeds below [`SeedQueue::merged_until`].
     pub fn stats(&self) -> &FuzzStats {
         &self.stats
+    }
+
+    /// The number of runs so far, including those that are not in [`SeedQueue::stats`] yet. Once the result is known,
+    /// it is the number in the statistics.
+    pub fn finished_runs(&self) -> u64 {
+        let unmerged = self.out_of_order.values().filter(|_| !self.is_finished());
+        self.stats.runs + unmerged.map(|(_, stats)| stats.runs).sum::<u64>()
     }
 
     pub fn checkpoint(&self) -> FuzzCheckpoint {
@@ -143,6 +169,17 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn campaigns_do_not_depend_on_the_range_of_seeds() {
+        let campaigns = |range: Range<u64>| {
+            let mut seeds = SeedQueue::new(range);
+            std::iter::from_fn(|| seeds.take_campaign()).collect::<Vec<_>>()
+        };
+        assert_eq!(campaigns(0..2_500), [0..1, 1..1_000, 1_000..2_000, 2_000..2_500]);
+        assert_eq!(campaigns(1_990..2_010), [1_990..2_000, 2_000..2_010]);
+        assert_eq!(campaign_of(u64::MAX - 1).end, u64::MAX);
     }
 
     #[test]

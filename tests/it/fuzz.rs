@@ -1,12 +1,13 @@
 //! The fuzzer: it is deterministic, finds no violation without a seeded bug, and its counterexamples replay.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use catalogue::SYSTEMS;
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Settings, System};
-use lab::fuzz::{FailingRun, Fuzzer};
-use lab::shrink;
+use lab::fuzz::{Failure, Fuzzer, Search};
+use worker_api::fuzz_stats::FuzzStats;
 
 use super::command_line::{json, netsplit, write_script};
 
@@ -18,97 +19,79 @@ fn fuzzer(system: &'static dyn System, bug: Option<&str>) -> Fuzzer {
     Fuzzer { system, settings, fixed_options: Vec::new() }
 }
 
-fn first_counterexample(fuzzer: &Fuzzer, seeds: std::ops::Range<u64>) -> Option<FailingRun> {
-    let seed = seeds.into_iter().find(|seed| fuzzer.run(*seed).violation.is_some())?;
-    let plan = fuzzer.plan(seed);
-    let result = plan.run(fuzzer.system);
-    shrink::shrink(fuzzer.system, seed, plan, result, &mut |_| true)
+fn first_failure(fuzzer: &Fuzzer, mut seeds: Range<u64>) -> Option<Failure> {
+    let mut search = Search::new(fuzzer.clone());
+    seeds.find_map(|seed| search.run(seed, &mut FuzzStats::default()))
 }
 
 #[test]
 fn a_seed_is_the_same_run_every_time() {
     for system in SYSTEMS {
         let fuzzer = fuzzer(*system, None);
-        let summary = |seed| {
-            let result = fuzzer.run(seed);
-            (fuzzer.plan(seed), result.events, result.is_meaningful, result.effective)
-        };
-        for seed in 1..6 {
-            assert_eq!(summary(seed), summary(seed), "{} {seed}", system.name());
-        }
+        assert_eq!(fuzzer.plan(1), fuzzer.plan(1));
         assert_ne!(fuzzer.plan(1).steps, fuzzer.plan(2).steps);
+        let mut search = Search::new(fuzzer);
+        let mut stats_of = |seed| {
+            let mut stats = FuzzStats::default();
+            search.run(seed, &mut stats);
+            stats
+        };
+        let in_order: Vec<FuzzStats> = (1..13).map(&mut stats_of).collect();
+        assert_ne!(in_order[0], in_order[1]);
+        // Going back replays the campaign, whose corpus has entries by then.
+        assert_eq!([stats_of(11), stats_of(12)], in_order[10..], "{}", system.name());
     }
 }
 
 #[test]
 fn no_property_is_violated_without_a_seeded_bug() {
     for system in SYSTEMS {
-        let fuzzer = fuzzer(*system, None);
-        let mut counted = 0;
+        let (mut search, mut stats) = (Search::new(fuzzer(*system, None)), FuzzStats::default());
         for seed in 1..151 {
-            let result = fuzzer.run(seed);
-            assert_eq!(result.violation, None, "{} {seed}", system.name());
-            counted += u64::from(result.is_meaningful);
+            let failure = search.run(seed, &mut stats);
+            assert_eq!(failure.map(|failure| failure.property()), None, "{} {seed}", system.name());
         }
-        assert!(counted > 50, "{}: only {counted} of 150 runs are meaningful", system.name());
+        assert!(
+            stats.meaningful_runs > 50,
+            "{}: only {} of 150 runs are meaningful",
+            system.name(),
+            stats.meaningful_runs
+        );
     }
 }
 
-/// Bugs that take hundreds or thousands of runs to find. The scorecard measures them.
-const RARE_BUGS: &[&str] = &[
-    "renews_at_one_server",
-    "index_lost",
-    "session_without_checks",
-    "lock_index_anew",
-    "no_indirect_probes",
-    "trunc_behind_snapshot",
-    "no_unique_id",
-    "trusts_sessions",
-    "closes_quietly",
-    "wakeup_lost",
-    "no_fencing",
-    "lease_ignored",
-    "timed_out_is_granted",
-    "wall_clock_leases",
-    "epoch_before_log",
-    "commit_of_old_terms",
-    "append_without_check",
-    "commit_beyond_match",
-    "read_without_quorum",
-    "no_second_look",
-    "tombstone_lost",
-    "stops_at_once",
-];
+#[test]
+fn seeded_bugs_do_not_affect_the_sampled_options() {
+    for system in SYSTEMS {
+        let expected = fuzzer(*system, None).plan(1).settings;
+        for bug in system.seeded_bugs() {
+            let mut settings = fuzzer(*system, Some(bug.name)).plan(1).settings;
+            assert!(settings.has_bug(bug.name));
+            settings.clear_bugs();
+            assert_eq!(settings, expected, "{}: {}", system.name(), bug.name);
+        }
+    }
+}
 
-/// Bugs that the fuzzer first finds after seed 150, with that seed. The test starts there.
-const FIRST_FAILING_SEEDS: &[(&str, u64)] = &[
-    ("vote_reset", 210),
-    ("snapshot_over_own", 221),
-    ("vote_not_persisted", 232),
-    ("new_members_alone", 232),
-    ("change_before_own_commit", 547),
-    ("stale_leader_expires", 907),
-    ("event_advances_zxid", 5339),
-];
+/// Bugs that often take hundreds of runs to find. The long test and the scorecard cover them.
+const RARE_BUGS: &[&str] = &[];
 
 #[test]
 fn seeded_bugs_are_found_and_their_counterexamples_replay() {
     let mut missed = Vec::new();
     for system in SYSTEMS {
         for (bug, index) in system.seeded_bugs().iter().zip(0..) {
+            let runs = if RARE_BUGS.contains(&bug.name) { crate::search_size(0, 50_000) } else { 1_000 };
             let fuzzer = fuzzer(*system, Some(bug.name));
-            let from = FIRST_FAILING_SEEDS.iter().find(|(name, _)| *name == bug.name).map_or(1, |(_, seed)| *seed);
-            let mut seeds =
-                if RARE_BUGS.contains(&bug.name) { 1..crate::search_size(4, 150) } else { from..from + 149 };
-            let Some(seed) = seeds.find(|seed| fuzzer.run(*seed).violation.is_some()) else {
-                missed.extend((!RARE_BUGS.contains(&bug.name)).then(|| format!("{}: {}", system.name(), bug.name)));
+            let Some(failure) = first_failure(&fuzzer, 1..1 + runs) else {
+                missed.extend((runs > 0).then(|| format!("{}: {} in {runs} runs", system.name(), bug.name)));
                 continue;
             };
             // Shrinking takes hundreds of runs, so the short test does it for two bugs per system.
             if index >= crate::search_size(2, u64::MAX) {
                 continue;
             }
-            let counterexample = first_counterexample(&fuzzer, seed..seed + 1).expect("it violates a property");
+            let counterexample = failure.shrink(*system);
             let text = counterexample.script(&fuzzer);
             let script = Script::parse(&text).unwrap_or_else(|error| panic!("{error:?}\n{text}"));
             let played =
@@ -117,7 +100,7 @@ fn seeded_bugs_are_found_and_their_counterexamples_replay() {
             assert!(counterexample.command_count() <= 20, "{} entries\n{text}", counterexample.command_count());
         }
     }
-    assert!(missed.is_empty(), "not found within 150 runs: {missed:?}");
+    assert!(missed.is_empty(), "not found: {missed:?}");
 }
 
 /// Two machines with separate locks lose updates with or without the bug.
@@ -128,9 +111,9 @@ fn a_violation_counts_only_if_it_needs_the_seeded_bug() {
         system::set_option(fuzzer.system, &mut fuzzer.settings, name, value).expect("allowed");
         fuzzer.fixed_options.push(name.to_owned());
     }
-    assert!((1..200).all(|seed| fuzzer.run(seed).violation.is_none()));
+    assert!(first_failure(&fuzzer, 1..200).is_none());
     fuzzer.settings.clear_bugs();
-    assert!((1..200).any(|seed| fuzzer.run(seed).violation.is_some()));
+    assert!(first_failure(&fuzzer, 1..200).is_some());
 }
 
 #[test]
@@ -139,8 +122,8 @@ fn the_command_line_reports_the_counterexample() {
     let (report, code) = json(&args);
     assert_eq!(code, Some(1));
     let keys: Vec<&str> = report.as_object().expect("an object").keys().map(String::as_str).collect();
-    assert_eq!(keys.len(), 6, "{keys:?}");
-    for key in ["system", "flaw", "runs", "counted", "seconds", "violation"] {
+    assert_eq!(keys.len(), 7, "{keys:?}");
+    for key in ["system", "flaw", "runs", "counted", "events", "seconds", "violation"] {
         assert!(keys.contains(&key), "{key}");
     }
     let violation = &report["violation"];
@@ -187,6 +170,21 @@ fn shards_and_resumption_run_every_seed_once() {
 }
 
 #[test]
+fn a_time_limit_ends_the_search_and_the_resume_file_continues_it() {
+    let state = std::env::temp_dir().join(format!("netsplit-{}-limited.json", std::process::id()));
+    let _absent = std::fs::remove_file(&state);
+    let state = state.to_string_lossy().into_owned();
+    let args = ["fuzz", "mutex", "--seeds", "1..101", "--json"];
+    let (part, code) = json(&[&args[..], &["--resume", &state, "--time-limit", "0.001"]].concat());
+    assert_eq!(code, Some(0));
+    assert!(part["runs"].as_u64().is_some_and(|runs| runs < 100), "{part}");
+    let (continued, whole) = (json(&[&args[..], &["--resume", &state]].concat()).0, json(&args).0);
+    for key in ["runs", "counted", "events"] {
+        assert_eq!(continued[key], whole[key], "{key}");
+    }
+}
+
+#[test]
 fn invalid_arguments_exit_2() {
     for args in [
         &["fuzz", "nowhere"][..],
@@ -196,6 +194,8 @@ fn invalid_arguments_exit_2() {
         &["fuzz", "zab", "--seeds", "7..7"],
         &["fuzz", "zab", "--shard", "5/4"],
         &["fuzz", "zab", "--shard", "0/0"],
+        &["fuzz", "zab", "--time-limit", "0"],
+        &["fuzz", "zab", "--time-limit", "soon"],
     ] {
         let output = netsplit(args);
         assert_eq!(output.status.code(), Some(2), "{args:?}");

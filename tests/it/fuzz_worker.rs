@@ -7,9 +7,10 @@ use std::rc::Rc;
 use catalogue::SYSTEMS;
 use engine::script::Script;
 use engine::system::RecordOptions;
-use lab::fuzz::Fuzzer;
+use lab::fuzz::{Fuzzer, Search};
 use lab::worker::Worker;
-use worker_api::fuzz::{BatchResult, Counterexample, FuzzTarget};
+use worker_api::fuzz::{BatchResult, Counterexample, FuzzSubject, FuzzTarget};
+use worker_api::fuzz_stats::FuzzStats;
 use worker_api::seed_queue::SeedQueue;
 use worker_api::{Reply, Request, decode, encode};
 
@@ -33,18 +34,35 @@ fn send(worker: &mut Worker, request: &Request, progress: &mut Vec<Reply>) -> Re
 }
 
 fn run_batch(worker: &mut Worker, target: &FuzzTarget, seeds: Range<u64>) -> BatchResult {
-    match send(worker, &Request::Fuzz { target: target.clone(), seeds }, &mut Vec::new()) {
+    match send(worker, &Request::Fuzz { subject: FuzzSubject::System(target.clone()), seeds }, &mut Vec::new()) {
         Reply::FuzzBatch(batch) => batch,
         other => panic!("{other:?}"),
     }
+}
+
+fn first_failing_seed(fuzzer: &Fuzzer) -> u64 {
+    let mut search = Search::new(fuzzer.clone());
+    (1..600).find(|seed| search.run(*seed, &mut FuzzStats::default()).is_some()).expect("a seed violates a property")
+}
+
+#[test]
+fn a_worker_replays_the_start_of_a_campaign_in_time_slices() {
+    let target = FuzzTarget { system: "mutex".to_owned(), ..FuzzTarget::default() };
+    let mut in_order = worker(0);
+    run_batch(&mut in_order, &target, 1..20);
+    let expected = run_batch(&mut in_order, &target, 20..21);
+    let mut slow = worker(1_000_000);
+    for _ in 1..20 {
+        assert_eq!(run_batch(&mut slow, &target, 20..21).seeds, 20..20);
+    }
+    assert_eq!(run_batch(&mut slow, &target, 20..21), expected);
 }
 
 #[test]
 fn the_result_does_not_depend_on_the_batch_size() {
     let target = target("lock_queue", "no_fencing");
     let fuzzer = Fuzzer::new(SYSTEMS, &target).expect("it exists");
-    let first_failing =
-        (1..600).find(|seed| fuzzer.run(*seed).violation.is_some()).expect("a seed violates a property");
+    let first_failing = first_failing_seed(&fuzzer);
     // With these clocks a batch has one run, a few runs, or no time limit.
     let all_stats = [1_000_000, 30_000, 0].map(|microseconds| {
         let mut worker = worker(microseconds);
@@ -84,11 +102,13 @@ fn the_result_does_not_depend_on_the_batch_size() {
 fn a_counterexample_is_shrunk_and_opens_shortly_before_the_violation() {
     let target = target("lock_queue", "no_fencing");
     let fuzzer = Fuzzer::new(SYSTEMS, &target).expect("it exists");
-    let seed = (1..600).find(|seed| fuzzer.run(*seed).violation.is_some()).expect("a seed violates a property");
+    let seed = first_failing_seed(&fuzzer);
     let mut progress = Vec::new();
-    let Reply::Shrunk(Some(counterexample)) =
-        send(&mut worker(50_000), &Request::Shrink { target: target.clone(), seed }, &mut progress)
-    else {
+    let Reply::Shrunk(Some(counterexample)) = send(
+        &mut worker(50_000),
+        &Request::Shrink { subject: FuzzSubject::System(target.clone()), seed },
+        &mut progress,
+    ) else {
         panic!("the seed violates a property")
     };
     let counterexamples: Vec<(u32, Counterexample)> = progress
@@ -115,7 +135,7 @@ fn a_counterexample_is_shrunk_and_opens_shortly_before_the_violation() {
         let (before, at) = (script.playhead.expect("the script has a playhead"), at.expect("it is violated").at);
         assert!(before < at && at.time.since(before.time).0 < 10_000_000, "{before:?} {at:?}");
     }
-    let without_bug = Request::Shrink { target: FuzzTarget { bugs: Vec::new(), ..target }, seed };
+    let without_bug = Request::Shrink { subject: FuzzSubject::System(FuzzTarget { bugs: Vec::new(), ..target }), seed };
     assert_eq!(send(&mut worker(1), &without_bug, &mut Vec::new()), Reply::Shrunk(None));
 }
 
@@ -131,9 +151,10 @@ fn an_invalid_target_is_rejected() {
             bugs: Vec::new(),
         },
     ] {
-        for request in
-            [Request::Fuzz { target: target.clone(), seeds: 1..2 }, Request::Shrink { target: target.clone(), seed: 1 }]
-        {
+        for request in [
+            Request::Fuzz { subject: FuzzSubject::System(target.clone()), seeds: 1..2 },
+            Request::Shrink { subject: FuzzSubject::System(target.clone()), seed: 1 },
+        ] {
             let Reply::Error(error) = send(&mut worker, &request, &mut Vec::new()) else { panic!("{target:?}") };
             assert!(!error.message.is_empty());
         }

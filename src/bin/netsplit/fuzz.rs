@@ -5,13 +5,13 @@ mod merge;
 use std::io::ErrorKind;
 use std::path::Path;
 use std::process::ExitCode;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use clap::Args;
 use engine::system::{Settings, setup_script};
 use lab::assess::base_settings;
 use lab::fuzz::Fuzzer;
-use netsplit::parallel_fuzz::{run_seeds, shrink_seed};
+use netsplit::parallel_fuzz::run_seeds_until;
 use serde_json::{Value, json};
 use worker_api::seed_queue::FuzzCheckpoint;
 
@@ -40,8 +40,14 @@ pub struct FuzzArgs {
     /// Save progress to this file, and continue from it if it exists
     #[arg(long, value_name = "FILE")]
     resume: Option<String>,
+    /// Stop after this many seconds; with --resume, the same command continues
+    #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
+    time_limit: Option<Duration>,
+    /// Also check every invariant from scratch after each event, to test the digests that make it incremental
+    #[arg(long)]
+    audit: bool,
     /// Run nothing, and combine the JSON reports of all shards; `-` is standard input
-    #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["target", "options", "bugs", "seeds", "jobs", "shard", "resume"])]
+    #[arg(long, value_name = "FILE", num_args = 1.., conflicts_with_all = ["target", "options", "bugs", "seeds", "jobs", "shard", "resume", "time_limit", "audit"])]
     merge: Vec<String>,
     /// Print a JSON report
     #[arg(long)]
@@ -54,7 +60,8 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
         print_report(&report, args.json);
         return Ok(if report["violation"].is_null() { ExitCode::SUCCESS } else { ExitCode::FAILURE });
     };
-    let (fuzzer, subject) = configure(target, &args.overrides)?;
+    let (mut fuzzer, subject) = configure(target, &args.overrides)?;
+    fuzzer.settings.audits_inputs = args.audit;
     let shard = args.shard.as_deref().map(Shard::parse).transpose()?;
     let seeds = parse_seeds(&args.seeds)?;
     let (from, to) = shard.map_or(seeds, |shard| shard.select(seeds));
@@ -68,26 +75,29 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
         None => (from, Totals::default()),
     };
     let seconds = || earlier.seconds + started.elapsed().as_secs_f64();
-    let save = |path: &str, next: u64, runs: u64, meaningful_runs: u64| {
-        let state =
-            json!({"hunt": resume_key, "next": next, "runs": runs, "counted": meaningful_runs, "seconds": seconds()});
-        std::fs::write(path, format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
+    let save = |checkpoint: FuzzCheckpoint| {
+        let Some(path) = &args.resume else { return Ok(()) };
+        let state = json!({
+            "hunt": resume_key, "next": checkpoint.next_seed, "runs": earlier.runs + checkpoint.runs,
+            "counted": earlier.meaningful_runs + checkpoint.meaningful_runs,
+            "events": earlier.events + checkpoint.events, "seconds": seconds(),
+        });
+        replace_file(path, &format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
     };
     // Fail early if the resume file cannot be written.
-    args.resume.as_deref().map_or(Ok(()), |path| save(path, from, earlier.runs, earlier.meaningful_runs))?;
+    save(FuzzCheckpoint { next_seed: from, ..FuzzCheckpoint::default() })?;
     let mut saved = Ok(());
     let progress = progress_bar(to.saturating_sub(from), "seeds");
-    let outcome =
-        run_seeds(&fuzzer, from..to, jobs(args.jobs), &mut |FuzzCheckpoint { runs, meaningful_runs, next_seed }| {
-            progress.set_position(runs);
-            let (runs, meaningful_runs) = (earlier.runs + runs, earlier.meaningful_runs + meaningful_runs);
-            saved = args.resume.as_deref().map_or(Ok(()), |path| save(path, next_seed, runs, meaningful_runs));
-        });
+    let deadline = args.time_limit.and_then(|limit| started.checked_add(limit));
+    let outcome = run_seeds_until(&fuzzer, from..to, jobs(args.jobs), deadline, &mut |checkpoint| {
+        progress.set_position(checkpoint.runs);
+        saved = save(checkpoint);
+    });
     drop(progress);
     let (runs, meaningful_runs) =
         (earlier.runs + outcome.stats.runs, earlier.meaningful_runs + outcome.stats.meaningful_runs);
     let seconds = seconds();
-    let counterexample = outcome.seed.and_then(|seed| shrink_seed(&fuzzer, seed));
+    let counterexample = outcome.failure.map(|failure| failure.shrink(fuzzer.system));
     let violation = counterexample.as_ref().map(|counterexample| {
         json!({
             "property": counterexample.violation.property, "seed": counterexample.seed,
@@ -99,7 +109,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     let bugs = (!bugs.is_empty()).then(|| bugs.join(","));
     let mut report = json!({
         "system": fuzzer.system.name(), "flaw": bugs, "runs": runs, "counted": meaningful_runs,
-        "seconds": seconds, "violation": violation,
+        "events": earlier.events + outcome.stats.events, "seconds": seconds, "violation": violation,
     });
     if let Some(Shard { index, count }) = shard {
         report["shard"] = json!({"index": index, "count": count, "of": key});
@@ -156,6 +166,18 @@ fn parse_seeds(text: &str) -> Result<(u64, u64), BadInput> {
     })
 }
 
+fn parse_seconds(text: &str) -> Result<Duration, &'static str> {
+    let limit = text.parse().ok().and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+    limit.filter(|limit| !limit.is_zero()).ok_or("expected a positive number of seconds, such as 60 or 0.5")
+}
+
+/// Writes through a temporary file, so that an interruption cannot leave half of the contents.
+fn replace_file(path: &str, contents: &str) -> std::io::Result<()> {
+    let temporary = format!("{path}.tmp");
+    std::fs::write(&temporary, contents)?;
+    std::fs::rename(&temporary, path)
+}
+
 /// One of `count` equal parts of the seeds.
 #[derive(Clone, Copy)]
 struct Shard {
@@ -185,6 +207,7 @@ impl Shard {
 struct Totals {
     runs: u64,
     meaningful_runs: u64,
+    events: u64,
     seconds: f64,
 }
 
@@ -201,5 +224,10 @@ fn load_resume_file(path: &str, resume_key: &str, from: u64) -> Result<(u64, Tot
     }
     let number = |name: &str| state[name].as_u64().ok_or_else(|| invalid("not a fuzzer resume file"));
     let seconds = state["seconds"].as_f64().unwrap_or_default();
-    Ok((number("next")?.max(from), Totals { runs: number("runs")?, meaningful_runs: number("counted")?, seconds }))
+    // Files of the first release have no event count.
+    let events = state["events"].as_u64().unwrap_or_default();
+    Ok((
+        number("next")?.max(from),
+        Totals { runs: number("runs")?, meaningful_runs: number("counted")?, events, seconds },
+    ))
 }

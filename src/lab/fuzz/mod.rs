@@ -1,9 +1,10 @@
-//! The fuzzer: swarm testing as in Groce et al., "Swarm Testing" (ISSTA 2012), and as used by FoundationDB and
-//! TigerBeetle.
+//! The fuzzer: a coverage-guided search over fault schedules, with swarm testing as in Groce et al., "Swarm Testing"
+//! (ISSTA 2012).
 //!
-//! A seed determines a whole run, on every machine. From it the fuzzer samples the enabled fault kinds, the cluster
-//! size, the options, the workload and the latencies, and writes a [`Plan`] before the run starts. A run has three
-//! phases:
+//! [`Search`] runs the seeds of a campaign in order. Most runs are guided: they aim faults at protocol events, and half of
+//! them continue a checkpoint at which an earlier run reached a rare event. The others execute a plan that is sampled in
+//! advance ([`Fuzzer::plan`]). Either way, a seed determines its run on every machine, and the run is recorded as a
+//! [`Plan`] of timed commands. A run has three phases:
 //!
 //! 1. Faults and requests, during which no invariant may be violated.
 //! 2. Healing, in which all faults end and all nodes restart.
@@ -14,13 +15,20 @@
 //! A run is *meaningful* if it has a successful operation, then a fault, then a successful operation after healing. For
 //! a system without workloads, a fault is enough.
 
+mod clients;
+mod cluster;
+mod corpus;
+mod coverage;
+mod failing_run;
+mod guided;
 mod nemesis;
 mod options;
 mod plan;
-mod cluster;
-mod failing_run;
+mod scheduler;
+mod search;
+mod targets;
 
-use engine::command::{Command, NodeSelector};
+use engine::command::Command;
 use engine::system::{self, Settings, System};
 use sim::rng::Rng;
 use sim::{Span, Time};
@@ -30,9 +38,12 @@ use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 
 use cluster::Cluster;
 pub use failing_run::FailingRun;
+use options::Variation;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use plan::run_for;
 pub use plan::{FuzzViolation, Plan, PlanStep, RunResult, StepKind};
+pub use search::{Failure, Search};
+use targets::Targets;
 
 /// A fuzzer for one system.
 #[derive(Clone)]
@@ -68,17 +79,13 @@ impl Fuzzer {
         Fuzzer { system, settings, fixed_options }
     }
 
-    /// Samples the plan of a seed.
+    /// Samples a plan in advance, without feedback. [`Search`] runs it for only a few of the seeds.
     pub fn plan(&self, seed: u64) -> Plan {
         let mut rng = Rng::new(seed);
-        let mut settings = self.settings.clone();
-        settings.seed = seed;
-        options::sample_options(self.system, &mut settings, &self.fixed_options, &mut rng);
-        let cluster = Cluster::new(self.system, &settings);
-        let mut timed = fault_phase(self.system, &cluster, &mut rng);
-        let end = timed.iter().map(|(at, ..)| *at).max().unwrap_or_default();
-        let skewed: Vec<NodeSelector> = timed.iter().filter_map(|(_, _, command)| skewed(command)).collect();
-        timed.extend(healing_phase(self.system, &cluster, &skewed, end, &mut rng));
+        let settings = self.sample_settings(seed, Variation::Wide, &mut rng);
+        let cluster = Cluster::new(self.system, &settings, plan::start_engine(self.system, &settings).as_ref());
+        let mut timed = fault_phase(self.system, &settings, &cluster, &mut rng);
+        timed.extend(healing_phase(self.system, &cluster, &timed, &mut rng));
         timed.sort_by_key(|(at, ..)| *at);
         let mut before = Time::ZERO;
         let steps = timed.into_iter().map(|(at, kind, command)| {
@@ -86,61 +93,72 @@ impl Fuzzer {
             before = at;
             PlanStep { gap, command, kind }
         });
-        let keeps_options = settings.values().all(|(name, _)| self.fixed_options.iter().any(|fixed| fixed == name));
-        Plan { settings, keeps_options, steps: steps.collect(), tail: RECOVERY_TIMEOUT, heals: true }
+        Plan {
+            settings,
+            keeps_options: self.keeps_options(),
+            steps: steps.collect(),
+            tail: RECOVERY_TIMEOUT,
+            heals: true,
+        }
     }
 
+    /// Runs [`Fuzzer::plan`].
     pub fn run(&self, seed: u64) -> RunResult {
         self.plan(seed).run(self.system)
     }
 
-    /// Runs a seed, and returns its coverage statistics too.
-    pub fn run_with_stats(&self, seed: u64) -> (RunResult, FuzzStats) {
-        let plan = self.plan(seed);
-        let result = plan.run(self.system);
-        let stats = self.stats(&plan, &result);
-        (result, stats)
+    /// The options are sampled with the seeded bugs off, so that they cannot depend on them.
+    fn sample_settings(&self, seed: u64, variation: Variation, rng: &mut Rng) -> Settings {
+        let mut settings = self.settings.clone();
+        settings.seed = seed;
+        settings.clear_bugs();
+        options::sample_options(self.system, &mut settings, &self.fixed_options, variation, rng);
+        for bug in self.system.seeded_bugs() {
+            settings.set_bug(bug, self.settings.has_bug(bug.name));
+        }
+        settings
     }
 
-    /// The coverage statistics of one run.
-    pub(crate) fn stats(&self, plan: &Plan, result: &RunResult) -> FuzzStats {
-        let injected = plan
-            .steps
-            .iter()
-            .zip(&result.effective)
-            .filter(|(step, is_effective)| **is_effective && step.kind == StepKind::Fault);
-        let mut faults = CountsByName::new();
-        for (step, _) in injected {
-            *faults.entry(step.command.fault_name().to_owned()).or_default() += 1;
+    fn keeps_options(&self) -> bool {
+        self.settings.values().all(|(name, _)| self.fixed_options.iter().any(|fixed| fixed == name))
+    }
+
+    /// Adds one run to the coverage statistics.
+    pub(crate) fn add_stats(&self, stats: &mut FuzzStats, plan: &Plan, result: &RunResult) {
+        stats.runs += 1;
+        stats.meaningful_runs += u64::from(result.is_meaningful);
+        stats.events += result.events;
+        for (step, is_effective) in plan.steps.iter().zip(&result.effective) {
+            if *is_effective && step.kind == StepKind::Fault {
+                *stats.faults.entry(step.command.fault_name()).or_default() += 1;
+            }
         }
-        let named = |name: &&'static str, is_present: bool| ((*name).to_owned(), u64::from(is_present));
-        let milestones = self.system.milestone_names();
-        let messages = self.system.message_names().iter().zip(0..);
-        FuzzStats {
-            runs: 1,
-            meaningful_runs: u64::from(result.is_meaningful),
-            events: result.events,
-            faults,
-            milestones: milestones.iter().map(|name| named(name, result.milestone_counts.count(name) > 0)).collect(),
-            messages: messages.map(|(name, kind)| named(name, result.delivered_kinds.contains(&kind))).collect(),
+        for name in self.system.milestone_names() {
+            count_run(&mut stats.milestones, name, result.milestone_counts.count(name) > 0);
         }
+        for (name, kind) in self.system.message_names().iter().zip(0..) {
+            count_run(&mut stats.messages, name, result.delivered_kinds.contains(&kind));
+        }
+    }
+}
+
+fn count_run(counts: &mut CountsByName, name: &str, is_present: bool) {
+    match counts.get_mut(name) {
+        Some(count) => *count += u64::from(is_present),
+        None => _ = counts.insert(name.to_owned(), u64::from(is_present)),
     }
 }
 
 type TimedCommands = Vec<(Time, StepKind, Command)>;
 
 /// Samples the faults and requests of the first phase. The result is not sorted by time.
-fn fault_phase(system: &'static dyn System, cluster: &Cluster, rng: &mut Rng) -> TimedCommands {
+fn fault_phase(system: &dyn System, settings: &Settings, cluster: &Cluster, rng: &mut Rng) -> TimedCommands {
     let swarm = rng.next_u64();
-    let kinds = nemesis::fault_kinds(system);
-    let weights: Vec<u64> = kinds
-        .iter()
-        .enumerate()
-        .map(|(index, (weight, _))| if swarm >> index & 1 == 1 { *weight } else { 0 })
-        .collect();
-    let all: u64 = weights.iter().sum();
+    let enabled =
+        nemesis::fault_kinds(system, settings).into_iter().zip(0..).filter(|(_, index)| swarm >> index & 1 == 1);
+    let kinds: Vec<_> = enabled.map(|(kind, _)| kind).collect();
     let mean_gap_ms = *rng.choose(&[1, 5, 20, 100, 400, 1_000, 3_000]);
-    let fault_count = if all == 0 { 0 } else { rng.log_uniform(1, 16) };
+    let fault_count = if kinds.is_empty() { 0 } else { rng.log_uniform(1, 16) };
     let request_count = rng.log_uniform(2, 48);
     let workload = sample_workload(system, rng);
     let mixed = rng.chance(50);
@@ -151,13 +169,7 @@ fn fault_phase(system: &'static dyn System, cluster: &Cluster, rng: &mut Rng) ->
         at += if rng.chance(30) { Span(rng.below(3_000)) } else { Span(rng.below(2_000 * mean_gap_ms)) };
         if rng.below(remaining.0 + remaining.1) < remaining.0 {
             remaining.0 -= 1;
-            let mut ticket = rng.below(all);
-            let chosen = kinds.iter().zip(&weights).find(|(_, weight)| {
-                let is_chosen = ticket < **weight;
-                ticket = ticket.saturating_sub(**weight);
-                is_chosen
-            });
-            let sequence = chosen.map(|((_, sample), _)| sample(cluster, rng)).unwrap_or_default();
+            let sequence = nemesis::choose_kind(&kinds, rng)(&Targets { cluster, aim: None }, rng);
             timed.extend(sequence.into_iter().map(|(after, kind, command)| (at + after, kind, command)));
         } else {
             remaining.1 -= 1;
@@ -190,30 +202,22 @@ fn sample_request(
     Some((at, StepKind::Request, Command::Input { node, text }))
 }
 
-fn skewed(command: &Command) -> Option<NodeSelector> {
-    match command {
-        Command::SkewClock { node, ppm } if *ppm != 0 => Some(node.clone()),
-        _ => None,
+/// The commands that end all faults after the `earlier` ones, and restart all nodes.
+fn healing_commands<'a>(cluster: &Cluster, earlier: impl Iterator<Item = &'a Command>) -> Vec<Command> {
+    let mut commands = vec![Command::HealAll];
+    let skews = earlier.filter(|command| matches!(command, Command::SkewClock { ppm, .. } if *ppm != 0));
+    commands.extend(skews.filter_map(Command::inverse));
+    for node in cluster.all_nodes() {
+        commands.extend([Command::Resume { node: node.clone() }, Command::Restart { node }]);
     }
+    commands
 }
 
-/// Heals all faults and restarts all nodes, then lets every client send more requests.
-fn healing_phase(
-    system: &'static dyn System,
-    cluster: &Cluster,
-    skewed: &[NodeSelector],
-    end: Time,
-    rng: &mut Rng,
-) -> TimedCommands {
-    let at = end + Span::seconds(1);
-    let mut timed = vec![(at, StepKind::Healing, Command::HealAll)];
-    for node in skewed {
-        timed.push((at, StepKind::Healing, Command::SkewClock { node: node.clone(), ppm: 0 }));
-    }
-    for node in cluster.all_nodes() {
-        timed.push((at, StepKind::Healing, Command::Resume { node: node.clone() }));
-        timed.push((at, StepKind::Healing, Command::Restart { node }));
-    }
+/// Heals all faults, then lets every client send more requests.
+fn healing_phase(system: &dyn System, cluster: &Cluster, earlier: &TimedCommands, rng: &mut Rng) -> TimedCommands {
+    let at = earlier.iter().map(|(at, ..)| *at).max().unwrap_or_default() + Span::seconds(1);
+    let healing = healing_commands(cluster, earlier.iter().map(|(.., command)| command));
+    let mut timed: TimedCommands = healing.into_iter().map(|command| (at, StepKind::Healing, command)).collect();
     for turn in 1..=4 {
         for (id, node) in &cluster.requesters {
             let Some(workload) = sample_workload(system, rng) else { continue };

@@ -3,15 +3,16 @@
 use engine::command::{Command, NodeSelector};
 use engine::system::System;
 use sim::rng::Rng;
-use sim::{CrashKind, Span};
+use sim::{CrashKind, Settings, Span};
 
 use super::cluster::Cluster;
 use super::plan::StepKind;
+use super::targets::{MIN_DURATION, Targets};
 
 /// Commands, each with its delay from the start of the fault.
 pub type FaultSequence = Vec<(Span, StepKind, Command)>;
 
-type FaultSampler = fn(&Cluster, &mut Rng) -> FaultSequence;
+pub type FaultSampler = fn(&Targets, &mut Rng) -> FaultSequence;
 
 /// Each kind's weight in a run that enables it.
 const FAULT_KINDS: &[(u64, FaultSampler)] = &[
@@ -34,9 +35,16 @@ const FAULT_KINDS: &[(u64, FaultSampler)] = &[
     (4, operator_command),
 ];
 
+/// Further kinds and weights for guided runs.
+const GUIDED_FAULT_KINDS: &[(u64, FaultSampler)] =
+    &[(9, isolate_from_members), (5, crash), (3, pause), (3, pause_before), (3, isolate), (3, hold)];
+
 /// The kinds of fault that the fuzzer injects into a system, with their weights. A seed enables them by position, so
 /// the optional ones come last.
-pub fn fault_kinds(system: &dyn System) -> Vec<(u64, FaultSampler)> {
+pub fn fault_kinds(system: &dyn System, settings: &Settings) -> Vec<(u64, FaultSampler)> {
+    if system.tolerates_only_pauses(settings) {
+        return vec![(1, pause), (1, pause_before)];
+    }
     let mut kinds = FAULT_KINDS.to_vec();
     if system.fuzzes_stop() {
         kinds.push((3, stop));
@@ -47,11 +55,27 @@ pub fn fault_kinds(system: &dyn System) -> Vec<(u64, FaultSampler)> {
     kinds
 }
 
-const MIN_DURATION: Span = Span::millis(1);
+/// Like [`fault_kinds`], for a guided run.
+pub fn guided_fault_kinds(system: &dyn System, settings: &Settings, cluster: &Cluster) -> Vec<(u64, FaultSampler)> {
+    let mut kinds = fault_kinds(system, settings);
+    if !system.tolerates_only_pauses(settings) {
+        kinds.extend(GUIDED_FAULT_KINDS);
+        if !cluster.zones.is_empty() {
+            kinds.push((10, zone_outage));
+        }
+    }
+    kinds
+}
 
-/// A fault's duration: from a moment to longer than any timeout.
-fn sample_duration(rng: &mut Rng) -> Span {
-    rng.span(MIN_DURATION, Span::seconds(16))
+/// Samples one of the kinds by weight. `kinds` must not be empty.
+pub fn choose_kind(kinds: &[(u64, FaultSampler)], rng: &mut Rng) -> FaultSampler {
+    let mut ticket = rng.below(kinds.iter().map(|(weight, _)| weight).sum());
+    let chosen = kinds.iter().find(|(weight, _)| {
+        let is_chosen = ticket < *weight;
+        ticket = ticket.saturating_sub(*weight);
+        is_chosen
+    });
+    chosen.unwrap_or(&kinds[0]).1
 }
 
 fn single_fault(command: Command) -> FaultSequence {
@@ -59,42 +83,38 @@ fn single_fault(command: Command) -> FaultSequence {
 }
 
 /// The fault, usually followed by the commands that heal it.
-fn with_recovery(command: Command, recovery: impl IntoIterator<Item = Command>, rng: &mut Rng) -> FaultSequence {
+fn with_recovery(
+    targets: &Targets,
+    command: Command,
+    recovery: impl IntoIterator<Item = Command>,
+    rng: &mut Rng,
+) -> FaultSequence {
     let mut sequence = single_fault(command);
     if rng.chance(85) {
-        let after = sample_duration(rng);
+        let after = targets.duration(rng);
         sequence.extend(recovery.into_iter().map(|command| (after, StepKind::Recovery, command)));
     }
     sequence
 }
 
-fn sample_crash_kind(rng: &mut Rng) -> CrashKind {
-    *rng.choose(&[CrashKind::Process, CrashKind::PowerLoss, CrashKind::PowerLoss, CrashKind::TornWrite])
+fn restarts(targets: &Targets, node: &NodeSelector) -> Vec<Command> {
+    targets.candidates(node).into_iter().map(|node| Command::Restart { node }).collect()
 }
 
-/// The nodes that a selector may resolve to.
-fn candidates(cluster: &Cluster, node: &NodeSelector) -> Vec<NodeSelector> {
-    if cluster.all_nodes().contains(node) { vec![node.clone()] } else { cluster.servers.clone() }
+fn resumes(targets: &Targets, node: &NodeSelector) -> Vec<Command> {
+    targets.candidates(node).into_iter().map(|node| Command::Resume { node }).collect()
 }
 
-fn restarts(cluster: &Cluster, node: &NodeSelector) -> Vec<Command> {
-    candidates(cluster, node).into_iter().map(|node| Command::Restart { node }).collect()
+fn crash(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
+    let recovery = restarts(targets, &node);
+    with_recovery(targets, Command::Crash { node, kind: targets.crash_kind(rng) }, recovery, rng)
 }
 
-fn resumes(cluster: &Cluster, node: &NodeSelector) -> Vec<Command> {
-    candidates(cluster, node).into_iter().map(|node| Command::Resume { node }).collect()
-}
-
-fn crash(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_victim(rng);
-    let recovery = restarts(cluster, &node);
-    with_recovery(Command::Crash { node, kind: sample_crash_kind(rng) }, recovery, rng)
-}
-
-fn stop(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_victim(rng);
-    let recovery = restarts(cluster, &node);
-    with_recovery(Command::Stop { node }, recovery, rng)
+fn stop(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
+    let recovery = restarts(targets, &node);
+    with_recovery(targets, Command::Stop { node }, recovery, rng)
 }
 
 /// Which occurrence of an effect a failpoint waits for; usually the next one.
@@ -102,26 +122,30 @@ fn sample_nth(rng: &mut Rng) -> u32 {
     *rng.choose(&[1, 1, 1, 2, 3, 4])
 }
 
-fn crash_before(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_victim(rng);
-    let recovery = restarts(cluster, &node);
-    let before = cluster.sample_effect(rng);
+fn crash_before(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
+    let recovery = restarts(targets, &node);
+    let before = targets.effect(&node, rng);
     with_recovery(
-        Command::SetFailpoint { node, pause: false, kind: sample_crash_kind(rng), before, nth: sample_nth(rng) },
+        targets,
+        Command::SetFailpoint { node, pause: false, kind: targets.crash_kind(rng), before, nth: sample_nth(rng) },
         recovery,
         rng,
     )
 }
 
 /// Crashes all servers at once, and restarts most of them at different times.
-fn crash_all(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let kind = sample_crash_kind(rng);
-    let crashes =
-        cluster.servers.iter().map(|node| (Span::ZERO, StepKind::Fault, Command::Crash { node: node.clone(), kind }));
+fn crash_all(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let kind = targets.crash_kind(rng);
+    let crashes = targets
+        .cluster
+        .servers
+        .iter()
+        .map(|node| (Span::ZERO, StepKind::Fault, Command::Crash { node: node.clone(), kind }));
     let mut sequence: FaultSequence = crashes.collect();
-    for node in &cluster.servers {
+    for node in &targets.cluster.servers {
         if rng.chance(85) {
-            sequence.push((sample_duration(rng), StepKind::Recovery, Command::Restart { node: node.clone() }));
+            sequence.push((targets.duration(rng), StepKind::Recovery, Command::Restart { node: node.clone() }));
         }
     }
     sequence
@@ -129,10 +153,10 @@ fn crash_all(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
 
 /// Restarts the servers one by one, as in an upgrade, usually with overlapping downtimes. A restarted server, or the
 /// leader that it catches up from, may crash again during the catch-up.
-fn rolling_restart(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let kind = sample_crash_kind(rng);
+fn rolling_restart(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let kind = targets.crash_kind(rng);
     let downtime = rng.span(Span::millis(100), Span::seconds(8));
-    let mut waiting = cluster.servers.clone();
+    let mut waiting = targets.cluster.servers.clone();
     let mut sequence = FaultSequence::new();
     let mut at = Span::ZERO;
     while !waiting.is_empty() {
@@ -141,9 +165,9 @@ fn rolling_restart(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
         sequence.push((at, StepKind::Fault, Command::Crash { node: node.clone(), kind }));
         sequence.push((back, StepKind::Recovery, Command::Restart { node: node.clone() }));
         if rng.chance(50) {
-            let victim = if rng.chance(70) { node } else { NodeSelector("leader".to_owned()) };
-            let again = restarts(cluster, &victim);
-            let before = cluster.sample_effect(rng);
+            let victim = if rng.chance(70) { node } else { targets.leader(rng) };
+            let again = restarts(targets, &victim);
+            let before = targets.effect(&victim, rng);
             sequence.push((
                 back,
                 StepKind::Fault,
@@ -157,66 +181,89 @@ fn rolling_restart(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
     sequence
 }
 
-fn pause(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_victim(rng);
-    let recovery = resumes(cluster, &node);
-    with_recovery(Command::Pause { node }, recovery, rng)
+fn pause(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
+    let recovery = resumes(targets, &node);
+    with_recovery(targets, Command::Pause { node }, recovery, rng)
 }
 
-fn pause_before(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_victim(rng);
-    let recovery = resumes(cluster, &node);
-    let before = cluster.sample_effect(rng);
+fn pause_before(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
+    let recovery = resumes(targets, &node);
+    let before = targets.effect(&node, rng);
     with_recovery(
+        targets,
         Command::SetFailpoint { node, pause: true, kind: CrashKind::Process, before, nth: sample_nth(rng) },
         recovery,
         rng,
     )
 }
 
-fn cut(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let link = cluster.sample_link(rng);
-    with_recovery(Command::Cut(link.clone()), [Command::HealLink(link)], rng)
+fn cut(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let link = targets.link(rng);
+    with_recovery(targets, Command::Cut(link.clone()), [Command::HealLink(link)], rng)
 }
 
-fn isolate(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_victim(rng);
-    let recovery = candidates(cluster, &node).into_iter().map(|node| Command::Rejoin { node }).collect::<Vec<_>>();
-    with_recovery(Command::Isolate { node }, recovery, rng)
+fn isolate(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
+    let recovery = targets.candidates(&node).into_iter().map(|node| Command::Rejoin { node }).collect::<Vec<_>>();
+    with_recovery(targets, Command::Isolate { node }, recovery, rng)
 }
 
-fn partition(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
+/// Cuts a node off from the cluster's members only. A deposed leader still gets requests, and a client still reaches the
+/// resource.
+fn isolate_from_members(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
+    let others: Vec<NodeSelector> = targets.cluster.members().filter(|member| *member != node).collect();
+    if others.is_empty() {
+        return FaultSequence::new();
+    }
+    let sides = vec![vec![node], others];
+    with_recovery(targets, Command::Partition(sides.clone()), [Command::HealPartition(sides)], rng)
+}
+
+/// Isolates a zone, or crashes all its nodes.
+fn zone_outage(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = rng.choose(&targets.cluster.zones).clone();
+    let fault =
+        if rng.chance(50) { Command::Isolate { node } } else { Command::Crash { node, kind: targets.crash_kind(rng) } };
+    let recovery = fault.inverse();
+    with_recovery(targets, fault, recovery, rng)
+}
+
+fn partition(targets: &Targets, rng: &mut Rng) -> FaultSequence {
     let (one, other): (Vec<NodeSelector>, Vec<NodeSelector>) =
-        cluster.all_nodes().into_iter().partition(|_| rng.chance(50));
+        targets.cluster.all_nodes().into_iter().partition(|_| rng.chance(50));
     if one.is_empty() || other.is_empty() {
         return FaultSequence::new();
     }
-    with_recovery(Command::Partition(vec![one, other]), [Command::HealAll], rng)
+    with_recovery(targets, Command::Partition(vec![one, other]), [Command::HealAll], rng)
 }
 
-fn reset(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let link = cluster.sample_link(rng);
+fn reset(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let link = targets.link(rng);
     single_fault(Command::Reset { a: link.a, b: link.b })
 }
 
-fn forget(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let link = cluster.sample_link(rng);
+fn forget(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let link = targets.link(rng);
     single_fault(Command::Forget { a: link.a, b: link.b })
 }
 
-fn slow(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let link = cluster.sample_link(rng);
+fn slow(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let link = targets.link(rng);
     let by = rng.span(MIN_DURATION, Span::seconds(4));
-    with_recovery(Command::Slow { link: link.clone(), by }, [Command::Slow { link, by: Span::ZERO }], rng)
+    with_recovery(targets, Command::Slow { link: link.clone(), by }, [Command::Slow { link, by: Span::ZERO }], rng)
 }
 
-fn lossy(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let link = cluster.sample_link(rng);
+fn lossy(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let link = targets.link(rng);
     let percent = 10 + rng.below(90) as u8;
     if rng.chance(50) {
-        with_recovery(Command::Lose { link: link.clone(), percent }, [Command::Lose { link, percent: 0 }], rng)
+        with_recovery(targets, Command::Lose { link: link.clone(), percent }, [Command::Lose { link, percent: 0 }], rng)
     } else {
         with_recovery(
+            targets,
             Command::DuplicateRandomly { link: link.clone(), percent },
             [Command::DuplicateRandomly { link, percent: 0 }],
             rng,
@@ -225,42 +272,50 @@ fn lossy(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
 }
 
 /// The recovery sets a very high limit, so only a later `heal` removes the fault itself.
-fn limit_bandwidth(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let link = cluster.sample_link(rng);
+fn limit_bandwidth(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let link = targets.link(rng);
     let bandwidth = rng.log_uniform(500, 50_000);
     let restore = Command::LimitBandwidth { link: link.clone(), bandwidth: Some(1 << 40) };
-    with_recovery(Command::LimitBandwidth { link, bandwidth: Some(bandwidth) }, [restore], rng)
+    with_recovery(targets, Command::LimitBandwidth { link, bandwidth: Some(bandwidth) }, [restore], rng)
 }
 
-fn hold(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let link = cluster.sample_link(rng);
-    with_recovery(Command::Hold(Some(link.clone())), [Command::Release(Some(link))], rng)
+fn hold(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let link = targets.link(rng);
+    with_recovery(targets, Command::Hold(Some(link.clone())), [Command::Release(Some(link))], rng)
 }
 
-fn slow_disk(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_victim(rng);
+fn slow_disk(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = targets.victim(rng);
     let by = rng.span(MIN_DURATION, Span::seconds(4));
-    let recovery = candidates(cluster, &node).into_iter().map(|node| Command::SlowDisk { node, by: Span::ZERO });
-    with_recovery(Command::SlowDisk { node: node.clone(), by }, recovery.collect::<Vec<_>>(), rng)
+    let recovery = targets.candidates(&node).into_iter().map(|node| Command::SlowDisk { node, by: Span::ZERO });
+    with_recovery(targets, Command::SlowDisk { node: node.clone(), by }, recovery.collect::<Vec<_>>(), rng)
 }
 
-fn clock(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    let node = cluster.sample_node(rng);
+fn clock(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let node = if targets.aim.is_some() { targets.victim(rng) } else { targets.any_node(rng) };
     let faster = rng.chance(50);
     if rng.chance(50) {
         let by = rng.span(MIN_DURATION, Span::seconds(60)).0 as i64;
         single_fault(Command::StepClock { node, by_micros: if faster { by } else { -by } })
     } else {
         let ppm = if faster { rng.log_uniform(100, 2_000_000) as i32 } else { -(rng.log_uniform(100, 800_000) as i32) };
-        with_recovery(Command::SkewClock { node: node.clone(), ppm }, [Command::SkewClock { node, ppm: 0 }], rng)
+        with_recovery(
+            targets,
+            Command::SkewClock { node: node.clone(), ppm },
+            [Command::SkewClock { node, ppm: 0 }],
+            rng,
+        )
     }
 }
 
 /// One of the system's own server actions, if it has any.
-fn operator_command(cluster: &Cluster, rng: &mut Rng) -> FaultSequence {
-    if cluster.operator_commands.is_empty() {
+fn operator_command(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    if targets.cluster.operator_commands.is_empty() {
         return FaultSequence::new();
     }
-    let (node, text) = rng.choose(&cluster.operator_commands).clone();
+    let victim = targets.aim.map(|_| targets.victim(rng));
+    let all = &targets.cluster.operator_commands;
+    let own: Vec<_> = all.iter().filter(|(node, _)| Some(node) == victim.as_ref()).collect();
+    let (node, text) = if own.is_empty() { rng.choose(all) } else { *rng.choose(&own) }.clone();
     vec![(Span::ZERO, StepKind::Request, Command::Input { node, text })]
 }

@@ -29,13 +29,31 @@ const TIGHT_LIMITS_PERCENT: u64 = 25;
 /// How often to resample settings that are not fuzzable or that the product rejects.
 const MAX_ATTEMPTS: u32 = 16;
 
+/// The size of a cluster with [`Variation::Narrow`], unless its default is smaller.
+const SMALL_CLUSTER: u64 = 3;
+
+/// How far the sampled options stray from their defaults.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Variation {
+    /// Half of the options keep their default.
+    Wide,
+    /// Most options keep their default, and the cluster is small: its runs are cheap, and few faults take its quorum.
+    Narrow,
+}
+
 /// Samples every option that is not fixed. Leaves `settings` unchanged if no attempt is valid.
 ///
 /// [`sim::EXTERNAL_CLIENTS`] and the options after it serve real clients, and are not sampled.
-pub fn sample_options(system: &dyn System, settings: &mut Settings, fixed: &[String], rng: &mut Rng) {
+pub fn sample_options(
+    system: &dyn System,
+    settings: &mut Settings,
+    fixed: &[String],
+    variation: Variation,
+    rng: &mut Rng,
+) {
     for _ in 0..MAX_ATTEMPTS {
         let mut sampled = settings.clone();
-        sample_once(system, &mut sampled, fixed, rng);
+        sample_once(system, &mut sampled, fixed, variation, rng);
         if system.is_fuzzable(&sampled) && system.validate(&sampled).is_ok() {
             *settings = sampled;
             return;
@@ -43,15 +61,22 @@ pub fn sample_options(system: &dyn System, settings: &mut Settings, fixed: &[Str
     }
 }
 
-fn sample_once(system: &dyn System, settings: &mut Settings, fixed: &[String], rng: &mut Rng) {
+fn sample_once(system: &dyn System, settings: &mut Settings, fixed: &[String], variation: Variation, rng: &mut Rng) {
     let timeout_divisor = *rng.choose(TIMEOUT_DIVISORS);
     let is_tight = rng.chance(TIGHT_LIMITS_PERCENT);
-    let system_options = system
+    let mut system_options = system
         .options()
         .iter()
         .take_while(|spec| spec.name != sim::EXTERNAL_CLIENTS)
-        .map(|spec| (spec.name, sample_value(spec, timeout_divisor, is_tight, rng)))
+        .map(|spec| (spec.name, sample_value(spec, timeout_divisor, is_tight, variation, rng)))
         .collect::<Vec<_>>();
+    // By convention, the first option is the size of the cluster.
+    if variation == Variation::Narrow
+        && let Some((_, size)) = system_options.first_mut()
+        && size.parse().is_ok_and(|size: u64| size > SMALL_CLUSTER)
+    {
+        *size = SMALL_CLUSTER.to_string();
+    }
     let network_config =
         NETWORK_VALUES.iter().map(|(name, values)| (*name, (*rng.choose(values)).to_owned())).collect::<Vec<_>>();
     for (name, value) in system_options.into_iter().chain(network_config) {
@@ -62,8 +87,14 @@ fn sample_once(system: &dyn System, settings: &mut Settings, fixed: &[String], r
     }
 }
 
-fn sample_value(spec: &OptionSpec, timeout_divisor: u64, is_tight: bool, rng: &mut Rng) -> String {
-    let keeps_default = rng.chance(50);
+fn sample_value(
+    spec: &OptionSpec,
+    timeout_divisor: u64,
+    is_tight: bool,
+    variation: Variation,
+    rng: &mut Rng,
+) -> String {
+    let keeps_default = rng.chance(if variation == Variation::Narrow { 80 } else { 50 });
     let default: u64 = spec.default.parse().unwrap_or_default();
     match spec.range {
         OptionRange::Span { from, to } => {

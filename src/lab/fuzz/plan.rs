@@ -64,7 +64,7 @@ pub struct FuzzViolation {
 }
 
 /// A longer run is abandoned, and is not meaningful.
-const MAX_EVENTS: u64 = 2_000_000;
+pub(super) const MAX_EVENTS: u64 = 2_000_000;
 const LIVENESS_CHECK_INTERVAL: Span = Span::seconds(5);
 
 impl Plan {
@@ -87,8 +87,7 @@ impl Plan {
 
     /// Runs the plan without the comparison that `run` makes for seeded bugs, and returns the headless run too.
     pub(crate) fn run_once(&self, system: &dyn System) -> (RunResult, Box<dyn Engine>) {
-        let mut engine = system.start(&self.settings, RecordOptions { headless: true, ..RecordOptions::default() });
-        engine.skip_trace();
+        let mut engine = start_engine(system, &self.settings);
         (self.execute(engine.as_mut(), !system.workloads().is_empty()), engine)
     }
 
@@ -119,7 +118,7 @@ impl Plan {
             if !run_for(engine, slice) {
                 return result.with_violation(engine, self.steps.len());
             }
-            if self.heals && violated_liveness(engine).is_none() {
+            if self.heals && engine.violated_liveness().is_none() {
                 break;
             }
         }
@@ -143,7 +142,7 @@ impl Plan {
         result.is_meaningful =
             has_relevant_fault && self.heals && (!has_workloads || engine.ok_count() > ok_before_healing);
         if self.heals {
-            result.violation = violated_liveness(engine).map(|(property, message)| FuzzViolation {
+            result.violation = engine.violated_liveness().map(|(property, message)| FuzzViolation {
                 property,
                 message,
                 expectation: Expectation::Eventually,
@@ -156,7 +155,7 @@ impl Plan {
 }
 
 impl RunResult {
-    fn with_coverage(mut self, engine: &dyn Engine) -> RunResult {
+    pub(super) fn with_coverage(mut self, engine: &dyn Engine) -> RunResult {
         self.events = engine.event_count();
         self.milestone_counts = engine.milestone_counts();
         self.delivered_kinds = engine.delivered_kinds().into_iter().collect();
@@ -191,11 +190,9 @@ pub(crate) fn run_for(engine: &mut dyn Engine, span: Span) -> bool {
     true
 }
 
-/// The name and message of the first liveness property that does not hold now.
-fn violated_liveness(engine: &dyn Engine) -> Option<(&'static str, Text)> {
-    let liveness = engine.properties().into_iter().filter(|property| property.expectation == Expectation::Eventually);
-    liveness.into_iter().find_map(|PropertyReport { name, .. }| match engine.property_status(name) {
-        Some(engine::PropertyStatus::Violated(message)) => Some((name, message)),
-        _ => None,
-    })
+/// Boots a run that records only what the fuzzer reads.
+pub(super) fn start_engine(system: &dyn System, settings: &Settings) -> Box<dyn Engine> {
+    let mut engine = system.start(settings, RecordOptions { headless: true, ..RecordOptions::default() });
+    engine.skip_trace();
+    engine
 }

@@ -12,7 +12,7 @@ use describe::NodeId;
 use web_sys::{File, MouseEvent};
 use worker_api::ScheduleEdit;
 use worker_api::frame::Position;
-use worker_api::fuzz::{Counterexample, FuzzTarget};
+use worker_api::fuzz::Counterexample;
 use worker_api::history::CheckOptions;
 use worker_api::why::{Cause, Question};
 use yew::Callback;
@@ -26,6 +26,7 @@ use crate::stage::placement::arrangement::Arrangement;
 use crate::state::cursors::Cursors;
 use crate::state::selection::Selection;
 use crate::state::{DrawerView, Panel};
+use crate::workers::fuzz_job::FuzzJob;
 
 /// A user action, independent of the control that triggered it.
 #[derive(Clone, Debug, PartialEq)]
@@ -82,7 +83,7 @@ pub enum Intent {
     /// Opens the compared branches on the side-by-side page.
     OpenSideBySide,
     StartFuzzing {
-        target: FuzzTarget,
+        job: FuzzJob,
         first_seed: u64,
     },
     StopFuzzing,

@@ -194,7 +194,7 @@ fn fuzz_indicator(state: &AppState, on_intent: &Callback<Intent>) -> Html {
     let title = drawer_view_name(DrawerView::Fuzzer, state.strings);
     html! {
         <div class="branch-chips">
-            <button onclick={Intent::ToggleDrawer(DrawerView::Fuzzer).on_click(on_intent)}>{ format!("{title} {}", progress.stats.runs) }</button>
+            <button onclick={Intent::ToggleDrawer(DrawerView::Fuzzer).on_click(on_intent)}>{ format!("{title} {}", progress.runs) }</button>
             <button aria-label={state.strings.stop} title={state.strings.stop} onclick={Intent::StopFuzzing.on_click(on_intent)}>{ icon("cross") }</button>
         </div>
     }

@@ -1,23 +1,23 @@
-//! Fuzzing in the browser: several workers run batches of seeds, then one shrinks the counterexample.
+//! Fuzzing in the browser: several workers run one campaign of seeds each, then one shrinks the counterexample.
 
 use std::cell::RefCell;
 use std::ops::Range;
 use std::rc::{Rc, Weak};
 
 use text::Text;
-use worker_api::fuzz::{Counterexample, FuzzTarget};
+use worker_api::fuzz::Counterexample;
 use worker_api::fuzz_stats::FuzzStats;
 use worker_api::seed_queue::SeedQueue;
 use worker_api::{Diagnostic, Reply, Request};
 
 use super::client::WorkerClient;
+use super::fuzz_job::FuzzJob;
 use crate::animation::performance_now;
 use crate::browser::site::FULL_WORKER;
 use crate::browser::translation::Translator;
 
 /// Fuzzing stops after this many seeds.
 const MAX_SEEDS: u64 = 100_000;
-const SEEDS_PER_BATCH: u64 = 16;
 const MAX_WORKERS: usize = 8;
 /// Progress is reported at most this often.
 const REPORT_INTERVAL_MS: f64 = 125.0;
@@ -25,12 +25,14 @@ const REPORT_INTERVAL_MS: f64 = 125.0;
 /// A snapshot of the fuzzer's state, for the UI.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FuzzProgress {
-    pub target: FuzzTarget,
+    pub job: FuzzJob,
     pub from: u64,
     /// Every seed from `from` up to this one, exclusive, has been run.
     pub next_seed: u64,
     pub worker_count: usize,
     pub seconds: f64,
+    /// The runs of all workers. `stats` covers only the seeds below `next_seed`.
+    pub runs: u64,
     pub stats: FuzzStats,
     pub status: FuzzStatus,
 }
@@ -84,7 +86,7 @@ pub struct Fuzzer {
 }
 
 struct FuzzRun {
-    target: FuzzTarget,
+    job: FuzzJob,
     from: u64,
     seeds: SeedQueue,
     workers: Vec<FuzzWorker>,
@@ -98,10 +100,12 @@ struct FuzzRun {
     is_dirty: bool,
 }
 
-/// A worker and the seeds that it still has to run.
 struct FuzzWorker {
     client: WorkerClient,
+    /// The rest of its campaign. No other worker has that campaign's corpus.
     batch: Option<Range<u64>>,
+    /// The seed at which it found a violation. It has kept that run.
+    failing_seed: Option<u64>,
 }
 
 impl Fuzzer {
@@ -113,7 +117,7 @@ impl Fuzzer {
         })
     }
 
-    pub fn start(&self, target: FuzzTarget, from: u64) {
+    pub fn start(&self, job: FuzzJob, from: u64) {
         let workers = (0..default_worker_count()).filter_map(|index| {
             let this = self.this.clone();
             let client = WorkerClient::start(FULL_WORKER, move |bytes| {
@@ -121,11 +125,11 @@ impl Fuzzer {
                     fuzzer.on_message(index, &bytes);
                 }
             });
-            Some(FuzzWorker { client: client?, batch: None })
+            Some(FuzzWorker { client: client?, batch: None, failing_seed: None })
         });
         let workers: Vec<FuzzWorker> = workers.collect();
         let mut run = FuzzRun {
-            target,
+            job,
             from,
             seeds: SeedQueue::new(from..from.saturating_add(MAX_SEEDS)),
             worker_count: workers.len(),
@@ -212,11 +216,12 @@ fn default_worker_count() -> usize {
 impl FuzzRun {
     fn progress(&self, now: f64) -> FuzzProgress {
         FuzzProgress {
-            target: self.target.clone(),
+            job: self.job.clone(),
             from: self.from,
             next_seed: self.seeds.merged_until(),
             worker_count: self.worker_count,
             seconds: (self.finished_ms.unwrap_or(now) - self.started_ms) / 1_000.0,
+            runs: self.seeds.finished_runs(),
             stats: self.seeds.stats().clone(),
             status: self.status.clone(),
         }
@@ -226,7 +231,7 @@ impl FuzzRun {
         let Some(worker) = self.workers.get_mut(index) else { return };
         let Some((_, reply)) = worker.client.receive(bytes) else {
             // The time to load the workers does not count towards the rate.
-            if self.seeds.merged_until() == self.from {
+            if self.seeds.finished_runs() == 0 {
                 self.started_ms = performance_now();
             }
             return;
@@ -239,11 +244,14 @@ impl FuzzRun {
             Reply::FuzzBatch(result) => {
                 let given = worker.batch.take().unwrap_or_default();
                 let next_seed = result.seeds.end;
+                if result.has_violation {
+                    worker.failing_seed = Some(next_seed - 1);
+                }
                 self.seeds.record_batch(result.seeds, result.stats, result.has_violation);
                 worker.batch = self.seeds.remainder(next_seed..given.end);
                 if self.status == FuzzStatus::Fuzzing && self.seeds.is_finished() {
                     self.finished_ms = Some(performance_now());
-                    self.shrink(index);
+                    self.shrink();
                 } else {
                     self.assign_batches();
                 }
@@ -264,27 +272,28 @@ impl FuzzRun {
         }
     }
 
-    /// Gives each idle worker the rest of its batch, or a new one.
+    /// Gives each idle worker the rest of its campaign, or a new one.
     fn assign_batches(&mut self) {
         if self.status != FuzzStatus::Fuzzing {
             return;
         }
         for worker in self.workers.iter_mut().filter(|worker| worker.client.has_no_requests()) {
-            worker.batch = worker.batch.take().or_else(|| self.seeds.take(SEEDS_PER_BATCH));
+            worker.batch = worker.batch.take().or_else(|| self.seeds.take_campaign());
             if let Some(seeds) = &worker.batch {
-                worker.client.send(Request::Fuzz { target: self.target.clone(), seeds: seeds.clone() });
+                worker.client.send(Request::Fuzz { subject: self.job.subject(), seeds: seeds.clone() });
             }
         }
     }
 
     /// Shrinks the smallest failing seed, if any. All smaller seeds must have been run.
-    fn shrink(&mut self, index: usize) {
-        self.status = match self.seeds.failing_seed() {
-            None => FuzzStatus::NotFound,
-            Some(seed) => {
-                self.workers[index].client.send(Request::Shrink { target: self.target.clone(), seed });
-                FuzzStatus::Shrinking { seed, attempts: 0, counterexample: None }
-            }
+    fn shrink(&mut self) {
+        let Some(seed) = self.seeds.failing_seed() else {
+            self.status = FuzzStatus::NotFound;
+            return;
         };
+        if let Some(worker) = self.workers.iter_mut().find(|worker| worker.failing_seed == Some(seed)) {
+            worker.client.send(Request::Shrink { subject: self.job.subject(), seed });
+        }
+        self.status = FuzzStatus::Shrinking { seed, attempts: 0, counterexample: None };
     }
 }

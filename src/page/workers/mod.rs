@@ -8,6 +8,7 @@
 pub mod assessor;
 pub mod on_demand;
 pub mod client;
+pub mod fuzz_job;
 pub mod fuzzer;
 pub mod why_runner;
 pub mod history_poller;

@@ -1,19 +1,21 @@
-//! The Fuzz view: the target, the fuzzer's progress, and its counterexample.
+//! The Fuzz view: what to fuzz, the fuzzer's progress, and its counterexample.
 
 use std::cmp::Reverse;
 use std::rc::Rc;
 
 use itertools::Itertools;
 use web_sys::HtmlSelectElement;
-use worker_api::SystemInfo;
 use worker_api::fuzz::{Counterexample, FuzzTarget};
 use worker_api::fuzz_stats::{CountsByName, FuzzStats};
+use worker_api::seed_queue::campaign_of;
+use worker_api::{OptionView, SystemInfo};
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_state};
 
 use crate::intent::Intent;
 use crate::panels::diagnostic::diagnostic_view;
 use crate::state::shared_view::SharedView;
 use crate::strings::{Strings, fill};
+use crate::workers::fuzz_job::{FuzzJob, changed_options};
 use crate::workers::fuzzer::{FuzzProgress, FuzzStatus};
 
 #[derive(Properties, PartialEq)]
@@ -28,48 +30,54 @@ pub struct FuzzPanelProps {
 #[component]
 pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
     let FuzzPanelProps { strings, view, catalog, progress, on_intent } = props;
-    let current = current_target(view);
-    let initial = progress.as_ref().map(|progress| progress.target.clone()).unwrap_or_else(|| current.clone());
-    let chosen = use_state(|| FuzzTarget { options: Vec::new(), ..initial });
-    let keeps_options = use_state(|| true);
-    let options = if chosen.system == current.system { current.options } else { Vec::new() };
-    let kept_options: Vec<String> =
-        options.iter().map(|(name, selected_value)| option_label(strings, view, name, selected_value)).collect();
-    let target = FuzzTarget { options: if *keeps_options { options } else { Vec::new() }, ..(*chosen).clone() };
+    // The user's choices. Until there are any, the last job's apply, or else the defaults for the open run.
+    let chosen = use_state(|| progress.as_ref().map(|progress| progress.job.clone()));
+    let job = chosen.as_ref().map_or_else(|| FuzzJob::default_for(view), |job| job.updated(view));
+    let target = &job.target;
     let systems = catalog.as_ref().map(|catalog| catalog.as_slice()).unwrap_or_default();
     let card = systems.iter().find(|card| card.name == target.system);
     let bugs = card.map(|card| card.bugs.as_slice()).unwrap_or_default();
-    let choose_system = {
-        let chosen = chosen.clone();
-        move |event: Event| chosen.set(FuzzTarget { system: selected_value(&event), ..FuzzTarget::default() })
+    let on_change = |change: fn(&mut FuzzJob, &Event)| {
+        let (chosen, job) = (chosen.clone(), job.clone());
+        Callback::from(move |event: Event| {
+            let mut job = job.clone();
+            change(&mut job, &event);
+            chosen.set(Some(job));
+        })
     };
-    let choose_bug = {
-        let chosen = chosen.clone();
-        move |event: Event| {
-            let bug = Some(selected_value(&event)).filter(|bug| !bug.is_empty());
-            chosen.set(FuzzTarget { bugs: bug.into_iter().collect(), ..(*chosen).clone() });
-        }
-    };
-    let toggle_keep = {
-        let keeps_options = keeps_options.clone();
-        move |_: Event| keeps_options.set(!*keeps_options)
-    };
+    let choose_cluster = on_change(|job, _| job.cluster = Some(String::new()));
+    let choose_random = on_change(|job, _| job.cluster = None);
+    let choose_system =
+        on_change(|job, event| job.target = FuzzTarget { system: selected_value(event), ..FuzzTarget::default() });
+    let choose_bug = on_change(|job, event| {
+        job.target.bugs = Some(selected_value(event)).filter(|bug| !bug.is_empty()).into_iter().collect()
+    });
     let is_running = progress.as_ref().is_some_and(|progress| !progress.status.is_finished());
     let start_or_stop = match is_running {
         true => Intent::StopFuzzing,
-        false => Intent::StartFuzzing { target: target.clone(), first_seed: FIRST_SEED },
+        false => Intent::StartFuzzing { job: job.clone(), first_seed: FIRST_SEED },
     }
     .on_click(on_intent);
     html! {
         <div class="hunt scroll">
             <h3>{ strings.fuzz_title }</h3>
             <p class="dim">{ strings.fuzz_note }</p>
-            <label class="option"><span>{ strings.fuzz_system }</span>
-                <select onchange={choose_system} disabled={is_running}>
-                    { for systems.iter().map(|card| html! {
-                        <option value={card.name.clone()} selected={card.name == target.system}>{ card.title.as_str() }</option>
-                    }) }
-                </select></label>
+            <div role="radiogroup" aria-label={strings.fuzz_subject}>
+                <label class="flaw">
+                    <input type="radio" name="fuzz-subject" checked={job.cluster.is_some()} onchange={choose_cluster} disabled={is_running} />
+                    <span>{ strings.fuzz_cluster }<small>{ fill(strings.fuzz_cluster_note, &[&view.run.title, &cluster_summary(strings, view)]) }</small></span></label>
+                <label class="flaw">
+                    <input type="radio" name="fuzz-subject" checked={job.cluster.is_none()} onchange={choose_random} disabled={is_running} />
+                    <span>{ strings.fuzz_random }<small>{ strings.fuzz_random_note }</small></span></label>
+            </div>
+            if job.cluster.is_none() {
+                <label class="option"><span>{ strings.fuzz_system }</span>
+                    <select onchange={choose_system} disabled={is_running}>
+                        { for systems.iter().map(|card| html! {
+                            <option value={card.name.clone()} selected={card.name == target.system}>{ card.title.as_str() }</option>
+                        }) }
+                    </select></label>
+            }
             <label class="option"><span>{ strings.fuzz_bug }</span>
                 <select onchange={choose_bug} disabled={is_running}>
                     <option value="" selected={target.bugs.is_empty()}>{ strings.fuzz_no_bug }</option>
@@ -78,14 +86,10 @@ pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
                     }) }
                 </select></label>
             if target.bugs.is_empty() && !bugs.is_empty() { <p class="caption">{ strings.fuzz_no_bug_note }</p> }
-            if !kept_options.is_empty() {
-                <label class="flaw"><input type="checkbox" checked={*keeps_options} onchange={toggle_keep} disabled={is_running} />
-                    <span>{ fill(strings.fuzz_keep_options, &[&kept_options.join(list_separator(strings, "；"))]) }</span></label>
-            }
             <div class="drawer-row">
                 // Start and stop are one button, so that it keeps the focus.
                 <button class="primary" onclick={start_or_stop}>{ if is_running { stop_label(strings, progress.as_deref()) } else { strings.fuzz_title } }</button>
-                if let Some(progress) = progress.as_ref().filter(|progress| !is_running && progress.target == target) { { continue_button(strings, progress, on_intent) } }
+                if let Some(progress) = progress.as_ref().filter(|progress| !is_running && progress.job == job) { { continue_button(strings, progress, on_intent) } }
             </div>
             if let Some(progress) = progress { { progress_view(strings, progress, on_intent) } }
         </div>
@@ -94,24 +98,23 @@ pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
 
 const FIRST_SEED: u64 = 1;
 
-/// Returns the current run's system, with its non-default options and its seeded bugs.
-fn current_target(view: &SharedView) -> FuzzTarget {
-    let run = &view.run;
-    let changed = run.options.iter().filter(|option| option.value != option.default);
-    FuzzTarget {
-        system: run.system.clone(),
-        options: changed.map(|option| (option.name.clone(), option.value.clone())).collect(),
-        bugs: run.bugs.iter().filter(|bug| bug.is_enabled).map(|bug| bug.name.clone()).collect(),
+/// Lists the open run's changed options and its zones.
+fn cluster_summary(strings: &Strings, view: &SharedView) -> String {
+    let mut parts: Vec<String> = changed_options(view).map(|option| option_label(strings, option)).collect();
+    if !view.frame.zones.is_empty() {
+        let names: Vec<&str> = view.frame.zones.iter().map(|zone| zone.name.as_str()).collect();
+        parts.push(fill(strings.fuzz_zones, &[&names.join(list_separator(strings, "、"))]));
     }
+    if parts.is_empty() { strings.fuzz_default_options.to_owned() } else { parts.join(" · ") }
 }
 
 /// Formats an option as `voters 5`. A translated page shows the option's title instead of its English name.
-fn option_label(strings: &Strings, view: &SharedView, name: &str, selected_value: &str) -> String {
-    let option = view.run.options.iter().find(|option| option.name == name).filter(|_| strings.is_translated());
-    let Some(option) = option else { return format!("{} {selected_value}", name.replace('_', " ")) };
-    let choice =
-        option.choices.iter().find(|(choice, _)| choice == selected_value).map_or(selected_value, |(_, label)| label);
-    format!("{}{}{choice}", option.title, strings.colon)
+fn option_label(strings: &Strings, OptionView { name, title, value, choices, .. }: &OptionView) -> String {
+    if !strings.is_translated() {
+        return format!("{} {value}", name.replace('_', " "));
+    }
+    let choice = choices.iter().find(|(choice, _)| choice == value).map_or(value.as_str(), |(_, label)| label);
+    format!("{title}{}{choice}", strings.colon)
 }
 
 /// Returns `chinese` on a translated page, and a comma otherwise.
@@ -130,15 +133,13 @@ fn stop_label(strings: &Strings, progress: Option<&FuzzProgress>) -> &'static st
     }
 }
 
-/// Continues after the counterexample's seed, or from the seed at which fuzzing stopped.
+/// Continues with the next campaign, since starting within one would first repeat its earlier runs.
 fn continue_button(strings: &Strings, progress: &FuzzProgress, on_intent: &Callback<Intent>) -> Html {
-    let first_seed = match &progress.status {
-        FuzzStatus::Found(counterexample) => counterexample.seed + 1,
-        FuzzStatus::Stopped | FuzzStatus::NotFound => progress.next_seed,
-        _ => return Html::default(),
-    };
-    let target = progress.target.clone();
-    let resume = Intent::StartFuzzing { target: target.clone(), first_seed }.on_click(on_intent);
+    if !matches!(progress.status, FuzzStatus::Found(_) | FuzzStatus::Stopped | FuzzStatus::NotFound) {
+        return Html::default();
+    }
+    let first_seed = campaign_of(progress.next_seed.saturating_sub(1)).end;
+    let resume = Intent::StartFuzzing { job: progress.job.clone(), first_seed }.on_click(on_intent);
     html! { <button class="outlined" onclick={resume}>{ fill(strings.fuzz_continue, &[&first_seed]) }</button> }
 }
 
@@ -184,8 +185,9 @@ fn counterexample_view(strings: &Strings, counterexample: &Rc<Counterexample>, o
 }
 
 fn statistics(strings: &Strings, progress: &FuzzProgress) -> Html {
-    let FuzzStats { runs, meaningful_runs: effective, faults, milestones, messages, .. } = &progress.stats;
-    let rate = *runs as f64 / progress.seconds.max(0.001);
+    let FuzzStats { meaningful_runs: effective, faults, milestones, messages, .. } = &progress.stats;
+    let runs = progress.runs;
+    let rate = runs as f64 / progress.seconds.max(0.001);
     let rate = if rate < 10.0 { format!("{rate:.1}") } else { format!("{rate:.0}") };
     let by_count = faults.iter().sorted_by_key(|(_, count)| Reverse(**count)).collect_vec();
     html! {

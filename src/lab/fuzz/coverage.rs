@@ -1,0 +1,191 @@
+//! Coverage feedback: which protocol events a run has, and how rare they are in its campaign.
+//!
+//! An *event type* is a milestone, a note's template, the sending or delivery of one kind of message, or a generic event
+//! such as a disk write. A *feature* is an event type in a context.
+
+use std::collections::BTreeMap;
+
+use engine::{Signal, SignalKind};
+use sim::NodeId;
+use sim::random::mix;
+
+/// A protocol event that is not routine.
+#[derive(Clone, Copy, Debug)]
+pub struct Event {
+    /// The same number throughout a campaign.
+    pub event_type: usize,
+    pub signal: SignalKind,
+    pub node: NodeId,
+    /// The other end of the message, or else the node's latest peer.
+    pub peer: NodeId,
+    /// The number of events of this type in the run, including this one.
+    pub occurrence: u64,
+}
+
+impl Event {
+    pub fn is_milestone(&self) -> bool {
+        matches!(self.signal, SignalKind::Milestone(_))
+    }
+}
+
+/// Whether a node has been the target of a fault.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Condition {
+    Healthy,
+    Faulty,
+    Recovered,
+}
+
+/// An index into a campaign's counters. Features with the same hash share one.
+pub type Feature = usize;
+
+const FEATURE_SLOTS: u64 = 1 << 14;
+/// The event types of message kinds follow the generic ones.
+const GENERIC_TYPES: usize = 8;
+
+/// Counts the runs of a campaign that have each feature.
+pub struct Coverage {
+    message_kinds: usize,
+    /// Milestones and note templates, numbered in order of appearance so that their wording does not affect the search.
+    labels: BTreeMap<&'static str, usize>,
+    counters: Vec<Counter>,
+    runs: u32,
+}
+
+#[derive(Clone, Copy, Default)]
+struct Counter {
+    runs: u32,
+    latest_run: u32,
+}
+
+impl Coverage {
+    pub fn new(message_kinds: usize) -> Coverage {
+        let counters = vec![Counter::default(); FEATURE_SLOTS as usize];
+        Coverage { message_kinds, labels: BTreeMap::new(), counters, runs: 0 }
+    }
+
+    pub fn begin_run(&mut self) {
+        self.runs += 1;
+    }
+
+    /// The number of runs that have had the feature.
+    pub fn runs_with(&self, feature: Feature) -> u32 {
+        self.counters[feature].runs
+    }
+
+    /// Counts a feature for the current run, and returns whether this occurrence is worth keeping in the corpus: it is the
+    /// first, second, fourth and so on of a feature that at most one run in eight has.
+    pub fn count(&mut self, feature: Feature) -> bool {
+        let counter = &mut self.counters[feature];
+        if counter.latest_run == self.runs {
+            return false;
+        }
+        *counter = Counter { runs: counter.runs + 1, latest_run: self.runs };
+        counter.runs.is_power_of_two() && counter.runs * 8 <= self.runs
+    }
+
+    /// Returns `None` for routine traffic, such as heartbeats.
+    pub fn event_type(&mut self, signal: SignalKind) -> Option<usize> {
+        Some(match signal {
+            SignalKind::Sent { is_routine: true, .. } | SignalKind::Delivered { is_routine: true, .. } => return None,
+            SignalKind::Invoked => 0,
+            SignalKind::Completed { is_ok } => 1 + usize::from(is_ok),
+            SignalKind::Booted => 3,
+            SignalKind::Crashed => 4,
+            SignalKind::Paused => 5,
+            SignalKind::Disconnected => 6,
+            SignalKind::Wrote(_) => 7,
+            SignalKind::Sent { message, .. } => GENERIC_TYPES + 2 * usize::from(message),
+            SignalKind::Delivered { message, .. } => GENERIC_TYPES + 2 * usize::from(message) + 1,
+            SignalKind::Milestone(label) | SignalKind::Note(label) => {
+                let next = GENERIC_TYPES + 2 * self.message_kinds + self.labels.len();
+                *self.labels.entry(label).or_insert(next)
+            }
+        })
+    }
+}
+
+/// What has happened so far in one run.
+#[derive(Clone)]
+pub struct EventLog {
+    types: Vec<TypeRecord>,
+    nodes: Vec<NodeRecord>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct TypeRecord {
+    latest: Option<Event>,
+    /// For each [`Condition`], the first node that had the event in it.
+    first_nodes: [Option<NodeId>; 3],
+}
+
+#[derive(Clone)]
+struct NodeRecord {
+    condition: Condition,
+    latest_milestone: usize,
+    latest_peer: NodeId,
+    sent_kinds: Vec<u8>,
+}
+
+impl EventLog {
+    pub fn new(node_count: usize) -> EventLog {
+        let record = |id| NodeRecord {
+            condition: Condition::Healthy,
+            latest_milestone: 0,
+            latest_peer: NodeId(id),
+            sent_kinds: Vec::new(),
+        };
+        EventLog { types: Vec::new(), nodes: (0..node_count as u16).map(record).collect() }
+    }
+
+    /// Returns the event and its features.
+    ///
+    /// One feature is the event's type with the node's condition, and with whether another node had the same before. A
+    /// milestone has a second one: its type with the node's previous milestone.
+    pub fn record(&mut self, event_type: usize, signal: &Signal) -> (Event, [Option<Feature>; 2]) {
+        if self.types.len() <= event_type {
+            self.types.resize(event_type + 1, TypeRecord::default());
+        }
+        let (record, node) = (&mut self.types[event_type], &mut self.nodes[usize::from(signal.node.0)]);
+        if signal.peer != signal.node {
+            node.latest_peer = signal.peer;
+        }
+        if let SignalKind::Sent { message, .. } = signal.kind
+            && !node.sent_kinds.contains(&message)
+        {
+            node.sent_kinds.push(message);
+        }
+        let occurrence = record.latest.map_or(1, |latest| latest.occurrence + 1);
+        let event = Event { event_type, signal: signal.kind, node: signal.node, peer: node.latest_peer, occurrence };
+        record.latest = Some(event);
+
+        let feature = |context: usize| (mix((event_type as u64) << 32 | context as u64) % FEATURE_SLOTS) as Feature;
+        let is_repeated = *record.first_nodes[node.condition as usize].get_or_insert(signal.node) != signal.node;
+        let in_condition = feature(2 * node.condition as usize + usize::from(is_repeated));
+        let previous = event.is_milestone().then(|| std::mem::replace(&mut node.latest_milestone, event_type));
+        (event, [Some(in_condition), previous.map(|previous| feature(GENERIC_TYPES + previous))])
+    }
+
+    /// The latest event of each type.
+    pub fn latest_events(&self) -> impl Iterator<Item = Event> + '_ {
+        self.types.iter().filter_map(|record| record.latest)
+    }
+
+    /// The kinds of message that a node has sent.
+    pub fn sent_kinds(&self, node: NodeId) -> &[u8] {
+        &self.nodes[usize::from(node.0)].sent_kinds
+    }
+
+    pub fn record_fault(&mut self, node: NodeId) {
+        self.nodes[usize::from(node.0)].condition = Condition::Faulty;
+    }
+
+    /// `None` stands for all nodes.
+    pub fn record_recovery(&mut self, node: Option<NodeId>) {
+        for (record, id) in self.nodes.iter_mut().zip(0..) {
+            if record.condition == Condition::Faulty && node.is_none_or(|node| node.0 == id) {
+                record.condition = Condition::Recovered;
+            }
+        }
+    }
+}

@@ -1,0 +1,292 @@
+//! A guided run: its faults and requests are chosen while it executes, in reaction to its events. It records them as
+//! timed commands, so the result is an ordinary [`Plan`].
+
+use std::sync::Arc;
+
+use engine::command::Command;
+use engine::system::System;
+use engine::{Engine, Signal};
+use sim::rng::Rng;
+use sim::{Settings, Span, Time};
+
+use super::clients::Clients;
+use super::cluster::Cluster;
+use super::corpus::Corpus;
+use super::coverage::{Coverage, Event, EventLog, Feature};
+use super::plan::{self, MAX_EVENTS, PlanStep, StepKind};
+use super::scheduler::{Action, Injection, Scheduler};
+use super::targets::{Aim, Targets};
+use super::{RECOVERY_TIMEOUT, healing_commands};
+
+const MAX_FAULTS: u64 = 12;
+const MAX_FAULTS_AFTER_CHECKPOINT: u64 = 5;
+/// After this many events no new fault starts, and after four times as many the fault phase ends.
+const EVENT_BUDGET: u64 = 4_000;
+/// No checkpoint is taken of a run with more steps, which keeps counterexamples quick to shrink.
+const MAX_CHECKPOINT_STEPS: usize = 150;
+const MAX_CHECKPOINTS_PER_RUN: u32 = 3;
+/// Every client sends a request at each of these seconds after healing, until the system has recovered.
+const RECOVERY_ROUNDS: [u64; 5] = [1, 5, 10, 15, 20];
+
+/// The state that the runs of a campaign share.
+pub struct Feedback {
+    pub coverage: Coverage,
+    pub corpus: Corpus,
+}
+
+pub struct GuidedRun {
+    pub engine: Box<dyn Engine>,
+    pub state: RunState,
+}
+
+/// Everything about a guided run except its engine.
+#[derive(Clone)]
+pub struct RunState {
+    system: &'static dyn System,
+    pub settings: Arc<Settings>,
+    cluster: Arc<Cluster>,
+    pub steps: Vec<PlanStep>,
+    /// For each step, whether it had an effect.
+    pub effective: Vec<bool>,
+    pub last_step_at: Time,
+    /// Whether a fault has followed a successful operation.
+    has_relevant_fault: bool,
+    /// The future commands of the faults that have started.
+    agenda: Vec<(Time, StepKind, Command)>,
+    clients: Clients,
+    scheduler: Scheduler,
+    log: EventLog,
+    /// A rare feature of the latest event.
+    discovery: Option<(Event, Feature)>,
+}
+
+/// How a run ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Ending {
+    Recovered {
+        is_meaningful: bool,
+    },
+    /// An invariant is violated, or the run has exceeded the event limit.
+    Interrupted,
+    /// A liveness property does not hold at the end of the recovery phase.
+    NotRecovered,
+}
+
+impl GuidedRun {
+    pub fn start(system: &'static dyn System, settings: Settings, rng: &mut Rng) -> GuidedRun {
+        let mut engine = plan::start_engine(system, &settings);
+        engine.enable_signals();
+        let cluster = Cluster::new(system, &settings, engine.as_ref());
+        let mut scheduler = Scheduler::new(system, &settings, &cluster, Time::ZERO, MAX_FAULTS, rng);
+        if !system.workloads().is_empty() && rng.chance(85) {
+            scheduler.await_success();
+        }
+        let mut clients = Clients::new(system, &cluster, rng);
+        clients.start(Time::ZERO, scheduler.expected_duration(), rng);
+        let state = RunState {
+            system,
+            settings: Arc::new(settings),
+            log: EventLog::new(cluster.node_count()),
+            cluster: Arc::new(cluster),
+            steps: Vec::new(),
+            effective: Vec::new(),
+            last_step_at: Time::ZERO,
+            has_relevant_fault: false,
+            agenda: Vec::new(),
+            clients,
+            scheduler,
+            discovery: None,
+        };
+        GuidedRun { engine, state }
+    }
+
+    pub fn fork(&self) -> GuidedRun {
+        GuidedRun { engine: self.engine.fork(), state: self.state.clone() }
+    }
+
+    /// Replaces the future of a checkpoint that was taken at `event`. Active faults still end as planned.
+    pub fn mutate(&mut self, event: Event, rng: &mut Rng) {
+        let (now, state) = (self.now(), &mut self.state);
+        state.agenda.retain(|(_, kind, _)| *kind == StepKind::Recovery);
+        state.scheduler =
+            Scheduler::new(state.system, &state.settings, &state.cluster, now, MAX_FAULTS_AFTER_CHECKPOINT, rng);
+        if rng.chance(60) {
+            state.scheduler.aim_at(now, event, rng);
+        }
+        state.clients.start(now, state.scheduler.expected_duration(), rng);
+    }
+
+    /// Runs all phases. The client history is left for the caller to check.
+    pub fn finish(&mut self, feedback: &mut Feedback, rng: &mut Rng) -> Ending {
+        self.inject_faults(feedback, rng).and_then(|()| self.heal_and_recover(rng)).unwrap_or(Ending::Interrupted)
+    }
+
+    pub fn now(&self) -> Time {
+        self.engine.position().time
+    }
+
+    /// The fault phase. Like the following methods, it returns `None` if the run is interrupted.
+    fn inject_faults(&mut self, feedback: &mut Feedback, rng: &mut Rng) -> Option<()> {
+        let (first_event, mut checkpoints) = (self.engine.event_count(), 0);
+        let linger = Span(1 + rng.below(self.state.scheduler.time_scale.0));
+        let (mut end, mut signals) = (None, Vec::new());
+        loop {
+            if let Some((event, feature)) = self.state.discovery.take()
+                && self.state.steps.len() <= MAX_CHECKPOINT_STEPS
+                && checkpoints < MAX_CHECKPOINTS_PER_RUN
+            {
+                checkpoints += 1;
+                feedback.corpus.insert(self.fork(), event, feature, &feedback.coverage, rng);
+            }
+            let events = self.engine.event_count() - first_event;
+            if events > EVENT_BUDGET {
+                self.state.scheduler.stop();
+            }
+            if events > 4 * EVENT_BUDGET {
+                end.get_or_insert(self.now() + Span(1));
+            }
+            let planned = self.state.agenda.iter().map(|(at, ..)| *at).chain(self.state.scheduler.next_at()).min();
+            let planned = planned.unwrap_or_else(|| *end.get_or_insert(self.now() + linger));
+            let due = planned.min(self.state.clients.next_at()).min(end.unwrap_or(Time::MAX));
+            if !self.run_until_reaction(due, &mut feedback.coverage, rng)? {
+                continue;
+            }
+            if end == Some(due) {
+                return Some(());
+            }
+            self.act(rng)?;
+            self.engine.take_signals(&mut signals);
+            self.state.observe(due, &signals, &mut feedback.coverage, rng);
+        }
+    }
+
+    /// Runs up to `due` and returns true, or returns false after an event that needs a reaction.
+    fn run_until_reaction(&mut self, due: Time, coverage: &mut Coverage, rng: &mut Rng) -> Option<bool> {
+        // A plan has no events between two steps at the same time.
+        if due == self.state.last_step_at {
+            return Some(true);
+        }
+        let mut events = 0;
+        let has_stopped = self.engine.run_until(due, &mut |now, signals| {
+            events += 1;
+            self.state.observe(now, signals, coverage, rng) || events > EVENT_BUDGET
+        });
+        if !has_stopped {
+            self.engine.advance(due);
+        }
+        self.is_intact().then_some(!has_stopped)
+    }
+
+    /// Performs one of the things that are due.
+    fn act(&mut self, rng: &mut Rng) -> Option<()> {
+        let (now, state) = (self.now(), &mut self.state);
+        if let Some(index) = state.agenda.iter().position(|(at, ..)| *at <= now) {
+            let (_, kind, command) = state.agenda.remove(index);
+            return self.execute(kind, command);
+        }
+        if state.scheduler.next_at().is_some_and(|at| at <= now) {
+            match state.scheduler.take_action(now, &state.log, !state.agenda.is_empty(), rng) {
+                Action::Inject(injection) => self.schedule_fault(injection, rng),
+                Action::Recover => state.recover_now(now),
+                Action::Nothing => {}
+            }
+            return Some(());
+        }
+        let request = state.clients.take_due(now, state.system, &state.cluster, rng);
+        request.map_or(Some(()), |request| self.execute(StepKind::Request, request))
+    }
+
+    fn schedule_fault(&mut self, Injection { sampler, seed, trigger, until }: Injection, rng: &mut Rng) {
+        let (now, state) = (self.now(), &mut self.state);
+        if until.is_some() {
+            state.recover_now(now);
+        }
+        let aim =
+            Aim { trigger, leader: self.engine.leader(), time_scale: state.scheduler.time_scale, log: &state.log };
+        let mut fault_rng = Rng::new(seed);
+        for (after, kind, command) in sampler(&Targets { cluster: &state.cluster, aim: Some(aim) }, &mut fault_rng) {
+            let at = until.filter(|_| kind == StepKind::Recovery).unwrap_or(now + after);
+            state.agenda.push((at, kind, command));
+        }
+        if fault_rng.chance(40) {
+            state.clients.hurry(now, rng);
+        }
+    }
+
+    fn execute(&mut self, kind: StepKind, mut command: Command) -> Option<()> {
+        let (now, state) = (self.now(), &mut self.state);
+        let is_effective = self.engine.execute(&command).is_ok();
+        if is_effective && matches!(kind, StepKind::Fault | StepKind::Recovery) {
+            let node = command.selectors_mut().first().and_then(|selector| state.cluster.find(selector));
+            if kind == StepKind::Recovery {
+                state.log.record_recovery(node);
+            } else {
+                node.into_iter().for_each(|node| state.log.record_fault(node));
+                state.has_relevant_fault |= state.system.workloads().is_empty() || self.engine.ok_count() > 0;
+            }
+        }
+        state.steps.push(PlanStep { gap: now.since(state.last_step_at), command, kind });
+        state.effective.push(is_effective);
+        state.last_step_at = now;
+        self.is_intact().then_some(())
+    }
+
+    /// Heals all faults, and runs until an operation has succeeded and the liveness properties hold.
+    fn heal_and_recover(&mut self, rng: &mut Rng) -> Option<Ending> {
+        let commands = self.state.steps.iter().map(|step| &step.command);
+        for command in healing_commands(&self.state.cluster, commands) {
+            self.execute(StepKind::Healing, command)?;
+        }
+        let (healed_at, ok_before) = (self.now(), self.engine.ok_count());
+        let last_round = RECOVERY_ROUNDS[RECOVERY_ROUNDS.len() - 1];
+        for second in 1.. {
+            let (until, mut events) = (healed_at + Span::seconds(second), self.engine.event_count());
+            self.engine.run_until(until, &mut |_, _| {
+                events += 1;
+                events > MAX_EVENTS
+            });
+            self.is_intact().then_some(())?;
+            self.engine.advance(until);
+            let has_served = self.state.system.workloads().is_empty() || self.engine.ok_count() > ok_before;
+            if second > 1 && (has_served || second > last_round) && self.engine.violated_liveness().is_none() {
+                return Some(Ending::Recovered { is_meaningful: has_served && self.state.has_relevant_fault });
+            }
+            if RECOVERY_ROUNDS.contains(&second) {
+                for request in self.state.clients.take_round(self.state.system, &self.state.cluster, rng) {
+                    self.execute(StepKind::Request, request)?;
+                }
+            }
+            if until.since(self.state.last_step_at) >= RECOVERY_TIMEOUT {
+                break;
+            }
+        }
+        Some(Ending::NotRecovered)
+    }
+
+    fn is_intact(&self) -> bool {
+        self.engine.first_violated().is_none() && self.engine.event_count() <= MAX_EVENTS
+    }
+}
+
+impl RunState {
+    /// Returns whether the events need a reaction: a new time for a fault or a request, or a checkpoint.
+    fn observe(&mut self, now: Time, signals: &[Signal], coverage: &mut Coverage, rng: &mut Rng) -> bool {
+        let mut is_rescheduled = false;
+        for signal in signals {
+            let Some(event_type) = coverage.event_type(signal.kind) else { continue };
+            let (event, features) = self.log.record(event_type, signal);
+            for feature in features.into_iter().flatten() {
+                if coverage.count(feature) {
+                    self.discovery = Some((event, feature));
+                }
+            }
+            is_rescheduled |= self.clients.observe(now, &event, rng) | self.scheduler.observe(now, &event, rng);
+        }
+        is_rescheduled || self.discovery.is_some()
+    }
+
+    fn recover_now(&mut self, now: Time) {
+        self.agenda.retain(|(_, kind, _)| *kind == StepKind::Recovery);
+        self.agenda.iter_mut().for_each(|(at, ..)| *at = now);
+    }
+}
