@@ -1,11 +1,33 @@
-//! Prints the frame times that the page measures while playing, for `cargo xtask bench`.
+//! Prints frame times for `cargo xtask bench`: the script's time as the page measures it, and the main thread's whole
+//! time in comparison with another page.
 
-use std::{thread, time::Duration};
+use std::{convert::Infallible, env, path::Path, thread, time::Duration};
 
 use engine::script::Script;
 use engine::system::RecordOptions;
+use serde_json::json;
 
 use crate::page::{Device, Page};
+use crate::site::{Site, is_published};
+use crate::turns::{spread, take_turns};
+
+/// The variable that names the folder of the page to compare with. Its `index.html` must start playing by itself.
+const REFERENCE_VARIABLE: &str = "NETSPLIT_REFERENCE_PAGE";
+const ROUNDS: u32 = 5;
+/// Leaves loading and compilation out of a comparison.
+const WARM_UP_TIME: Duration = Duration::from_secs(2);
+const COMPARISON_TIME: Duration = Duration::from_secs(10);
+
+/// Counts the animation frames in which the page runs. It requests none itself.
+const COUNT_FRAMES_JS: &str = "
+    const request = window.requestAnimationFrame.bind(window);
+    let last;
+    window.frameCount = 0;
+    window.requestAnimationFrame = (draw) => request((now) => {
+        if (now != last) window.frameCount++;
+        last = now;
+        draw(now);
+    });";
 
 /// Long enough to fill the page's window of frame times.
 const MEASUREMENT_TIME: Duration = Duration::from_secs(6);
@@ -34,9 +56,7 @@ fn print_frame_times(page: &Page, label: &str) {
     thread::sleep(MEASUREMENT_TIME);
     let [median, p95, worst] = ["median", "p95", "worst"].map(|name| frame_time(page, name));
     assert!(!p95.is_empty(), "frames were measured");
-    println!(
-        "main thread per animation frame, {label}: median {median} ms, 95th percentile {p95} ms, worst {worst} ms"
-    );
+    println!("script per animation frame, {label}: median {median} ms, 95th percentile {p95} ms, worst {worst} ms");
 }
 
 #[test]
@@ -87,5 +107,70 @@ fn the_main_thread_time_of_a_frame_with_many_members() {
         page.click("button", "Steady");
         page.click("button", "Play");
         print_frame_times(&page, label);
+    }
+}
+
+/// Chromium's `TaskDuration` per animation frame in milliseconds, and the frames per second.
+struct FrameCost {
+    task_ms: f64,
+    rate: f64,
+}
+
+fn measure_frame_cost(page: &Page) -> FrameCost {
+    page.cdp("Performance.enable", &json!({}));
+    page.run_js(COUNT_FRAMES_JS);
+    let sample = || {
+        let reply = page.cdp("Performance.getMetrics", &json!({}));
+        let metric = |name: &str| {
+            let metric = reply["metrics"].as_array().into_iter().flatten().find(|metric| metric["name"] == name);
+            metric.and_then(|metric| metric["value"].as_f64()).expect("Chromium has this metric")
+        };
+        [metric("TaskDuration"), metric("Timestamp"), page.run_js("return frameCount").as_f64().expect("a count")]
+    };
+    thread::sleep(WARM_UP_TIME);
+    let start = sample();
+    thread::sleep(COMPARISON_TIME);
+    let end = sample();
+    let [task_seconds, seconds, frames] = [0, 1, 2].map(|index| end[index] - start[index]);
+    assert!(frames > 0.0, "the page is not animated");
+    FrameCost { task_ms: 1e3 * task_seconds / frames, rate: frames / seconds }
+}
+
+fn own_frame_cost(address: &str) -> FrameCost {
+    let page = Page::open_at(Device::DESKTOP, address).with_timeout_secs(40);
+    // A query by role would turn on the accessibility tree, whose updates take time in every frame.
+    page.wait_until("the run is shown", |page| page.run_js("return !!document.querySelector('.playhead')") == true);
+    measure_frame_cost(&page)
+}
+
+fn reference_frame_cost(site: &Site) -> FrameCost {
+    let mut page = Page::open_site(Device::DESKTOP, &site.origin, &site.address[site.origin.len()..], "");
+    // The server sends Netsplit's content security policy, which the other page need not follow.
+    page.expect_console_errors();
+    page.cdp("Page.setBypassCSP", &json!({ "enabled": true }));
+    page.reload();
+    measure_frame_cost(&page)
+}
+
+#[test]
+#[ignore = "needs the built page: `cargo xtask e2e`"]
+fn the_main_thread_time_of_a_frame_beside_another_page() {
+    let Some(folder) = env::var_os(REFERENCE_VARIABLE).filter(|folder| !folder.is_empty() && is_published()) else {
+        return println!(
+            "no comparison: it needs the published site, and another page's folder in {REFERENCE_VARIABLE}"
+        );
+    };
+    let reference = Site::serve(Path::new(&folder));
+    for (label, address) in [("the opening", ""), ("Raft with five nodes", "#raft/opening")] {
+        let Ok(pairs) = take_turns::<_, Infallible>(
+            ROUNDS,
+            || Ok(own_frame_cost(address)),
+            || Ok(reference_frame_cost(&reference)),
+        );
+        let column = |value: fn(&(FrameCost, FrameCost)) -> f64, decimals| spread(pairs.iter().map(value), decimals);
+        println!("TaskDuration per animation frame, {label}, median (range) of {ROUNDS} rounds:");
+        println!("  Netsplit    {} ms at {} frames/s", column(|pair| pair.0.task_ms, 2), column(|pair| pair.0.rate, 0));
+        println!("  other page  {} ms at {} frames/s", column(|pair| pair.1.task_ms, 2), column(|pair| pair.1.rate, 0));
+        println!("  ratio       {}", column(|pair| pair.0.task_ms / pair.1.task_ms, 2));
     }
 }

@@ -11,6 +11,7 @@ mod etcd;
 mod experiment;
 mod figures;
 mod focus;
+mod frames;
 mod gallery;
 mod gestures;
 mod hints;
@@ -35,6 +36,8 @@ mod shots;
 mod site;
 mod exports;
 mod timeline;
+#[path = "../../xtask/src/bench/turns.rs"]
+mod turns;
 mod harness;
 mod webdriver;
 mod why;

@@ -462,8 +462,9 @@ impl Page {
         self.session.post(command, body).unwrap_or_else(|error| panic!("{command} {body}: {error}"))
     }
 
+    /// Runs a Chrome DevTools Protocol command.
     #[track_caller]
-    fn cdp(&self, command: &str, params: &Value) -> Value {
+    pub fn cdp(&self, command: &str, params: &Value) -> Value {
         self.session.cdp(command, params).unwrap_or_else(|error| panic!("{command} {params}: {error}"))
     }
 

@@ -141,7 +141,7 @@ impl Driver {
         if self.clock.is_playing.replace(enabled) != enabled {
             self.clock.accumulator.borrow_mut().reset();
             self.renderer.options.borrow_mut().is_moving = enabled;
-            self.renderer.is_dirty.set(true);
+            self.request_redraw();
             self.publisher.is_stale.set(true);
             self.publisher.last_published_ms.set(0.0);
             self.emit(DriverEvent::Playing(enabled));
@@ -261,7 +261,7 @@ impl Driver {
         if speed.mode == PlaybackMode::Step {
             self.set_playing(false);
         }
-        self.renderer.is_dirty.set(true);
+        self.request_redraw();
     }
 
     /// Disables animation and makes playback jump from one segment to the next.

@@ -7,6 +7,7 @@ use wasm_bindgen_futures::spawn_local;
 use worker_api::{Reply, Request, RunSource};
 
 use super::{Driver, DriverEvent};
+use crate::animation::request_frame;
 use crate::browser::site;
 use crate::strings::Strings;
 use crate::workers::client::WorkerClient;
@@ -45,6 +46,11 @@ impl Driver {
         if let Some(worker) = &mut *self.connection.worker.borrow_mut() {
             worker.send(request);
         }
+        request_frame();
+    }
+
+    pub(super) fn is_waiting_for_worker(&self) -> bool {
+        self.connection.worker.borrow().as_ref().is_some_and(|worker| !worker.is_idle())
     }
 
     /// Opens a run, first starting a worker for its system if necessary.

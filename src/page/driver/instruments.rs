@@ -1,26 +1,28 @@
-//! The clock, speed needle and playhead. They change on every frame, so they are written directly to the DOM.
+//! The clock, speed needle and playhead. They can change on every frame, so they are written directly to the DOM.
 
 use std::cell::{Cell, RefCell};
 
 use describe::Time;
-use web_sys::{Element, HtmlElement};
+use web_sys::HtmlElement;
 use worker_api::View;
 use yew::NodeRef;
 
 use crate::axis::TimeAxis;
 use crate::strings::{Strings, format};
 
+/// The far part of the veil moves in steps of this many pixels.
+const VEIL_STEP_PX: f64 = 64.0;
+/// More than half the width of the playhead's flag.
+const FLAG_REACH_PX: f64 = 200.0;
+
 #[derive(Default)]
 pub struct Instruments {
-    pub clock: RefCell<Option<HtmlElement>>,
-    pub clock_tail: RefCell<Option<HtmlElement>>,
-    pub speed: RefCell<Option<HtmlElement>>,
-    pub needle: RefCell<Option<HtmlElement>>,
-    pub idle_label: RefCell<Option<HtmlElement>>,
-    pub playhead: RefCell<Option<HtmlElement>>,
-    pub playhead_label: RefCell<Option<HtmlElement>>,
-    /// The axis that the timeline tracks were last rendered with.
-    pub axis: RefCell<Option<TimeAxis>>,
+    pub clock: Slot,
+    pub clock_tail: Slot,
+    pub speed: Slot,
+    pub needle: Slot,
+    pub idle_label: Slot,
+    pub playhead: Playhead,
     pub strings: Cell<Option<&'static Strings>>,
     /// Whether the speed label says that the speed is automatic.
     pub is_auto: Cell<bool>,
@@ -34,18 +36,16 @@ impl Instruments {
     pub fn update(&self, view: &View, rate: Option<f64>, skips_idle: bool) {
         let now = view.frame.at.time;
         let (head, tail) = format::clock_parts(now);
-        set_text(&self.clock, &head);
-        set_text(&self.clock_tail, &tail);
+        self.clock.set_text(head);
+        self.clock_tail.set_text(tail);
         if let Some(rate) = rate {
-            set_text(&self.speed, &self.speed_label(rate));
-            set_style(&self.needle, "left", &format!("{:.2}%", format::speed_fraction(rate) * 100.0));
+            self.speed.set_text(self.speed_label(rate));
+            self.needle.set_style("left", format!("{:.2}%", format::speed_fraction(rate) * 100.0));
         } else {
-            set_text(&self.speed, self.strings.get().map_or("", |strings| strings.idle));
+            self.speed.set_text(self.strings.get().map_or("", |strings| strings.idle).to_owned());
         }
-        set_text(&self.idle_label, &self.idle_text(view, skips_idle));
-        let left = self.axis.borrow().as_ref().map_or(0.0, |axis| axis.playhead_at(now));
-        set_style(&self.playhead, "--at", &format!("{left:.5}"));
-        set_text(&self.playhead_label, &format!("{} s", format::timestamp(now)));
+        self.idle_label.set_text(self.idle_text(view, skips_idle));
+        self.playhead.move_to(now);
     }
 
     fn speed_label(&self, rate: f64) -> String {
@@ -69,27 +69,74 @@ impl Instruments {
     }
 }
 
-/// Stores a rendered element in one of the [`Instruments`] slots.
-pub fn bind(slot: &RefCell<Option<HtmlElement>>, node: &NodeRef) {
-    *slot.borrow_mut() = node.cast::<HtmlElement>();
+/// The playhead and the veil over the future. They move by transforms, which need neither layout nor painting.
+///
+/// A browser redraws the whole area of a layer that moves. So the veil has a wide far part that rarely moves, and a
+/// narrow near part that is stretched between it and the line.
+#[derive(Default)]
+pub struct Playhead {
+    pub line: Slot,
+    pub flag: Slot,
+    pub near_veil: Slot,
+    pub far_veil: Slot,
+    /// A figure has this in place of the other elements. Its style sheet uses the fraction of the axis.
+    pub slider: Slot,
+    /// The axis that the timeline was last rendered with, and its width in CSS pixels.
+    pub axis: RefCell<Option<(TimeAxis, f64)>>,
+    /// The CSS zoom of the timeline.
+    pub zoom: Cell<f64>,
+    pub pixel_ratio: Cell<f64>,
 }
 
-fn set_text(slot: &RefCell<Option<HtmlElement>>, text: &str) {
-    if let Some(element) = &*slot.borrow() {
-        let element: &Element = element;
-        if element.text_content().as_deref() == Some(text) {
-            return;
-        }
-        match element.first_child() {
-            // Updating the text node is cheaper than replacing it.
-            Some(node) => node.set_node_value(Some(text)),
-            None => element.set_text_content(Some(text)),
-        }
+impl Playhead {
+    pub fn move_to(&self, now: Time) {
+        let Some((axis, width)) = &*self.axis.borrow() else { return };
+        // A layer between two device pixels would be blurred.
+        let ratio = (self.pixel_ratio.get() * self.zoom.get()).max(0.25);
+        let snap = |x: f64| (x * ratio).round() / ratio;
+        let fraction = axis.playhead_at(now);
+        self.slider.set_style("--at", format!("{fraction:.5}"));
+        let x = snap(fraction * width);
+        let (near, far) = (x + snap(1.0), snap(((x / VEIL_STEP_PX).floor() + 1.5) * VEIL_STEP_PX));
+        self.line.set_style("transform", format!("translateX({x:.3}px)"));
+        self.near_veil.set_style("transform", format!("translateX({near:.3}px)scaleX({:.3})", far - near));
+        self.far_veil.set_style("transform", format!("translateX({far:.3}px)"));
+        self.flag.set_style("--room", format!("{:.0}px", (width - x).min(FLAG_REACH_PX)));
+        self.flag.set_text(format!("{} s", format::timestamp(now)));
     }
 }
 
-fn set_style(slot: &RefCell<Option<HtmlElement>>, property: &str, value: &str) {
-    if let Some(element) = &*slot.borrow() {
-        let _ = element.style().set_property(property, value);
+/// An element whose text and one style property are written only when they change.
+#[derive(Default)]
+pub struct Slot {
+    element: RefCell<Option<HtmlElement>>,
+    text: RefCell<Option<String>>,
+    style: RefCell<Option<String>>,
+}
+
+impl Slot {
+    pub fn bind(&self, node: &NodeRef) {
+        *self.element.borrow_mut() = node.cast();
+        self.text.take();
+        self.style.take();
+    }
+
+    fn set_text(&self, text: String) {
+        self.write(&self.text, text, &|element, text| match element.first_child() {
+            // Updating the text node is cheaper than replacing it.
+            Some(node) => node.set_node_value(Some(text)),
+            None => element.set_text_content(Some(text)),
+        });
+    }
+
+    fn set_style(&self, property: &str, value: String) {
+        self.write(&self.style, value, &|element, value| _ = element.style().set_property(property, value));
+    }
+
+    fn write(&self, shown: &RefCell<Option<String>>, value: String, apply: &dyn Fn(&HtmlElement, &str)) {
+        let mut shown = shown.borrow_mut();
+        if let Some(element) = self.element.borrow().as_ref().filter(|_| shown.as_ref() != Some(&value)) {
+            apply(element, shown.insert(value).as_str());
+        }
     }
 }

@@ -43,6 +43,7 @@ use self::queries::Queries;
 use self::renderer::Renderer;
 pub use self::replies::{count_violations, reveal_used_resources};
 use self::screenshots::ScreenshotQueue;
+use crate::animation::request_frame;
 use crate::app_services::AppServices;
 use crate::incident_report::Screenshot;
 use crate::live::LiveState;
@@ -200,13 +201,17 @@ impl Driver {
         self.queries.trace.borrow()
     }
 
-    /// Advances playback and repaints. `now` is the animation frame's timestamp in milliseconds.
+    /// Advances playback and repaints. `now` is the animation frame's timestamp in milliseconds. It requests the next
+    /// frame only while something is in progress.
     pub fn on_frame(&self, now: f64, elapsed_ms: f64) {
         self.poll_worker(elapsed_ms);
         self.sync_pixel_ratio();
         self.advance_clock(elapsed_ms);
         self.poll_live(elapsed_ms);
         self.poll_history();
+        if self.is_playing() || self.live.is_following.get() || self.is_waiting_for_worker() {
+            request_frame();
+        }
         if self.is_seeking_lesson_start() {
             return;
         }

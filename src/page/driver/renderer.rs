@@ -10,6 +10,7 @@ use super::Driver;
 use super::clock::is_quiescent;
 use super::instruments::Instruments;
 use super::playback::PlaybackMode;
+use crate::animation::request_frame;
 use crate::stage::draw::label::LabelLine;
 use crate::stage::paint::{Painter, RenderOptions};
 use crate::stage::palette::Palette;
@@ -59,7 +60,7 @@ impl Driver {
         let before = options.clone();
         change(&mut options);
         if *options != before {
-            self.renderer.is_dirty.set(true);
+            self.request_redraw();
         }
     }
 
@@ -89,7 +90,7 @@ impl Driver {
 
     pub fn attach(&self, canvas: HtmlCanvasElement) {
         *self.renderer.painter.borrow_mut() = Painter::new(canvas);
-        self.renderer.is_dirty.set(true);
+        self.request_redraw();
     }
 
     pub fn resize(&self, width: f64, height: f64) {
@@ -101,10 +102,12 @@ impl Driver {
 
     /// Matches the canvas resolution to the current screen, since the window can move between screens.
     pub(super) fn sync_pixel_ratio(&self) {
+        let pixel_ratio = pixel_ratio();
+        self.renderer.instruments.playhead.pixel_ratio.set(pixel_ratio);
         if let Some(painter) = &mut *self.renderer.painter.borrow_mut()
-            && painter.set_pixel_ratio(pixel_ratio())
+            && painter.set_pixel_ratio(pixel_ratio)
         {
-            self.renderer.is_dirty.set(true);
+            self.request_redraw();
         }
     }
 
@@ -121,7 +124,7 @@ impl Driver {
         if let Some(painter) = &mut *self.renderer.painter.borrow_mut() {
             painter.reload_theme();
         }
-        self.renderer.is_dirty.set(true);
+        self.request_redraw();
     }
 
     pub(super) fn redraw(&self, elapsed_ms: f64) {
@@ -134,11 +137,15 @@ impl Driver {
         let before = self.label_version();
         if let Some(painter) = &mut *self.renderer.painter.borrow_mut() {
             let is_animating = painter.paint(&view.frame, &self.renderer.options.borrow(), elapsed_ms);
-            self.renderer.is_dirty.set(is_animating);
+            self.renderer.is_dirty.set(false);
+            if is_animating {
+                self.request_redraw();
+            }
         }
         // The glossary tooltips are DOM elements over the labels, so Yew must render them again.
         if self.label_version() != before {
             self.publisher.is_stale.set(true);
+            request_frame();
         }
         // The drawer reads its canvas size. Doing that before the instruments write to the DOM avoids a reflow.
         let draw = self.renderer.draw_drawer.borrow().clone();
@@ -151,6 +158,7 @@ impl Driver {
     /// Schedules one repaint of the stage and the drawer for the next animation frame.
     pub fn request_redraw(&self) {
         self.renderer.is_dirty.set(true);
+        request_frame();
     }
 }
 

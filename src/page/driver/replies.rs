@@ -37,7 +37,7 @@ impl Driver {
                 self.queries.trace.borrow_mut().append(part);
                 self.resolve_pending_event();
                 self.update_operation_trace();
-                self.renderer.is_dirty.set(true);
+                self.request_redraw();
                 self.publisher.is_stale.set(true);
                 self.fetch_trace();
             }
@@ -109,7 +109,7 @@ impl Driver {
         self.update_lesson(request, Some(&view));
         self.update_live(request, Some(&view));
         self.update_trace_limit();
-        self.renderer.is_dirty.set(true);
+        self.request_redraw();
         self.publisher.is_stale.set(true);
         if view.is_seeking_condition && self.clock.is_searching.get() {
             self.send(request.clone());

@@ -22,9 +22,6 @@ pub fn record(ruler: CanvasRenderingContext2d, draw: impl FnOnce(CanvasRendering
     let get = {
         let canvas = canvas.clone();
         Closure::<dyn Fn(JsValue, String) -> JsValue>::new(move |_, name: String| {
-            if name == "globalAlpha" {
-                return canvas.global_alpha().into();
-            }
             if let Some((_, method)) = methods.borrow().iter().find(|(known, _)| *known == name) {
                 return method.as_ref().clone();
             }
@@ -73,7 +70,6 @@ fn call(canvas: &svg::Canvas, ruler: &CanvasRenderingContext2d, name: &str, argu
         "moveTo" => canvas.move_to(a, b),
         "lineTo" => canvas.line_to(a, b),
         "rect" => canvas.rect(a, b, c, d),
-        "fillRect" => canvas.fill_rect(a, b, c, d),
         "fill" => canvas.fill(),
         "stroke" => canvas.stroke(),
         "clip" => canvas.clip(),

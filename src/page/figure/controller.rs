@@ -9,6 +9,7 @@ use yew::UseReducerDispatcher;
 
 use super::strings::{FigureStrings, diagnostic_text};
 use super::{FigureEvent, FigureEventKind, FigureProps};
+use crate::animation::request_frame;
 use crate::app_services::AppServices;
 use crate::driver::clock::is_quiescent;
 use crate::driver::{Driver, DriverEvent, count_violations};
@@ -116,6 +117,7 @@ impl Controller {
         self.driver.set_playing(false);
         self.driver.set_end(None);
         self.phase.set(Phase::Unopened);
+        request_frame();
         self.plays_when_ready.set(plays);
         self.rest_ms.set(None);
         *self.setting.borrow_mut() = setting;

@@ -6,14 +6,14 @@ use std::rc::Rc;
 use describe::Time;
 use web_sys::HtmlInputElement;
 use worker_api::frame::Position;
-use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html};
+use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
 use crate::axis::{TimeAxis, TimeScale};
 use crate::driver::Driver;
 use crate::intent::Intent;
 use crate::panels::icon;
 use crate::panels::interval_rows::{actual_rows, interval_bars};
-use crate::panels::tracks::{fault_label, has_leader_track, use_playhead};
+use crate::panels::tracks::{fault_label, has_leader_track};
 use crate::state::selection::node_name;
 use crate::state::shared_view::SharedView;
 use crate::strings::{Strings, format};
@@ -36,7 +36,12 @@ pub struct TimelineProps {
 pub fn Timeline(TimelineProps { strings, driver, view, start, end, is_locked, on_intent }: &TimelineProps) -> Html {
     let (timeline, now) = (&view.timeline, view.frame.at.time);
     let axis = TimeAxis::new(TimeScale::Paced, timeline, now);
-    let (field, _) = use_playhead(driver, &axis);
+    let field = use_node_ref();
+    *driver.renderer.instruments.playhead.axis.borrow_mut() = Some((axis.clone(), 0.0));
+    {
+        let driver = driver.clone();
+        use_effect_with(field.clone(), move |field| driver.renderer.instruments.playhead.slider.bind(field));
+    }
     let last = end.map(|end| end.time).filter(|end| *end >= now).unwrap_or_else(|| axis.time_at(1.0));
     let first = axis.fraction_at(start.time);
     let length = (axis.fraction_at(last) - first).max(1e-6);

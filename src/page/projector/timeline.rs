@@ -52,7 +52,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let timeline = &view.timeline;
     let now = view.frame.at.time;
     let axis = TimeAxis::new(*scale, timeline, now);
-    let (playhead, flag) = use_playhead(driver, &axis);
+    let playhead = use_playhead(driver, &axis, &field, width * TEXT_SCALE);
     let seek = {
         let (field, on_intent, axis) = (field.clone(), on_intent.clone(), axis.clone());
         Callback::from(move |event: PointerEvent| {
@@ -79,7 +79,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             if let Some(loop_range) = loop_range {
                 <div class="loop-span" style={axis.bar_style(loop_range.from, loop_range.to.unwrap_or(now).max(loop_range.from))}></div>
             }
-            <div class="playhead" ref={playhead} style={format!("--at:{:.5}", axis.fraction_at(now))}><span class="flag" ref={flag}></span></div>
+            { playhead }
         </div>
     }
 }

@@ -8,6 +8,7 @@ use worker_api::frame::Position;
 use worker_api::{Pace, Request, View};
 
 use super::node_mapping::{NodeMapping, UnmappedNodes, is_fault_free};
+use crate::animation::request_frame;
 use crate::driver::Driver;
 use crate::driver::clock::BURST_INTERVAL_MS;
 use crate::driver::playback::{PlaybackMode, PlaybackSpeed, TimeAccumulator};
@@ -165,6 +166,7 @@ impl Synchronizer {
     /// Queues script lines for `run`, to be mirrored to the other run.
     pub fn queue_commands(&self, run: usize, lines: &str) {
         self.queued_commands.borrow_mut().extend(lines.lines().map(|line| (run, line.to_owned())));
+        request_frame();
     }
 
     fn apply_command(&self, run: usize, line: &str, views: &[Rc<View>; 2]) {

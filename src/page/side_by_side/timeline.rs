@@ -17,7 +17,7 @@ use crate::panels::tracks::{
     ScrubHandlers, assign_fault_rows, fault_label, leader_bars, markers, ruler, use_playhead, use_scrubbing, zigzags,
 };
 use crate::state::shared_view::SharedView;
-use crate::strings::{Strings, format};
+use crate::strings::Strings;
 
 #[derive(Properties, PartialEq)]
 pub struct TimelineProps {
@@ -38,11 +38,10 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let now = views[0].frame.at.time;
     let merged = merge_timelines(&views[0].timeline, &views[1].timeline);
     let axis = TimeAxis::new(*scale, &merged, now);
-    let (playhead, flag) = use_playhead(driver, &axis);
+    let playhead = use_playhead(driver, &axis, &field, width);
     let seek = on_intent.reform(|(time, _)| Intent::Seek(Position::at(time)));
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, None, seek);
     let end = merged.end.max(now);
-    let value = format!("{} s", format::timestamp(now));
     let leader_track = |view: &SharedView| {
         let actual = actual_rows(&view.timeline, now, 1);
         match actual.first() {
@@ -77,7 +76,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
                 { for views.iter().map(leader_track) }
                 <div class="track faults" style="--high:30px">{ for merged.faults.iter().zip(fault_rows).map(fault) }</div>
                 { for views.iter().map(|view| html! { <div class="track marks">{ for markers(&view.timeline, &axis, width, view.frame.at, on_intent) }</div> }) }
-                <div class="playhead" ref={playhead} style={format!("--at:{:.5}", axis.fraction_at(now))}><span class="flag" ref={flag}>{ value }</span></div>
+                { playhead }
             </div>
         </div>
     }

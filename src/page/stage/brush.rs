@@ -1,19 +1,22 @@
 //! Drawing primitives on top of the 2D canvas. Canvas errors are ignored: a failed call only leaves something undrawn.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::f64::consts::{FRAC_PI_2, TAU};
 
-use super::canvas::{self, Canvas};
+use super::canvas::Canvas;
+use super::display_list::DisplayList;
 use super::font::Font;
 use super::palette::Palette;
-use crate::stage::placement::geometry::{Point, Segment, point};
+use super::surface::{Op, Surface};
+use crate::stage::placement::geometry::{Area, Point, Segment, point};
 use crate::stage::placement::polyline::Polyline;
 
 pub struct Brush<'a> {
-    pub canvas: &'a Canvas,
+    pub canvas: Surface<'a>,
     pub palette: &'a Palette,
     /// The font and alignment last set on the canvas, to skip redundant calls.
     text_style: Cell<(Option<Font>, Option<Align>)>,
+    alpha: Cell<f64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,16 +29,25 @@ pub enum Align {
 impl<'a> Brush<'a> {
     /// Creates a brush, and sets the canvas to round line joins.
     pub fn new(canvas: &'a Canvas, palette: &'a Palette) -> Brush<'a> {
-        canvas.set_line_join("round");
-        Brush { canvas, palette, text_style: Cell::default() }
+        Brush::recording(canvas, palette, None)
+    }
+
+    /// Like [`Brush::new`]. With a display list, it draws into that and uses the canvas only to measure text.
+    pub fn recording(
+        context: &'a Canvas,
+        palette: &'a Palette,
+        display_list: Option<&'a RefCell<DisplayList>>,
+    ) -> Brush<'a> {
+        context.set_line_join("round");
+        Brush { canvas: Surface { context, display_list }, palette, text_style: Cell::default(), alpha: Cell::new(1.0) }
     }
 
     /// Runs `draw` between `save` and `restore`, so that its clips and transforms are undone.
     pub fn with_saved_state(&self, draw: impl FnOnce()) {
         let text_style = self.text_style.get();
-        self.canvas.save();
+        self.canvas.call(Op::Save, &[], "");
         draw();
-        self.canvas.restore();
+        self.canvas.call(Op::Restore, &[], "");
         self.text_style.set(text_style);
     }
 
@@ -49,26 +61,27 @@ impl<'a> Brush<'a> {
         });
     }
 
-    /// Runs `draw` with everything moved down by `by` pixels.
+    /// Runs `draw` with everything moved down by `by` pixels. A display list does not record the shift.
     pub fn shifted_down(&self, by: f64, draw: impl FnOnce()) {
-        let _ = self.canvas.translate(0.0, by);
+        let _ = self.canvas.context.translate(0.0, by);
         draw();
-        let _ = self.canvas.translate(0.0, -by);
+        let _ = self.canvas.context.translate(0.0, -by);
     }
 
     pub fn fill(&self, colour: &str) {
         self.canvas.set_fill_style_str(colour);
-        self.canvas.fill();
+        self.canvas.call(Op::Fill, &[], "");
     }
 
     pub fn stroke(&self, colour: &str, width: f64) {
         self.canvas.set_stroke_style_str(colour);
         self.canvas.set_line_width(width);
-        self.canvas.stroke();
+        self.canvas.call(Op::Stroke, &[], "");
     }
 
+    /// Takes the lengths of a dash and of a gap.
     pub fn dash(&self, pattern: &[f64]) {
-        canvas::set_dash(self.canvas, pattern);
+        self.canvas.call(Op::Dash, pattern, "");
     }
 
     pub fn solid(&self) {
@@ -76,10 +89,15 @@ impl<'a> Brush<'a> {
     }
 
     pub fn with_alpha(&self, alpha: f64, draw: impl FnOnce()) {
-        let before = self.canvas.global_alpha();
-        self.canvas.set_global_alpha(before * alpha);
+        let before = self.alpha.get();
+        self.set_alpha(before * alpha);
         draw();
-        self.canvas.set_global_alpha(before);
+        self.set_alpha(before);
+    }
+
+    fn set_alpha(&self, alpha: f64) {
+        self.alpha.set(alpha);
+        self.canvas.call(Op::Alpha, &[alpha], "");
     }
 
     pub fn line(&self, segment: Segment, colour: &str, width: f64) {
@@ -106,18 +124,19 @@ impl<'a> Brush<'a> {
 
     pub fn circle(&self, at: Point, radius: f64) {
         self.canvas.begin_path();
-        let _ = self.canvas.arc(at.x, at.y, radius.max(0.0), 0.0, TAU);
+        self.canvas.arc(at, radius.max(0.0), 0.0..TAU, false);
     }
 
     /// Starts the path of a countdown arc, which runs clockwise from twelve o'clock over `fraction` of a circle.
     pub fn remaining_arc(&self, at: Point, radius: f64, fraction: f64) {
         self.canvas.begin_path();
-        let _ = self.canvas.arc(at.x, at.y, radius.max(0.0), -FRAC_PI_2, -FRAC_PI_2 + TAU * fraction.clamp(0.0, 1.0));
+        let end = -FRAC_PI_2 + TAU * fraction.clamp(0.0, 1.0);
+        self.canvas.call(Op::Countdown, &[at.x, at.y, radius.max(0.0), -FRAC_PI_2, end], "");
     }
 
     pub fn rounded_rect(&self, x: f64, y: f64, w: f64, h: f64, radius: f64) {
         self.canvas.begin_path();
-        let _ = self.canvas.round_rect_with_f64(x, y, w, h, radius.min(w / 2.0).min(h / 2.0).max(0.0));
+        self.canvas.call(Op::RoundRect, &[x, y, w, h, radius.min(w / 2.0).min(h / 2.0).max(0.0)], "");
     }
 
     /// Hatches the current path. On the stage, hatching means uncertainty.
@@ -138,7 +157,7 @@ impl<'a> Brush<'a> {
     fn set_font(&self, font: Font) {
         let (current, align) = self.text_style.get();
         if current != Some(font) {
-            self.palette.fonts.with_css(font, |name| self.canvas.set_font(name));
+            self.palette.fonts.with_css(font, |name| self.canvas.call(Op::Font, &[], name));
             self.text_style.set((Some(font), align));
         }
     }
@@ -146,11 +165,12 @@ impl<'a> Brush<'a> {
     fn set_align(&self, align: Align) {
         let (font, current) = self.text_style.get();
         if current != Some(align) {
-            self.canvas.set_text_align(match align {
+            let keyword = match align {
                 Align::Left => "left",
                 Align::Centre => "center",
                 Align::Right => "right",
-            });
+            };
+            self.canvas.call(Op::Align, &[], keyword);
             self.text_style.set((font, Some(align)));
         }
     }
@@ -159,7 +179,19 @@ impl<'a> Brush<'a> {
         self.set_font(font);
         self.set_align(align);
         self.canvas.set_fill_style_str(colour);
-        let _ = self.canvas.fill_text(text, at.x, at.y);
+        self.canvas.text(Op::FillText, text, at, self.extent(text, at, font, align));
+    }
+
+    /// Returns an area that contains the glyphs of `text`, if a display list needs it.
+    fn extent(&self, text: &str, at: Point, font: Font, align: Align) -> Area {
+        let width = if self.canvas.display_list.is_some() { self.measure(text, font) } else { 0.0 };
+        let x = match align {
+            Align::Left => at.x,
+            Align::Centre => at.x - width / 2.0,
+            Align::Right => at.x - width,
+        };
+        // Glyphs can extend beyond their advance, and accents beyond the font size.
+        Area { x, y: at.y - font.size_px(), w: width, h: 1.2 * font.size_px() }.grown(0.15 * font.size_px())
     }
 
     /// Draws text with an outline in the background colour, so that it stays legible over lines.
@@ -168,7 +200,7 @@ impl<'a> Brush<'a> {
         self.set_align(align);
         self.canvas.set_stroke_style_str(&self.palette.paper);
         self.canvas.set_line_width(4.0);
-        let _ = self.canvas.stroke_text(text, at.x, at.y);
+        self.canvas.text(Op::StrokeText, text, at, self.extent(text, at, font, align));
         self.text(text, at, font, colour, align);
     }
 
@@ -180,7 +212,10 @@ impl<'a> Brush<'a> {
         }
         self.palette.fonts.width(font, text).unwrap_or_else(|| {
             self.set_font(font);
-            let width = self.canvas.measure_text(text).map_or(0.0, |size| size.width());
+            if self.canvas.display_list.is_some() {
+                self.palette.fonts.with_css(font, |name| self.canvas.context.set_font(name));
+            }
+            let width = self.canvas.context.measure_text(text).map_or(0.0, |size| size.width());
             self.palette.fonts.cache_width(font, text, width);
             width
         })

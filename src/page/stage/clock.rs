@@ -5,7 +5,6 @@ use std::rc::Rc;
 use yew::{Html, Properties, component, html, use_effect_with, use_node_ref};
 
 use crate::driver::Driver;
-use crate::driver::instruments::bind;
 use crate::driver::playback::{PlaybackMode, PlaybackSpeed};
 use crate::strings::Strings;
 
@@ -29,11 +28,11 @@ pub fn Clock(props: &ClockProps) -> Html {
         let elements = (head.clone(), tail.clone(), speed_label.clone(), needle.clone(), idle_label.clone());
         use_effect_with(*is_narrow, move |_| {
             let instruments = &driver.renderer.instruments;
-            bind(&instruments.clock, &elements.0);
-            bind(&instruments.clock_tail, &elements.1);
-            bind(&instruments.speed, &elements.2);
-            bind(&instruments.needle, &elements.3);
-            bind(&instruments.idle_label, &elements.4);
+            instruments.clock.bind(&elements.0);
+            instruments.clock_tail.bind(&elements.1);
+            instruments.speed.bind(&elements.2);
+            instruments.needle.bind(&elements.3);
+            instruments.idle_label.bind(&elements.4);
         });
     }
     html! {

@@ -31,6 +31,10 @@ impl Font {
         Font { family, weight, size: (size * 100.0).round() as u32 }
     }
 
+    pub fn size_px(self) -> f64 {
+        f64::from(self.size) / 100.0
+    }
+
     pub fn is_mono(self) -> bool {
         self.family == Family::Mono
     }
@@ -65,7 +69,7 @@ impl FontCache {
                 Family::Sans => &self.sans,
                 Family::Mono => &self.mono,
             };
-            let name = format!("{} {}px {family}", font.weight, f64::from(font.size) / 100.0);
+            let name = format!("{} {}px {family}", font.weight, font.size_px());
             if cached.len() >= MAX_CACHED_FONTS {
                 cached.drain(..).for_each(|cached| unintern(&cached.css));
             }

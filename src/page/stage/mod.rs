@@ -6,6 +6,7 @@
 
 pub mod brush;
 pub mod canvas;
+mod display_list;
 pub mod draw;
 pub mod font;
 mod clock;
@@ -16,17 +17,21 @@ mod easing;
 pub mod paint;
 pub mod palette;
 pub mod placement;
+mod surface;
 mod transitions;
 pub mod zones;
 pub mod svg;
 
 use std::rc::Rc;
 
-use web_sys::HtmlCanvasElement;
+use gloo::events::EventListener;
+use js_sys::Reflect;
+use wasm_bindgen::JsCast;
+use web_sys::{EventTarget, HtmlCanvasElement};
 use worker_api::frame::Frame;
 use yew::{
-    AttrValue, Callback, Html, NodeRef, Properties, component, hook, html, use_context, use_effect_with, use_memo,
-    use_node_ref, use_state_eq,
+    AttrValue, Callback, Html, NodeRef, Properties, classes, component, hook, html, use_context, use_effect_with,
+    use_memo, use_node_ref, use_state_eq,
 };
 
 use self::clock::Clock;
@@ -139,7 +144,7 @@ pub fn Stage(props: &StageProps) -> Html {
         (Some(Hit::Link(a, b)), _) => Some((a, b)),
         _ => None,
     };
-    let class = if *tool == Tool::Cut { "stage knife" } else { "stage" };
+    let class = classes!("stage", (*tool == Tool::Cut).then_some("knife"), (!is_playing).then_some("paused"));
     html! {
         <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={stage_ref}>
             <canvas ref={canvas_ref} aria-hidden="true"></canvas>
@@ -199,9 +204,17 @@ fn use_canvas(
     {
         let driver = driver.clone();
         use_effect_with(canvas_ref.clone(), move |canvas| {
-            if let Some(canvas) = canvas.cast::<HtmlCanvasElement>() {
-                driver.attach(canvas);
-            }
+            let listeners = canvas.cast::<HtmlCanvasElement>().map(|canvas| {
+                // These events change the pixels or the glyphs of shapes that would not be repainted otherwise.
+                let repaint_on = |target: &EventTarget, event: &'static str| {
+                    let driver = driver.clone();
+                    EventListener::new(target, event, move |_| driver.reload_theme())
+                };
+                let fonts = Reflect::get(&gloo::utils::document(), &"fonts".into()).unwrap_or_default();
+                driver.attach(canvas.clone());
+                [repaint_on(&canvas, "contextrestored"), repaint_on(fonts.unchecked_ref(), "loadingdone")]
+            });
+            move || drop(listeners)
         });
     }
     {

@@ -1,5 +1,7 @@
-//! Paints one frame of the stage, layer by layer. It runs in the animation frame, outside the virtual DOM.
+//! Paints one frame of the stage, layer by layer. It runs in the animation frame, outside the virtual DOM. On screen,
+//! the layers go into a display list, which repaints only what has changed.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use describe::{NodeGroup, NodeId, NodeKind, Shape};
@@ -9,6 +11,7 @@ use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, LinkState, No
 
 use super::brush::{Align, Brush};
 use super::canvas::{self, Canvas};
+use super::display_list::DisplayList;
 use super::palette::Palette;
 use super::transitions::Transitions;
 use crate::stage::draw::attachment_areas;
@@ -93,6 +96,10 @@ pub struct Painter {
     /// `None` when rendering to SVG.
     element: Option<HtmlCanvasElement>,
     context: Canvas,
+    /// What `element` shows; `None` if it must be repainted as a whole.
+    shown: Option<DisplayList>,
+    /// The list of the frame before, kept for its memory.
+    spare: DisplayList,
     palette: Palette,
     layout: Layout,
     /// The nodes that `layout` was computed for.
@@ -122,6 +129,8 @@ impl Painter {
         Painter {
             element: None,
             context,
+            shown: None,
+            spare: DisplayList::default(),
             palette,
             layout: Layout::default(),
             roster: Roster::default(),
@@ -183,11 +192,13 @@ impl Painter {
     }
 
     fn lay_out(&mut self) {
+        self.shown = None;
         let (width, height) = (self.size.0 / self.magnification(), self.size.1 / self.magnification());
         self.layout = Layout::for_roster(self.screen, &self.roster, width, height).arranged(&self.arrangement);
     }
 
     pub fn reload_theme(&mut self) {
+        self.shown = None;
         if let Some(palette) = Palette::read() {
             self.palette = palette;
         }
@@ -211,8 +222,12 @@ impl Painter {
         let layout = transitions.layout(&self.layout);
         let scale = self.pixel_ratio * self.magnification();
         let _ = self.context.set_transform(scale, 0.0, 0.0, scale, 0.0, 0.0);
-        self.context.clear_rect(0.0, 0.0, layout.width, layout.height);
-        let brush = Brush::new(&self.context, &self.palette);
+        // An export draws directly, since it also draws over the stage.
+        let display_list = self.element.is_some().then(|| RefCell::new(std::mem::take(&mut self.spare)));
+        if display_list.is_none() {
+            self.context.clear_rect(0.0, 0.0, layout.width, layout.height);
+        }
+        let brush = Brush::recording(&self.context, &self.palette, display_list.as_ref());
         let layers = Layers { brush: &brush, layout: &layout, frame, options };
         let selected_zone = if let Some(Selection::Zone(index)) = options.selection { Some(index) } else { None };
         draw_regions(&brush, &layout, frame, selected_zone);
@@ -244,6 +259,12 @@ impl Painter {
         layers.draw_messages();
         if let Some((line, is_cut)) = &options.stroke {
             draw_stroke(&brush, line, *is_cut);
+        }
+        if let Some(list) = display_list.map(RefCell::into_inner) {
+            let whole = Area { x: 0.0, y: 0.0, w: layout.width, h: layout.height };
+            list.paint(&self.context, self.shown.as_ref(), whole, scale);
+            self.spare = self.shown.replace(list).unwrap_or_default();
+            self.spare.clear();
         }
         let is_settled = transitions.is_settled();
         self.transitions = transitions;

@@ -29,7 +29,6 @@ use crate::intent::Intent;
 use crate::state::cursors::Cursors;
 use crate::state::shared_view::SharedView;
 use crate::strings::Strings;
-use crate::strings::format;
 use branches::branch_track;
 pub use branches::{branch_letter, branch_name, branch_origin};
 use faults::FaultTrack;
@@ -74,7 +73,7 @@ pub fn Tracks(props: &TracksProps) -> Html {
     let timeline = &view.timeline;
     let now = view.frame.at.time;
     let axis = TimeAxis::new(*scale, timeline, now);
-    let (playhead, flag) = use_playhead(driver, &axis);
+    let playhead = use_playhead(driver, &axis, &field, width);
     let is_measuring = cursors.is_some();
     let on_scrub = {
         let (axis, cursors) = (axis.clone(), *cursors);
@@ -90,7 +89,6 @@ pub fn Tracks(props: &TracksProps) -> Html {
     };
     let controls = if is_measuring { ".measured button" } else { "button, .bar-verbs" };
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, Some(controls), on_scrub);
-    let value = format!("{} s", format::timestamp(now));
     let shows_leader = has_leader_track(view);
     let max_rows = if *is_narrow { MAX_PHONE_ROWS } else { MAX_ROWS };
     let actual = actual_rows(timeline, now, max_rows - usize::from(shows_leader));
@@ -127,7 +125,7 @@ pub fn Tracks(props: &TracksProps) -> Html {
                 <div class="track marks">{ for markers(timeline, &axis, width, view.frame.at, on_intent) }</div>
                 if !*is_narrow && heights.lanes > 0 { { branch_track(timeline, heights, &axis, width, strings, on_intent) } }
                 if let Some(cursors) = cursors { { measurement(strings, driver, &axis, *cursors, on_intent) } }
-                <div class="playhead" ref={playhead} style={format!("--at:{:.5}", axis.fraction_at(now))}><span class="flag" ref={flag}>{ value }</span></div>
+                { playhead }
             </div>
         </div>
     }

@@ -5,25 +5,38 @@ use std::rc::Rc;
 use describe::Time;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, PointerEvent};
-use yew::{Callback, NodeRef, hook, use_effect_with, use_mut_ref, use_node_ref};
+use yew::{Callback, Html, NodeRef, hook, html, use_effect, use_mut_ref, use_node_ref};
 
 use crate::axis::TimeAxis;
 use crate::driver::Driver;
-use crate::driver::instruments::bind;
 
-/// Returns references for the playhead and its flag, which the driver moves on every frame without a render.
+/// Returns the playhead for `field`, which is `width` pixels wide. The driver moves it on every frame without a render.
 #[hook]
-pub fn use_playhead(driver: &Rc<Driver>, axis: &TimeAxis) -> (NodeRef, NodeRef) {
-    let (playhead, flag) = (use_node_ref(), use_node_ref());
-    *driver.renderer.instruments.axis.borrow_mut() = Some(axis.clone());
+pub fn use_playhead(driver: &Rc<Driver>, axis: &TimeAxis, field: &NodeRef, width: f64) -> Html {
+    let nodes = [use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref()];
     {
-        let (driver, playhead, flag) = (driver.clone(), playhead.clone(), flag.clone());
-        use_effect_with((), move |()| {
-            bind(&driver.renderer.instruments.playhead, &playhead);
-            bind(&driver.renderer.instruments.playhead_label, &flag);
+        let (driver, nodes, field, axis) = (driver.clone(), nodes.clone(), field.clone(), axis.clone());
+        let bound_width = use_mut_ref(|| None);
+        use_effect(move || {
+            let playhead = &driver.renderer.instruments.playhead;
+            if bound_width.replace(Some(width)) != Some(width) {
+                let slots = [&playhead.near_veil, &playhead.far_veil, &playhead.line, &playhead.flag];
+                slots.iter().zip(&nodes).for_each(|(slot, node)| slot.bind(node));
+                let zoomed = field.cast::<Element>().map_or(width, |field| field.get_bounding_client_rect().width());
+                // `width` is rounded to whole pixels.
+                playhead.zoom.set((zoomed / width.max(1.0) * 20.0).round() / 20.0);
+            }
+            *playhead.axis.borrow_mut() = Some((axis, width));
+            playhead.move_to(driver.position().time);
         });
     }
-    (playhead, flag)
+    let [near_veil, far_veil, line, flag] = nodes;
+    html! {
+        <>
+            <div class="veil" ref={near_veil}></div><div class="veil far" ref={far_veil}></div>
+            <div class="playhead" ref={line}><span class="flag" ref={flag}></span></div>
+        </>
+    }
 }
 
 /// Returns the time under the pointer, where `field` is the element that spans the axis.

@@ -389,21 +389,12 @@ fn disk_width(brush: &Brush, log: &LogView) -> f64 {
 fn draw_disk(brush: &Brush, log: &LogView, at: Point) {
     let palette = brush.palette;
     let (w, h, bulge) = (13.0, 12.0, 2.4);
-    let middle = at.x + w / 2.0;
+    let (middle, radii) = (at.x + w / 2.0, point(w / 2.0, bulge));
     brush.canvas.begin_path();
-    let _ = brush.canvas.ellipse(middle, at.y - h / 2.0 + bulge, w / 2.0, bulge, 0.0, 0.0, std::f64::consts::TAU);
+    brush.canvas.ellipse(point(middle, at.y - h / 2.0 + bulge), radii, 0.0..std::f64::consts::TAU, false);
     brush.canvas.move_to(at.x, at.y - h / 2.0 + bulge);
     brush.canvas.line_to(at.x, at.y + h / 2.0 - bulge);
-    let _ = brush.canvas.ellipse_with_anticlockwise(
-        middle,
-        at.y + h / 2.0 - bulge,
-        w / 2.0,
-        bulge,
-        0.0,
-        std::f64::consts::PI,
-        0.0,
-        true,
-    );
+    brush.canvas.ellipse(point(middle, at.y + h / 2.0 - bulge), radii, std::f64::consts::PI..0.0, true);
     brush.canvas.line_to(at.x + w, at.y - h / 2.0 + bulge);
     brush.stroke(&palette.down, 1.3);
     let mut left = at.x + DISK_ICON_WIDTH_PX;

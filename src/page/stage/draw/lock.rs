@@ -15,7 +15,7 @@ fn outline(brush: &Brush, at: Point, scale: f64) {
     let (bow, shaft) = (5.6, 1.9_f64);
     let open = (shaft / bow).asin();
     brush.canvas.begin_path();
-    let _ = brush.canvas.arc(at.x - 8.0 * scale, at.y, bow * scale, open, std::f64::consts::TAU - open);
+    brush.canvas.arc(point(at.x - 8.0 * scale, at.y), bow * scale, open..std::f64::consts::TAU - open, false);
     for (x, y) in
         [(13.5, -shaft), (13.5, 5.4), (10.8, 5.4), (10.8, shaft), (8.8, shaft), (8.8, 4.4), (6.2, 4.4), (6.2, shaft)]
     {

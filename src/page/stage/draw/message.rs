@@ -81,9 +81,10 @@ pub fn draw_glyph(brush: &Brush, at: Point, direction: Point, size: f64, tag: &M
         }
         Shape::Bulk => {
             let length = size * (1.6 + f64::from(bytes.max(1)).log10() * 0.35).min(4.0);
+            // In a display list, this starts a shape of its own.
+            brush.canvas.begin_path();
             brush.with_saved_state(|| {
-                let _ = brush.canvas.translate(at.x, at.y);
-                let _ = brush.canvas.rotate(direction.y.atan2(direction.x));
+                brush.canvas.place(at, direction.y.atan2(direction.x));
                 brush.rounded_rect(-length / 2.0, -half * 0.8, length, size * 0.8, 1.5);
                 brush.fill(fill);
                 brush.stroke(&tint.line, line);

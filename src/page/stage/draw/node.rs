@@ -1,5 +1,7 @@
 //! Node glyphs. The shape shows the kind, the outline the role and the hue the epoch. A node that is down is grey.
 
+use std::f64::consts::{PI, TAU};
+
 use describe::board::Status;
 use describe::{Gauge, RoleStyle};
 use describe::{NodeKind, Time};
@@ -92,12 +94,10 @@ fn outline_path(brush: &Brush, placement: &NodePlacement, grown: f64) {
         }
         NodeKind::Resource => {
             let bulge = h * 0.26;
-            let _ = (
-                brush.canvas.begin_path(),
-                brush.canvas.ellipse(at.x, at.y - h + bulge, w, bulge, 0.0, std::f64::consts::PI, 0.0),
-            );
+            brush.canvas.begin_path();
+            brush.canvas.ellipse(point(at.x, at.y - h + bulge), point(w, bulge), PI..TAU, false);
             brush.canvas.line_to(at.x + w, at.y + h - bulge);
-            let _ = brush.canvas.ellipse(at.x, at.y + h - bulge, w, bulge, 0.0, 0.0, std::f64::consts::PI);
+            brush.canvas.ellipse(point(at.x, at.y + h - bulge), point(w, bulge), 0.0..PI, false);
             brush.canvas.close_path();
         }
     }
@@ -222,14 +222,11 @@ fn draw_role(brush: &Brush, placement: &NodePlacement, node: &NodeFrame, tint: &
         }
         RoleStyle::Observer => {
             brush.canvas.begin_path();
-            let _ = brush.canvas.ellipse(
-                above.x,
-                above.y - 3.0 * scale,
-                7.0 * scale,
-                3.6 * scale,
-                0.0,
-                0.0,
-                std::f64::consts::TAU,
+            brush.canvas.ellipse(
+                point(above.x, above.y - 3.0 * scale),
+                point(7.0 * scale, 3.6 * scale),
+                0.0..TAU,
+                false,
             );
             brush.stroke(&tint.line, 1.3 * scale.max(0.8));
             brush.circle(point(above.x, above.y - 3.0 * scale), 1.7 * scale);

@@ -162,7 +162,7 @@ fn outline_path(brush: &Brush, corners: &[Point], reach: f64) {
         let before = segments[(i + segments.len() - 1) % segments.len()].b;
         let start = (before.y - corner.y).atan2(before.x - corner.x);
         let end = (side.a.y - corner.y).atan2(side.a.x - corner.x);
-        let _ = brush.canvas.arc(corner.x, corner.y, reach, start, end);
+        brush.canvas.arc(corner, reach, start..end, false);
         brush.canvas.line_to(side.b.x, side.b.y);
     }
     brush.canvas.close_path();

@@ -96,11 +96,11 @@ fn draw_ticket(brush: &Brush, at: Point, position: usize, ticket: &Waiter, now: 
     brush.canvas.move_to(at.x, top);
     brush.canvas.line_to(at.x + w, top);
     brush.canvas.line_to(at.x + w, at.y - notch);
-    let _ = brush.canvas.arc_with_anticlockwise(at.x + w, at.y, notch, -half, half, true);
+    brush.canvas.arc(point(at.x + w, at.y), notch, -half..half, true);
     brush.canvas.line_to(at.x + w, top + h);
     brush.canvas.line_to(at.x, top + h);
     brush.canvas.line_to(at.x, at.y + notch);
-    let _ = brush.canvas.arc_with_anticlockwise(at.x, at.y, notch, half, -half, true);
+    brush.canvas.arc(at, notch, half..-half, true);
     brush.canvas.close_path();
     brush.fill(&palette.paper);
     brush.stroke(&palette.ink2, 1.4);

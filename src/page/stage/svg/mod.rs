@@ -189,10 +189,6 @@ impl Canvas {
         Some(())
     }
 
-    pub fn arc(&self, x: f64, y: f64, r: f64, from: f64, to: f64) -> CanvasResult {
-        self.ellipse(x, y, r, r, 0.0, from, to)
-    }
-
     pub fn arc_with_anticlockwise(
         &self,
         x: f64,
@@ -203,11 +199,6 @@ impl Canvas {
         anticlockwise: bool,
     ) -> CanvasResult {
         self.ellipse_with_anticlockwise(x, y, r, r, 0.0, from, to, anticlockwise)
-    }
-
-    #[expect(clippy::too_many_arguments, reason = "a browser's canvas has as many")]
-    pub fn ellipse(&self, x: f64, y: f64, rx: f64, ry: f64, rotation: f64, from: f64, to: f64) -> CanvasResult {
-        self.ellipse_with_anticlockwise(x, y, rx, ry, rotation, from, to, false)
     }
 
     #[expect(clippy::too_many_arguments, reason = "a browser's canvas has as many")]
@@ -276,12 +267,6 @@ impl Canvas {
 
     /// Ignored, since the SVG is not animated.
     pub fn set_line_dash_offset(&self, _by: f64) {}
-
-    pub fn fill_rect(&self, x: f64, y: f64, w: f64, h: f64) {
-        self.begin_path();
-        self.rect(x, y, w, h);
-        self.fill();
-    }
 
     pub fn clear_rect(&self, _x: f64, _y: f64, _w: f64, _h: f64) {}
 
@@ -374,10 +359,6 @@ impl Canvas {
 
     pub fn set_stroke_style_str(&self, colour: &str) {
         self.style(|style| colour.clone_into(&mut style.stroke));
-    }
-
-    pub fn global_alpha(&self) -> f64 {
-        self.with(|writer| writer.style.alpha)
     }
 
     pub fn set_global_alpha(&self, alpha: f64) {

@@ -33,7 +33,7 @@ pub struct Scene<'a> {
 impl Scene<'_> {
     pub fn draw(&self, brush: &Brush<'_>, tiles: &mut TileCache) {
         let layout = &self.layout;
-        brush.canvas.clear_rect(0.0, 0.0, layout.width, layout.height);
+        brush.canvas.context.clear_rect(0.0, 0.0, layout.width, layout.height);
         brush.clipped([0.0, HEADER_HEIGHT_PX, layout.width, layout.height - HEADER_HEIGHT_PX], || {
             self.draw_idle_gaps(brush, layout.axis);
             self.draw_faults(brush);

@@ -114,14 +114,14 @@ impl Layer {
                     if !pen.dash.is_empty() {
                         brush.dash(pen.dash);
                     }
-                    stroke_path(brush.canvas, path);
+                    stroke_path(brush.canvas.context, path);
                     if !pen.dash.is_empty() {
                         brush.solid();
                     }
                 }
                 None => {
                     brush.canvas.set_fill_style_str(pen.color.resolve(brush.palette));
-                    fill_path(brush.canvas, path);
+                    fill_path(brush.canvas.context, path);
                 }
             });
         }

@@ -26,7 +26,7 @@ const MIN_TICK_GAP_PX: f64 = 92.0;
 
 impl Scene<'_> {
     pub fn draw(&self, brush: &Brush<'_>) {
-        brush.canvas.clear_rect(0.0, 0.0, self.width, self.height);
+        brush.canvas.context.clear_rect(0.0, 0.0, self.width, self.height);
         brush.clipped([self.gutter, 0.0, self.plot_width(), self.height], || {
             self.draw_fault_bands(brush);
             brush.clipped([0.0, self.header_height, self.width, self.height - self.header_height], || {
