@@ -42,6 +42,10 @@ impl ClusterView for Raft {
         messages::legend()
     }
 
+    fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
+        crate::embedding::is_leader(world, id)
+    }
+
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         quorum_leader(world)
     }

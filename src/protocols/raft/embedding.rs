@@ -70,6 +70,11 @@ pub fn servers<P: RaftSystem>(world: &World<P>) -> impl Iterator<Item = &Server<
         .filter_map(|id| server(world, id))
 }
 
+/// Whether a server runs on this node and considers itself leader.
+pub fn is_leader<P: RaftSystem>(world: &World<P>, id: NodeId) -> bool {
+    server(world, id).is_some_and(Server::is_leader)
+}
+
 /// The digest of each server's state machine.
 pub fn replica_digests<P: RaftSystem>(world: &World<P>) -> Vec<u64> {
     servers(world).map(|server| server.machine.digest()).collect()

@@ -15,7 +15,7 @@ use describe::{
     scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
-use raft::embedding::{leader, replica_digests, servers};
+use raft::embedding::{is_leader, leader, replica_digests, servers};
 use sim::{NodeId, Settings, World, concat_slices};
 use text::{Text, text};
 
@@ -85,6 +85,10 @@ impl ClusterView for Etcd {
         lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "event or response"));
         lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "error or cancellation"));
         lines
+    }
+
+    fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
+        is_leader(world, id)
     }
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
