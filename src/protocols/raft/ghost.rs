@@ -207,11 +207,15 @@ impl Ghost {
         self.leaderships.last()
     }
 
+    /// The earliest leadership that advanced its commit index to `index` or beyond.
+    pub(crate) fn leadership_that_committed(&self, index: u64) -> Option<&Leadership> {
+        self.leaderships.iter().find(|leadership| leadership.committed.is_some_and(|(last, _)| last >= index))
+    }
+
     /// The term of the first leader that committed `index`, if it did so with an entry of its own.
     pub(crate) fn commit_term(&self, index: u64) -> Option<u32> {
-        let committed_index = |leadership: &Leadership| leadership.committed.map_or(0, |(index, _)| index);
-        let first = self.leaderships.iter().find(|leadership| committed_index(leadership) >= index)?;
-        first.prefix_hashes.get(committed_index(first)).map(|_| first.term)
+        let leadership = self.leadership_that_committed(index)?;
+        leadership.prefix_hashes.get(leadership.committed?.0).map(|_| leadership.term)
     }
 
     /// Whether a server has been started with a forced configuration.

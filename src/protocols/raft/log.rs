@@ -1,6 +1,7 @@
 //! The replicated log. Indexes start at 1, and a prefix that a snapshot covers may be compacted.
 
 use std::fmt;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use sim::ChunkedLog;
@@ -70,18 +71,28 @@ struct HashedEntry<M: Machine> {
 }
 
 /// Each entry is stored with a hash of the log up to it, so that invariants can compare logs in constant time.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log<M: Machine = KeyValue> {
     entries: ChunkedLog<HashedEntry<M>>,
     /// The last compacted entry.
     base: EntryId,
     prefix_hash: u64,
+    /// Copies of the last entry's term and prefix hash, which are read after every event.
+    last_term: u32,
+    last_hash: u64,
+}
+
+impl<M: Machine> Hash for Log<M> {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        (&self.entries, self.base, self.prefix_hash).hash(state);
+    }
 }
 
 impl<M: Machine> Log<M> {
     /// An empty log that continues a snapshot.
     pub fn starting_after(base: EntryId, prefix_hash: u64) -> Log<M> {
-        Log { entries: ChunkedLog::starting_at(base.index + 1), base, prefix_hash }
+        let entries = ChunkedLog::starting_at(base.index + 1);
+        Log { entries, base, prefix_hash, last_term: base.term, last_hash: prefix_hash }
     }
 
     /// The last compacted entry; zero if nothing was compacted.
@@ -93,8 +104,7 @@ impl<M: Machine> Log<M> {
     /// The last entry, or the base if the log is empty.
     #[inline]
     pub fn last(&self) -> EntryId {
-        let last = self.entries.last();
-        last.map_or(self.base, |hashed| EntryId { term: hashed.entry.term, index: self.last_index() })
+        EntryId { term: self.last_term, index: self.last_index() }
     }
 
     /// The index of [`Log::last`].
@@ -115,7 +125,13 @@ impl<M: Machine> Log<M> {
     /// `None` if the index is before the base or after the last entry.
     #[inline]
     pub fn term_at(&self, index: u64) -> Option<u32> {
-        if index == self.base.index { Some(self.base.term) } else { self.get(index).map(|entry| entry.term) }
+        if index == self.last_index() {
+            Some(self.last_term)
+        } else if index == self.base.index {
+            Some(self.base.term)
+        } else {
+            self.get(index).map(|entry| entry.term)
+        }
     }
 
     #[inline]
@@ -126,7 +142,9 @@ impl<M: Machine> Log<M> {
     /// The hash of all entries up to and including `index`. `None` if the index is before the base or after the end.
     #[inline]
     pub fn prefix_hash(&self, index: u64) -> Option<u64> {
-        if index == self.base.index {
+        if index == self.last_index() {
+            Some(self.last_hash)
+        } else if index == self.base.index {
             Some(self.prefix_hash)
         } else {
             self.entries.get(index).map(|hashed| hashed.prefix_hash)
@@ -136,17 +154,21 @@ impl<M: Machine> Log<M> {
     /// The hash of all entries, including the compacted ones.
     #[inline]
     pub fn last_hash(&self) -> u64 {
-        self.entries.last().map_or(self.prefix_hash, |hashed| hashed.prefix_hash)
+        self.last_hash
     }
 
     /// Appends an entry and returns its index.
     pub fn push(&mut self, entry: Entry<M>) -> u64 {
-        let prefix_hash = hash_of(&(self.last_hash(), &entry));
-        self.entries.push(HashedEntry { entry, prefix_hash })
+        (self.last_term, self.last_hash) = (entry.term, hash_of(&(self.last_hash, &entry)));
+        self.entries.push(HashedEntry { entry, prefix_hash: self.last_hash })
     }
 
     pub fn truncate_after(&mut self, index: u64) {
-        self.entries.truncate_after(index.max(self.base.index));
+        let index = index.max(self.base.index);
+        if let (Some(term), Some(prefix_hash)) = (self.term_at(index), self.prefix_hash(index)) {
+            (self.last_term, self.last_hash) = (term, prefix_hash);
+            self.entries.truncate_after(index);
+        }
     }
 
     /// Discards the entries up to and including `index`. Does nothing if the log does not have that index.
@@ -196,6 +218,15 @@ mod tests {
     fn a_higher_last_term_is_more_up_to_date_than_a_longer_log() {
         assert!(log_of(&[1, 2]).last() > log_of(&[1, 1, 1]).last());
         assert!(log_of(&[1, 1, 1]).last() > log_of(&[1, 1]).last());
+    }
+
+    #[test]
+    fn a_truncated_log_equals_one_that_never_had_the_entries() {
+        for kept in 0..=3 {
+            let mut log = log_of(&[1, 2, 3]);
+            log.truncate_after(kept as u64);
+            assert_eq!(log, log_of(&[1, 2, 3][..kept]));
+        }
     }
 
     #[test]

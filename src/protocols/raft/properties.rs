@@ -20,13 +20,6 @@ macro_rules! ghost_checked {
     };
 }
 
-/// An invariant over the servers' logs, in memory and on disk.
-macro_rules! log_checked {
-    ($name:literal, $description:literal, $check:expr) => {
-        Property::always($name, $description, $check).with_inputs(digest_of_commit).with_node_inputs(digest_of_server)
-    };
-}
-
 pub const PROPERTIES: &[Property<Raft>] = &properties();
 
 pub const PROPERTY_COUNT: usize = 13;
@@ -59,21 +52,27 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
             Invariant::StateMachineSafety,
             "State machine safety: servers apply the same entries in the same order and reach the same state"
         ),
-        log_checked!(
+        Property::always(
             "committed_on_a_quorum",
             "Committed entries stay on the disks of a majority",
-            committed_on_a_quorum
-        ),
-        log_checked!(
+            committed_on_a_quorum,
+        )
+        .with_inputs(digest_of_commit)
+        .with_node_inputs(digest_of_disk),
+        Property::always(
             "recent_logs_have_all_committed",
             "A log that is at least as up to date as another contains the other's committed entries",
-            recent_logs_have_all_committed
-        ),
-        log_checked!(
+            recent_logs_have_all_committed,
+        )
+        .with_inputs(digest_of_commit)
+        .with_node_inputs(digest_of_logs),
+        Property::always(
             "leaders_log_is_longest",
             "No server has more entries from a leader's term than that leader",
-            leaders_log_is_longest
-        ),
+            leaders_log_is_longest,
+        )
+        .with_inputs(digest_of_commit)
+        .with_node_inputs(digest_of_logs),
         Property::always(
             "acks_are_durable",
             "A server acknowledges entries only after they are on disk",
@@ -123,20 +122,28 @@ fn digest_of_commit<P: RaftSystem>(world: &World<P>) -> u64 {
     committed ^ ghost.recovery_digest()
 }
 
-/// Covers a server's log in memory and on disk, and its commit index, term and role. Most events change none of them.
+/// Covers a server's log in memory, its commit index, term and role. Most events change none of them.
 fn digest_of_server<P: RaftSystem>(world: &World<P>, id: NodeId) -> u64 {
-    if !P::raft_config(world.config()).is_server(id) {
-        return 0;
-    }
-    let disk_log = &stable(world, id).log;
-    let on_disk = disk_log.last_hash().wrapping_add(disk_log.base().index);
-    let Some(server) = server(world, id) else { return on_disk };
+    let Some(server) = server(world, id) else { return 0 };
     let flags = u64::from(server.is_leader())
         | u64::from(server.is_installing()) << 1
         | u64::from(server.members.is_forced()) << 2;
     let role = u64::from(server.term) << 32 | 1 << 3 | flags;
     let indexes = server.committed ^ server.log.base().index.rotate_left(32);
-    mix(mix(server.log.last_hash() ^ role) ^ indexes) ^ on_disk
+    mix(mix(server.log.last_hash() ^ role) ^ indexes)
+}
+
+/// Covers the removal of entries from a disk, and the term of its last entry. No other change can violate an invariant.
+fn digest_of_disk<P: RaftSystem>(world: &World<P>, id: NodeId) -> u64 {
+    if !P::raft_config(world.config()).is_server(id) {
+        return 0;
+    }
+    let disk = stable(world, id);
+    disk.removals.get() << 32 | u64::from(disk.log.last().term)
+}
+
+fn digest_of_logs<P: RaftSystem>(world: &World<P>, id: NodeId) -> u64 {
+    digest_of_server(world, id) ^ digest_of_disk(world, id)
 }
 
 fn stable<P: RaftSystem>(world: &World<P>, id: NodeId) -> &Stable<P::Machine> {
@@ -189,14 +196,21 @@ fn logs_differ(index: u64, one: NodeId, other: NodeId) -> PropertyResult {
     violated(text!("the logs differ at committed entry {index}"), vec![one, other])
 }
 
-/// Finds a server, running or not, whose log on disk is at least as up to date as the latest committed entry but lacks
-/// it. The servers whose logs end with that entry would vote for it (§5.4.2).
+/// Finds a server, running or not, whose log on disk ends in a later term than the latest committed entry but lacks
+/// it. The servers whose logs end with that entry would vote for it (§5.4.2). Logs that were written after the commit
+/// are left to `leader_completeness`.
 fn find_recent_disk_without_commit<P: RaftSystem>(world: &World<P>) -> Option<PropertyResult> {
     let (config, ghost) = (P::raft_config(world.config()), P::raft_ghost(world.ghost()));
-    let (committed, _) = ghost.committed.as_ref().filter(|_| !ghost.has_recovery())?;
-    let lacks_commit = |disk: &Stable<P::Machine>| disk.log.last() >= *committed && !disk.contains(*committed);
+    let (committed, _) = ghost.committed.as_ref()?;
+    if committed.term == ghost.latest_leadership()?.term || ghost.has_recovery() {
+        return None;
+    }
+    let leadership = ghost.leadership_that_committed(committed.index)?;
+    let lacks_commit = |disk: &Stable<P::Machine>| {
+        (committed.term + 1..leadership.term).contains(&disk.log.last().term) && !disk.contains(*committed)
+    };
     let id = config.server_ids().find(|id| !config.is_in_second_cluster(*id) && lacks_commit(stable(world, *id)))?;
-    Some(logs_differ(committed.index, id, ghost.latest_leadership()?.leader))
+    Some(logs_differ(committed.index, id, leadership.leader))
 }
 
 /// A recovered server counts once a leader has been elected under its configuration.
