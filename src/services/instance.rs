@@ -274,19 +274,15 @@ impl Instance {
     fn on_done(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
         let has_database = !self.is_database && self.config.has_database();
-        let mut done = Vec::new();
         self.working.retain_mut(|work| {
             let is_done = matches!(work.stage, Stage::ProcessingUntil(time) if time <= now);
             if is_done && has_database {
                 work.stage = Stage::Database { is_sent: false };
             } else if is_done {
-                done.push(work.request.clone());
+                Self::reply(&work.request, Status::Done, ctx);
             }
             !is_done || has_database
         });
-        for request in done {
-            Self::reply(&request, Status::Done, ctx);
-        }
         self.query_database(ctx);
         self.dispatch_queued(ctx);
     }

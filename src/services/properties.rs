@@ -15,28 +15,36 @@ pub const fn properties<P: ServiceSystem>() -> [Property<P>; PROPERTY_COUNT] {
             "nobody_calls_who_has_left",
             "A caller sends no requests to an instance after learning that it was removed",
             |world| ghost_result(world, Invariant::NoCallAfterRemoval),
-        ),
+        )
+        .with_inputs(digest_of_checks::<P>),
         Property::always(
             "the_drained_finish",
             "A draining instance completes every request that it accepted",
             |world| ghost_result(world, Invariant::GracefulDrain),
-        ),
+        )
+        .with_inputs(digest_of_checks::<P>),
         Property::always(
             "retries_are_few",
             "Retries stay within the budget: 20% of requests plus a small burst",
             |world| ghost_result(world, Invariant::RetryBudget),
-        ),
+        )
+        .with_inputs(digest_of_checks::<P>),
         Property::always(
             "newcomers_are_spared",
             "A newly started instance gets less traffic than the others",
             |world| ghost_result(world, Invariant::SlowStart),
-        ),
+        )
+        .with_inputs(digest_of_checks::<P>),
         Property::eventually(
             "only_the_living_are_known",
             "After faults heal, every caller lists exactly the live instances",
             only_the_living_are_known,
         ),
     ]
+}
+
+fn digest_of_checks<P: ServiceSystem>(world: &World<P>) -> u64 {
+    P::service_ghost(world.ghost()).checks.version()
 }
 
 fn ghost_result<P: ServiceSystem>(world: &World<P>, invariant: Invariant) -> PropertyResult {

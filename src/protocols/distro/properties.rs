@@ -15,11 +15,12 @@ pub const fn properties<P: DistroSystem>() -> [Property<P>; PROPERTY_COUNT] {
             "After faults heal, every server has the same data for a client as its responsible server",
             servers_agree_on_clients,
         ),
-        Property::always(
+        Property::<P>::always(
             "only_its_server_changes_a_client",
             "A client's data is changed only by its responsible server, at the client's request",
             |world| P::distro_ghost(world.ghost()).checks.result(Invariant::SingleWriter as u8, world.roster()),
-        ),
+        )
+        .with_inputs(|world| P::distro_ghost(world.ghost()).checks.version()),
         Property::eventually(
             "the_gone_are_forgotten",
             "After faults heal, no server keeps a client that has no responsible server",

@@ -11,17 +11,21 @@ use super::peer::{Health, NodeState, Status};
 /// An invariant that the ghost checks on events.
 macro_rules! invariant {
     ($name:literal, $invariant:expr, $description:literal) => {
-        Property::always($name, $description, |world| world.ghost().checks.result($invariant as u8, world.roster()))
+        Property::always($name, $description, |world: &World<Swim>| {
+            world.ghost().checks.result($invariant as u8, world.roster())
+        })
+        .with_inputs(digest_of_checks)
     };
 }
 
 /// An invariant about durations. It is vacuous in the model checker, where clocks do not advance.
 macro_rules! timed_invariant {
     ($name:literal, $invariant:expr, $description:literal) => {
-        Property::always($name, $description, |world| match world.network_config().always_lowest {
+        Property::always($name, $description, |world: &World<Swim>| match world.network_config().always_lowest {
             true => PropertyResult::Vacuous,
             false => world.ghost().checks.result($invariant as u8, world.roster()),
         })
+        .with_inputs(digest_of_checks)
     };
 }
 
@@ -72,6 +76,10 @@ pub const PROPERTIES: &[Property<Swim>] = &[
         answered_suspicions_end,
     ),
 ];
+
+fn digest_of_checks(world: &World<Swim>) -> u64 {
+    world.ghost().checks.version()
+}
 
 /// The running agents that are not leaving.
 pub fn running_members(world: &World<Swim>) -> impl Iterator<Item = &Agent> {

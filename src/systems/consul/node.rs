@@ -65,14 +65,17 @@ impl Node {
 impl RaftSystem for Consul {
     type Machine = Store;
 
+    #[inline]
     fn raft_config(config: &Config) -> &raft::Config {
         &config.raft
     }
 
+    #[inline]
     fn raft_ghost(ghost: &Ghost) -> &raft::Ghost {
         &ghost.raft
     }
 
+    #[inline]
     fn raft_server(node: &Node) -> Option<&Replica> {
         match node {
             Node::Server(server) => Some(&server.raft),
@@ -80,6 +83,7 @@ impl RaftSystem for Consul {
         }
     }
 
+    #[inline]
     fn raft_stable(stable: &Stable) -> &raft::Stable<Store> {
         &stable.raft
     }
@@ -104,6 +108,7 @@ impl ServiceSystem for Consul {
         }
     }
 
+    #[inline]
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
     }

@@ -3,6 +3,7 @@
 
 use machines::Machine;
 use raft::embedding::{leader, servers};
+use sim::random::mix;
 use sim::{NodeId, Property, PropertyResult, Span, World, concat_slices};
 use text::{Text, text};
 
@@ -156,46 +157,71 @@ fn no_lock_is_orphaned(world: &World<Consul>) -> PropertyResult {
     result
 }
 
+/// Covers the ghost's checks, the latest leadership, and the servers that an unsafe recovery has left behind.
+fn digest_of_ghost(world: &World<Consul>) -> u64 {
+    let ghost = world.ghost();
+    let leadership =
+        ghost.raft.latest_leadership().map_or(0, |latest| u64::from(latest.term) << 16 | u64::from(latest.leader.0));
+    let digest = leadership << 16 ^ ghost.checks.version();
+    if !ghost.is_recovered {
+        return digest;
+    }
+    let servers = world.config().raft.server_ids();
+    servers.fold(digest, |digest, id| mix(digest) ^ u64::from(ghost.raft.is_in_cluster(id)))
+}
+
+/// Covers a server's store, term and role, or a client agent's watches.
+fn digest_of_node(world: &World<Consul>, id: NodeId) -> u64 {
+    match world.node(id) {
+        Some(Node::Server(server)) => {
+            let raft = &server.raft;
+            mix(raft.applied << 32 ^ raft.machine.index) ^ u64::from(raft.term) << 1 ^ u64::from(raft.is_leader())
+        }
+        Some(Node::Client(client)) => client.digest_of_watches(),
+        Some(Node::Resource(_)) | None => 0,
+    }
+}
+
 const OWN_PROPERTIES: &[Property<Consul>] = &[
     Property::always("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
         result(world, Invariant::OneHolder)
-    }),
-    Property::always("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions),
+    }).with_inputs(digest_of_ghost),
+    Property::always("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions).with_inputs(digest_of_ghost).with_node_inputs(digest_of_node),
     Property::always(
         "lock_indexes_only_grow",
         "A key's LockIndex never decreases, unless the key is deleted or overwritten by a plain put",
         |world| result(world, Invariant::LockIndex),
-    ),
+    ).with_inputs(digest_of_ghost),
     Property::always(
         "freed_keys_are_left_alone",
         "Under one leader, a key is not acquired during the lock-delay after its session is invalidated",
         |world| result(world, Invariant::LockDelay),
-    ),
+    ).with_inputs(digest_of_ghost),
     Property::always(
         "earlier_holders_are_refused",
         "The resource never accepts a write from an earlier lock holder after one from a later holder",
         |world| result(world, Invariant::WriteAccepted),
-    ),
+    ).with_inputs(digest_of_ghost),
     Property::always(
         "later_holders_are_taken",
         "The resource rejects a write only if a later lock holder has already written",
         |world| result(world, Invariant::WriteRejected),
-    ),
+    ).with_inputs(digest_of_ghost),
     Property::always(
         "healthy_clients_keep_sessions",
         "A session's TTL does not run out while all running servers follow one leader and the only faults are crashed processes",
         healthy_clients_keep_sessions,
-    ),
+    ).with_inputs(digest_of_ghost),
     Property::always(
         "watches_miss_no_result",
         "A watch blocks from an index only after it has delivered the result at that index",
         watches_miss_no_result,
-    ),
+    ).with_inputs(digest_of_ghost).with_node_inputs(digest_of_node),
     Property::always(
         "stale_reads_need_leader_contact",
         "A server serves stale reads only after it has heard from a leader since it started",
         |world| result(world, Invariant::StaleRead),
-    ),
+    ).with_inputs(digest_of_ghost),
     Property::eventually(
         "no_lock_is_forgotten",
         "After faults heal, no key stays locked by an orphaned session",

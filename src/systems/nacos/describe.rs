@@ -111,6 +111,10 @@ impl ClusterView for Nacos {
         lines
     }
 
+    fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
+        raft::embedding::is_leader(world, id)
+    }
+
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         cluster::quorum_leader(world)
     }

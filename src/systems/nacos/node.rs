@@ -93,14 +93,17 @@ pub fn clients(world: &World<Nacos>) -> impl Iterator<Item = (NodeId, &Client)> 
 impl RaftSystem for Nacos {
     type Machine = StateMachine;
 
+    #[inline]
     fn raft_config(config: &Config) -> &raft::Config {
         &config.raft
     }
 
+    #[inline]
     fn raft_ghost(ghost: &Ghost) -> &raft::Ghost {
         &ghost.raft
     }
 
+    #[inline]
     fn raft_server(node: &Node) -> Option<&Replica> {
         match node {
             Node::Server(server) => Some(&server.raft),
@@ -108,6 +111,7 @@ impl RaftSystem for Nacos {
         }
     }
 
+    #[inline]
     fn raft_stable(stable: &Stable) -> &raft::Stable<StateMachine> {
         &stable.raft
     }
@@ -134,6 +138,7 @@ impl DistroSystem for Nacos {
         }
     }
 
+    #[inline]
     fn distro_ghost(ghost: &Ghost) -> &distro::Ghost {
         &ghost.distro
     }
@@ -151,6 +156,7 @@ impl ServiceSystem for Nacos {
         }
     }
 
+    #[inline]
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
     }

@@ -97,6 +97,10 @@ fn result(world: &World<Nacos>, invariant: Invariant) -> PropertyResult {
     world.ghost().checks.result(invariant as u8, world.roster())
 }
 
+fn digest_of_checks(world: &World<Nacos>) -> u64 {
+    world.ghost().checks.version()
+}
+
 const OWN_PROPERTIES: &[Property<Nacos>] = &[
     Property::eventually(
         "registrations_last",
@@ -107,7 +111,8 @@ const OWN_PROPERTIES: &[Property<Nacos>] = &[
         "every_server_answers",
         "Availability: a running server handles requests about ephemeral instances, even when partitioned",
         |world| result(world, Invariant::Availability),
-    ),
+    )
+    .with_inputs(digest_of_checks),
     Property::eventually(
         "configurations_come_right",
         "After faults heal, all servers and listeners have the latest configuration",
@@ -115,12 +120,14 @@ const OWN_PROPERTIES: &[Property<Nacos>] = &[
     ),
     Property::always("only_the_holder_gives_back", "A lock is released only by its holder or by expiry", |world| {
         result(world, Invariant::LockOwner)
-    }),
+    })
+    .with_inputs(digest_of_checks),
     Property::always(
         "reachable_clients_keep_instances",
         "A 2.x client that can reach its server keeps its connection, and so its ephemeral instances",
         |world| result(world, Invariant::KeepsInstances),
-    ),
+    )
+    .with_inputs(digest_of_checks),
     Property::eventually(
         "ephemeral_instances_are_restored",
         "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed",

@@ -5,6 +5,7 @@
 
 use services::{Address, ServiceHost};
 use sim::Span;
+use sim::random::mix;
 use text::Text;
 
 use super::Client;
@@ -32,6 +33,12 @@ pub struct Watch {
 }
 
 impl Client {
+    /// Returns a number that changes with each watch's index and result. A result is followed by a new call, so the last
+    /// call id stands for the results.
+    pub fn digest_of_watches(&self) -> u64 {
+        self.watches.iter().fold(0, |digest, watch| mix(digest ^ self.last_id) ^ watch.index)
+    }
+
     pub(super) fn watch(&mut self, request: Request, ctx: &mut Ctx<'_>) {
         if self.watches.iter().all(|watch| watch.request != request) {
             let id = self.next_id();

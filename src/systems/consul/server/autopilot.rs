@@ -30,7 +30,7 @@ impl Server {
                 && raft.last_contact(id).is_some_and(|at| now.since(at) <= self.config.raft.leader_lease)
                 && raft
                     .progress(id)
-                    .is_some_and(|progress| progress.matched + MAX_TRAILING_LOGS >= raft.log.last().index);
+                    .is_some_and(|progress| progress.matched + MAX_TRAILING_LOGS >= raft.log.last_index());
             if !is_healthy {
                 leader.stable_since.remove(&id);
             } else if !leader.stable_since.contains_key(&id) {

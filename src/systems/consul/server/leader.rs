@@ -43,7 +43,7 @@ impl Server {
             }
         }
         let Some(term) = term else { return };
-        let barrier = self.raft.log.last().index;
+        let barrier = self.raft.log.last_index();
         let leader = self.leader.get_or_insert_with(|| LeaderState { term, barrier, ..LeaderState::default() });
         if self.raft.applied >= leader.barrier {
             if std::mem::replace(&mut leader.is_established, true) {
@@ -118,7 +118,7 @@ impl Server {
         if !updates.is_empty() {
             self.submit(&Request::Reconcile(updates), ctx);
             if let Some(leader) = &mut self.leader {
-                leader.barrier = self.raft.log.last().index;
+                leader.barrier = self.raft.log.last_index();
             }
         }
     }
@@ -136,7 +136,7 @@ impl Server {
 
     /// Starts the first queued configuration change that is still needed, unless another one is in progress.
     fn apply_next_change(&mut self, ctx: &mut Ctx<'_>) {
-        let Some(leader) = &mut self.leader else { return };
+        let Some(leader) = self.leader.as_mut().filter(|leader| !leader.changes.is_empty()) else { return };
         let members = &self.raft.members;
         let is_needed = |step: &ChangeStep| match *step {
             ChangeStep::AddLearner(id) => !members.contains(id),
