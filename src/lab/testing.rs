@@ -21,7 +21,7 @@ use sim::rng::Rng;
 use text::Diagnostic;
 use worker_api::fuzz::FuzzTarget;
 
-use crate::fuzz::{Failure, Fuzzer, Plan, PlanStep, Search, StepKind, run_for};
+use crate::fuzz::{Failure, Fuzzer, Plan, PlanStep, Search, StepKind, max_events, run_for};
 
 /// Defines the standard tests of a system, given the path of its type: `lab::system_tests!(raft::Raft);`.
 ///
@@ -180,7 +180,7 @@ pub fn continue_with(engine: &mut dyn Engine, lines: &str) {
                 let _no_effect = engine.execute(command);
             }
             Statement::Run(span) => {
-                let is_complete = run_for(engine, *span);
+                let is_complete = run_for(engine, *span, max_events(true));
                 assert!(is_complete || engine.first_violated().is_some(), "the run exceeds the event limit");
             }
             other => panic!("only commands and `run` are supported, not {other:?}"),

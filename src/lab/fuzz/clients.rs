@@ -12,7 +12,10 @@ use super::sample_workload;
 
 /// How long a closed-loop client waits for a response before it sends its next request.
 const RESPONSE_TIMEOUT: Span = Span::seconds(60);
-const MAX_REQUESTS: u64 = 96;
+const MAX_REQUESTS: u64 = 63;
+/// Clients skip requests while this many operations are pending or indeterminate: checking a history takes time exponential in
+/// their number.
+const MAX_IN_DOUBT: u32 = 12;
 
 #[derive(Clone, Default)]
 pub struct Clients {
@@ -22,6 +25,7 @@ pub struct Clients {
     /// The share of requests that follow the previous one at once.
     burst_percent: u64,
     is_closed_loop: bool,
+    pending_operations: u32,
 }
 
 #[derive(Clone)]
@@ -67,11 +71,22 @@ impl Clients {
         self.clients.iter().filter(|client| client.sent < client.limit)
     }
 
-    /// Returns a request that is due.
-    pub fn take_due(&mut self, now: Time, system: &dyn System, cluster: &Cluster, rng: &mut Rng) -> Option<Command> {
+    /// Returns a request that is due. `indeterminate` is the number of operations that have ended that way.
+    pub fn take_due(
+        &mut self,
+        now: Time,
+        indeterminate: u32,
+        system: &dyn System,
+        cluster: &Cluster,
+        rng: &mut Rng,
+    ) -> Option<Command> {
         let next_at = now + self.sample_think_time(rng);
         let client = self.clients.iter_mut().find(|client| client.sent < client.limit && client.next_at <= now)?;
         client.next_at = next_at;
+        if system.checker_model().is_some() && self.pending_operations + indeterminate >= MAX_IN_DOUBT {
+            client.limit -= 1;
+            return None;
+        }
         client.next_request(system, cluster, rng)
     }
 
@@ -89,6 +104,11 @@ impl Clients {
 
     /// Returns whether the time of a request has changed.
     pub fn observe(&mut self, now: Time, event: &Event, rng: &mut Rng) -> bool {
+        match event.signal {
+            SignalKind::Invoked => self.pending_operations += 1,
+            SignalKind::Completed { .. } => self.pending_operations = self.pending_operations.saturating_sub(1),
+            _ => {}
+        }
         let delay = match event.signal {
             SignalKind::Invoked if self.is_closed_loop => RESPONSE_TIMEOUT,
             SignalKind::Completed { .. } | SignalKind::Booted if self.is_closed_loop => self.sample_think_time(rng),

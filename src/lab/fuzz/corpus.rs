@@ -8,6 +8,8 @@ use super::guided::GuidedRun;
 const MAX_ENTRIES: usize = 256;
 /// An entry is chosen as the best, and evicted as the worst, of this many random ones.
 const TOURNAMENT_SIZE: usize = 4;
+/// A feature of another event must be this many times rarer than one of a milestone to be preferred.
+const MILESTONE_PREFERENCE: u32 = 4;
 
 #[derive(Default)]
 pub struct Corpus {
@@ -51,7 +53,8 @@ impl Corpus {
         (0..TOURNAMENT_SIZE).filter_map(move |_| {
             let index = rng.below(self.entries.len() as u64) as usize;
             let entry = self.entries.get(index)?;
-            Some((coverage.runs_with(entry.feature) + entry.times_chosen, index))
+            let factor = if entry.event.is_milestone() { 1 } else { MILESTONE_PREFERENCE };
+            Some(((coverage.runs_with(entry.feature) + entry.times_chosen) * factor, index))
         })
     }
 }

@@ -18,7 +18,7 @@ pub struct Event {
     pub node: NodeId,
     /// The other end of the message, or else the node's latest peer.
     pub peer: NodeId,
-    /// The number of events of this type in the run, including this one.
+    /// The number of events of this type in the run, including this one. Milestones are counted from the latest fault.
     pub occurrence: u64,
 }
 
@@ -30,16 +30,20 @@ impl Event {
 
 /// Whether a node has been the target of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Condition {
+enum Condition {
     Healthy,
     Faulty,
     Recovered,
+    /// Has written to its disk during a fault, so it may have data that no other node has.
+    Diverged,
 }
 
 /// An index into a campaign's counters. Features with the same hash share one.
 pub type Feature = usize;
 
 const FEATURE_SLOTS: u64 = 1 << 14;
+/// Two for each [`Condition`].
+const CONDITION_CONTEXTS: usize = 8;
 /// The event types of message kinds follow the generic ones.
 const GENERIC_TYPES: usize = 8;
 
@@ -116,7 +120,7 @@ pub struct EventLog {
 struct TypeRecord {
     latest: Option<Event>,
     /// For each [`Condition`], the first node that had the event in it.
-    first_nodes: [Option<NodeId>; 3],
+    first_nodes: [Option<NodeId>; 4],
 }
 
 #[derive(Clone)]
@@ -155,6 +159,9 @@ impl EventLog {
         {
             node.sent_kinds.push(message);
         }
+        if matches!(signal.kind, SignalKind::Wrote(_)) && node.condition == Condition::Faulty {
+            node.condition = Condition::Diverged;
+        }
         let occurrence = record.latest.map_or(1, |latest| latest.occurrence + 1);
         let event = Event { event_type, signal: signal.kind, node: signal.node, peer: node.latest_peer, occurrence };
         record.latest = Some(event);
@@ -163,7 +170,7 @@ impl EventLog {
         let is_repeated = *record.first_nodes[node.condition as usize].get_or_insert(signal.node) != signal.node;
         let in_condition = feature(2 * node.condition as usize + usize::from(is_repeated));
         let previous = event.is_milestone().then(|| std::mem::replace(&mut node.latest_milestone, event_type));
-        (event, [Some(in_condition), previous.map(|previous| feature(GENERIC_TYPES + previous))])
+        (event, [Some(in_condition), previous.map(|previous| feature(CONDITION_CONTEXTS + previous))])
     }
 
     /// The latest event of each type.
@@ -177,7 +184,12 @@ impl EventLog {
     }
 
     pub fn record_fault(&mut self, node: NodeId) {
-        self.nodes[usize::from(node.0)].condition = Condition::Faulty;
+        let condition = &mut self.nodes[usize::from(node.0)].condition;
+        if *condition != Condition::Diverged {
+            *condition = Condition::Faulty;
+        }
+        let latest = self.types.iter_mut().filter_map(|record| record.latest.as_mut());
+        latest.filter(|event| event.is_milestone()).for_each(|event| event.occurrence = 0);
     }
 
     /// `None` stands for all nodes.

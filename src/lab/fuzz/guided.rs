@@ -13,18 +13,19 @@ use super::clients::Clients;
 use super::cluster::Cluster;
 use super::corpus::Corpus;
 use super::coverage::{Coverage, Event, EventLog, Feature};
-use super::plan::{self, MAX_EVENTS, PlanStep, StepKind};
+use super::plan::{self, PlanStep, StepKind};
 use super::scheduler::{Action, Injection, Scheduler};
 use super::targets::{Aim, Targets};
 use super::{RECOVERY_TIMEOUT, healing_commands};
 
 const MAX_FAULTS: u64 = 12;
 const MAX_FAULTS_AFTER_CHECKPOINT: u64 = 5;
-/// After this many events no new fault starts, and after four times as many the fault phase ends.
+/// This many events after the first fault no new fault starts, and after four times as many the fault phase ends.
 const EVENT_BUDGET: u64 = 4_000;
 /// No checkpoint is taken of a run with more steps, which keeps counterexamples quick to shrink.
 const MAX_CHECKPOINT_STEPS: usize = 150;
-const MAX_CHECKPOINTS_PER_RUN: u32 = 3;
+/// Twice as many are taken at milestones.
+const MAX_CHECKPOINTS_PER_RUN: u32 = 2;
 /// Every client sends a request at each of these seconds after healing, until the system has recovered.
 const RECOVERY_ROUNDS: [u64; 5] = [1, 5, 10, 15, 20];
 
@@ -45,6 +46,7 @@ pub struct RunState {
     system: &'static dyn System,
     pub settings: Arc<Settings>,
     cluster: Arc<Cluster>,
+    max_events: u64,
     pub steps: Vec<PlanStep>,
     /// For each step, whether it had an effect.
     pub effective: Vec<bool>,
@@ -73,7 +75,7 @@ pub enum Ending {
 }
 
 impl GuidedRun {
-    pub fn start(system: &'static dyn System, settings: Settings, rng: &mut Rng) -> GuidedRun {
+    pub fn start(system: &'static dyn System, settings: Settings, max_events: u64, rng: &mut Rng) -> GuidedRun {
         let mut engine = plan::start_engine(system, &settings);
         engine.enable_signals();
         let cluster = Cluster::new(system, &settings, engine.as_ref());
@@ -88,6 +90,7 @@ impl GuidedRun {
             settings: Arc::new(settings),
             log: EventLog::new(cluster.node_count()),
             cluster: Arc::new(cluster),
+            max_events,
             steps: Vec::new(),
             effective: Vec::new(),
             last_step_at: Time::ZERO,
@@ -127,16 +130,19 @@ impl GuidedRun {
 
     /// The fault phase. Like the following methods, it returns `None` if the run is interrupted.
     fn inject_faults(&mut self, feedback: &mut Feedback, rng: &mut Rng) -> Option<()> {
-        let (first_event, mut checkpoints) = (self.engine.event_count(), 0);
+        let (mut first_event, mut checkpoints) = (0, 0);
         let linger = Span(1 + rng.below(self.state.scheduler.time_scale.0));
         let (mut end, mut signals) = (None, Vec::new());
         loop {
             if let Some((event, feature)) = self.state.discovery.take()
                 && self.state.steps.len() <= MAX_CHECKPOINT_STEPS
-                && checkpoints < MAX_CHECKPOINTS_PER_RUN
+                && checkpoints < MAX_CHECKPOINTS_PER_RUN * (1 + u32::from(event.is_milestone()))
             {
                 checkpoints += 1;
                 feedback.corpus.insert(self.fork(), event, feature, &feedback.coverage, rng);
+            }
+            if !self.state.scheduler.has_started() {
+                first_event = self.engine.event_count();
             }
             let events = self.engine.event_count() - first_event;
             if events > EVENT_BUDGET {
@@ -192,7 +198,8 @@ impl GuidedRun {
             }
             return Some(());
         }
-        let request = state.clients.take_due(now, state.system, &state.cluster, rng);
+        let indeterminate = self.engine.outcome_counts().indeterminate;
+        let request = state.clients.take_due(now, indeterminate, state.system, &state.cluster, rng);
         request.map_or(Some(()), |request| self.execute(StepKind::Request, request))
     }
 
@@ -208,7 +215,7 @@ impl GuidedRun {
             let at = until.filter(|_| kind == StepKind::Recovery).unwrap_or(now + after);
             state.agenda.push((at, kind, command));
         }
-        if fault_rng.chance(40) {
+        if fault_rng.chance(50) {
             state.clients.hurry(now, rng);
         }
     }
@@ -243,7 +250,7 @@ impl GuidedRun {
             let (until, mut events) = (healed_at + Span::seconds(second), self.engine.event_count());
             self.engine.run_until(until, &mut |_, _| {
                 events += 1;
-                events > MAX_EVENTS
+                events > self.state.max_events
             });
             self.is_intact().then_some(())?;
             self.engine.advance(until);
@@ -264,7 +271,7 @@ impl GuidedRun {
     }
 
     fn is_intact(&self) -> bool {
-        self.engine.first_violated().is_none() && self.engine.event_count() <= MAX_EVENTS
+        self.engine.first_violated().is_none() && self.engine.event_count() <= self.state.max_events
     }
 }
 
@@ -276,7 +283,7 @@ impl RunState {
             let Some(event_type) = coverage.event_type(signal.kind) else { continue };
             let (event, features) = self.log.record(event_type, signal);
             for feature in features.into_iter().flatten() {
-                if coverage.count(feature) {
+                if coverage.count(feature) && self.discovery.is_none_or(|(other, _)| !other.is_milestone()) {
                     self.discovery = Some((event, feature));
                 }
             }

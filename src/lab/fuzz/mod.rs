@@ -39,9 +39,9 @@ use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 use cluster::Cluster;
 pub use failing_run::FailingRun;
 use options::Variation;
-#[cfg(not(target_family = "wasm"))]
-pub(crate) use plan::run_for;
 pub use plan::{FuzzViolation, Plan, PlanStep, RunResult, StepKind};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use plan::{max_events, run_for};
 pub use search::{Failure, Search};
 use targets::Targets;
 

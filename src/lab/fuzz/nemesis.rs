@@ -36,8 +36,22 @@ const FAULT_KINDS: &[(u64, FaultSampler)] = &[
 ];
 
 /// Further kinds and weights for guided runs.
-const GUIDED_FAULT_KINDS: &[(u64, FaultSampler)] =
-    &[(9, isolate_from_members), (5, crash), (3, pause), (3, pause_before), (3, isolate), (3, hold)];
+const GUIDED_FAULT_KINDS: &[(u64, FaultSampler)] = &[
+    (9, isolate_from_members),
+    (6, diverge_and_restart),
+    (4, crash),
+    (7, crash_before),
+    (3, pause),
+    (5, pause_before),
+    (2, isolate),
+    (3, hold),
+    (2, reset),
+    (2, clock),
+];
+
+/// The faults that make one node unavailable.
+pub const OUTAGE_KINDS: &[(u64, FaultSampler)] =
+    &[(4, crash), (3, pause), (2, pause_before), (1, isolate), (1, isolate_from_members), (1, hold)];
 
 /// The kinds of fault that the fuzzer injects into a system, with their weights. A seed enables them by position, so
 /// the optional ones come last.
@@ -60,6 +74,9 @@ pub fn guided_fault_kinds(system: &dyn System, settings: &Settings, cluster: &Cl
     let mut kinds = fault_kinds(system, settings);
     if !system.tolerates_only_pauses(settings) {
         kinds.extend(GUIDED_FAULT_KINDS);
+        if !cluster.operator_commands.is_empty() {
+            kinds.push((12, operator_command));
+        }
         if !cluster.zones.is_empty() {
             kinds.push((10, zone_outage));
         }
@@ -123,9 +140,8 @@ fn sample_nth(rng: &mut Rng) -> u32 {
 }
 
 fn crash_before(targets: &Targets, rng: &mut Rng) -> FaultSequence {
-    let node = targets.victim(rng);
+    let (node, before) = targets.failpoint(rng);
     let recovery = restarts(targets, &node);
-    let before = targets.effect(&node, rng);
     with_recovery(
         targets,
         Command::SetFailpoint { node, pause: false, kind: targets.crash_kind(rng), before, nth: sample_nth(rng) },
@@ -188,9 +204,8 @@ fn pause(targets: &Targets, rng: &mut Rng) -> FaultSequence {
 }
 
 fn pause_before(targets: &Targets, rng: &mut Rng) -> FaultSequence {
-    let node = targets.victim(rng);
+    let (node, before) = targets.failpoint(rng);
     let recovery = resumes(targets, &node);
-    let before = targets.effect(&node, rng);
     with_recovery(
         targets,
         Command::SetFailpoint { node, pause: true, kind: CrashKind::Process, before, nth: sample_nth(rng) },
@@ -220,6 +235,29 @@ fn isolate_from_members(targets: &Targets, rng: &mut Rng) -> FaultSequence {
     }
     let sides = vec![vec![node], others];
     with_recovery(targets, Command::Partition(sides.clone()), [Command::HealPartition(sides)], rng)
+}
+
+/// Cuts the leader off from the other members for a moment, and then restarts the cluster. Recovery begins with a log
+/// that may have entries which no other one has.
+fn diverge_and_restart(targets: &Targets, rng: &mut Rng) -> FaultSequence {
+    let leader = targets.leader(rng);
+    let others: Vec<NodeSelector> = targets.cluster.members().filter(|member| *member != leader).collect();
+    if others.is_empty() {
+        return FaultSequence::new();
+    }
+    let sides = vec![vec![leader], others];
+    let (down, kind) = (rng.span(Span::millis(30), Span::seconds(1)), targets.crash_kind(rng));
+    let mut sequence = single_fault(Command::Partition(sides.clone()));
+    for node in targets.cluster.members() {
+        sequence.push((down, StepKind::Fault, Command::Crash { node: node.clone(), kind }));
+        sequence.push((
+            down + rng.span(MIN_DURATION, Span::millis(100)),
+            StepKind::Recovery,
+            Command::Restart { node },
+        ));
+    }
+    sequence.push((down, StepKind::Recovery, Command::HealPartition(sides)));
+    sequence
 }
 
 /// Isolates a zone, or crashes all its nodes.

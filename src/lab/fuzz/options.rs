@@ -39,6 +39,8 @@ pub enum Variation {
     Wide,
     /// Most options keep their default, and the cluster is small: its runs are cheap, and few faults take its quorum.
     Narrow,
+    /// Like `Wide`, with most of the optional components, which are the counts whose default is zero.
+    Extended,
 }
 
 /// Samples every option that is not fixed. Leaves `settings` unchanged if no attempt is valid.
@@ -104,6 +106,9 @@ fn sample_value(
         }
         OptionRange::Number { from, to } if is_tight && to > MAX_COUNT && default > MAX_COUNT => {
             rng.log_uniform(from, default.min(from.max(1) * 4)).to_string()
+        }
+        OptionRange::Number { to, .. } if variation == Variation::Extended && default == 0 && rng.chance(70) => {
+            (1 + rng.below(to.min(2))).to_string()
         }
         _ if keeps_default => spec.default.to_owned(),
         OptionRange::Choice(choices) => (*rng.choose(choices)).to_owned(),

@@ -63,9 +63,12 @@ pub struct FuzzViolation {
     pub steps_executed: usize,
 }
 
-/// A longer run is abandoned, and is not meaningful.
-pub(super) const MAX_EVENTS: u64 = 2_000_000;
 const LIVENESS_CHECK_INTERVAL: Span = Span::seconds(5);
+
+/// A run with more events is abandoned, and is not meaningful. A user's cluster may be much busier than a sampled one.
+pub(crate) fn max_events(keeps_options: bool) -> u64 {
+    if keeps_options { 2_000_000 } else { 200_000 }
+}
 
 impl Plan {
     /// Runs until a property is violated, or until all liveness properties hold after healing.
@@ -93,9 +96,10 @@ impl Plan {
 
     fn execute(&self, engine: &mut dyn Engine, has_workloads: bool) -> RunResult {
         let mut result = RunResult { effective: vec![false; self.steps.len()], ..RunResult::default() };
+        let max_events = max_events(self.keeps_options);
         let (mut has_relevant_fault, mut ok_before_healing) = (false, 0);
         for (index, step) in self.steps.iter().enumerate() {
-            if step.gap > Span::ZERO && !run_for(engine, step.gap) {
+            if step.gap > Span::ZERO && !run_for(engine, step.gap, max_events) {
                 return result.with_violation(engine, index);
             }
             if engine.validate_command(&step.command).is_err() {
@@ -115,7 +119,7 @@ impl Plan {
         while remaining > Span::ZERO {
             let slice = if self.heals { remaining.min(LIVENESS_CHECK_INTERVAL) } else { remaining };
             remaining = Span(remaining.0 - slice.0);
-            if !run_for(engine, slice) {
+            if !run_for(engine, slice, max_events) {
                 return result.with_violation(engine, self.steps.len());
             }
             if self.heals && engine.violated_liveness().is_none() {
@@ -179,10 +183,10 @@ impl RunResult {
 }
 
 /// Returns false if an invariant is violated or the event limit is exceeded.
-pub(crate) fn run_for(engine: &mut dyn Engine, span: Span) -> bool {
+pub(crate) fn run_for(engine: &mut dyn Engine, span: Span, max_events: u64) -> bool {
     let until = engine.position().time + span;
     while engine.next_event_time().is_some_and(|next| next <= until) {
-        if !engine.step() || engine.first_violated().is_some() || engine.event_count() > MAX_EVENTS {
+        if !engine.step() || engine.first_violated().is_some() || engine.event_count() > max_events {
             return false;
         }
     }

@@ -14,6 +14,10 @@ const TIME_SCALES_MS: &[u64] = &[2, 20, 200, 1_000, 2_000, 5_000, 15_000];
 const MAX_TIME_SCALE: Span = Span::seconds(60);
 /// How long to wait for the first successful operation.
 const STARTUP_TIMEOUT: Span = Span::seconds(15);
+/// The share of fault phases that have a single long outage, which lets leases and sessions expire in an otherwise healthy
+/// cluster.
+const LONG_OUTAGE_PERCENT: u64 = 16;
+const MIN_OUTAGE_SCALE: Span = Span::seconds(4);
 const MIN_STORM_TIMEOUT: Span = Span::seconds(4);
 
 #[derive(Clone)]
@@ -26,6 +30,7 @@ pub struct Scheduler {
     /// rare types.
     trigger_percent: u64,
     faults_left: u64,
+    has_started: bool,
     awaits_success: bool,
     /// Earlier events trigger nothing.
     listens_from: Time,
@@ -81,9 +86,10 @@ impl Scheduler {
         let plans_storm = rng.chance(25);
         let mut scheduler = Scheduler {
             kinds,
-            time_scale: sample_time_scale(system, settings, rng),
+            time_scale: sample_time_scale(system, settings, Span::millis(1), rng),
             trigger_percent: *rng.choose(&[0, 1, 3, 10]),
             faults_left: if plans_storm { 2 + rng.below(3) } else { rng.log_uniform(1, max_faults) },
+            has_started: false,
             awaits_success: false,
             listens_from: now,
             next_at: now,
@@ -91,6 +97,10 @@ impl Scheduler {
             plans_storm,
             storm: None,
         };
+        if !plans_storm && !system.tolerates_only_pauses(settings) && rng.chance(LONG_OUTAGE_PERCENT) {
+            (scheduler.kinds, scheduler.faults_left) = (nemesis::OUTAGE_KINDS.to_vec(), 1);
+            scheduler.time_scale = sample_time_scale(system, settings, MIN_OUTAGE_SCALE, rng);
+        }
         scheduler.schedule_next(now, rng);
         scheduler
     }
@@ -115,6 +125,11 @@ impl Scheduler {
     /// The time of the next action, or `None` after the last one.
     pub fn next_at(&self) -> Option<Time> {
         (self.faults_left > 0).then_some(self.next_at)
+    }
+
+    /// Whether the first action has been taken.
+    pub fn has_started(&self) -> bool {
+        self.has_started
     }
 
     pub fn stop(&mut self) {
@@ -148,7 +163,7 @@ impl Scheduler {
 
     /// Takes the action that is due.
     pub fn take_action(&mut self, now: Time, log: &EventLog, has_active_faults: bool, rng: &mut Rng) -> Action {
-        self.awaits_success = false;
+        (self.has_started, self.awaits_success) = (true, false);
         let trigger = self.trigger.take();
         if let Some(storm) = self.storm {
             if trigger.is_none() {
@@ -190,14 +205,13 @@ impl Scheduler {
 }
 
 /// Half of the time scales are one of the run's timeouts, so that faults outlast them or end just before.
-fn sample_time_scale(system: &dyn System, settings: &Settings, rng: &mut Rng) -> Span {
+fn sample_time_scale(system: &dyn System, settings: &Settings, min: Span, rng: &mut Rng) -> Span {
     let specs = system.options().iter().filter(|spec| matches!(spec.range, OptionRange::Span { .. }));
-    let timeouts: Vec<Span> = specs
-        .map(|spec| settings.span(spec.name))
-        .filter(|span| (Span::millis(1)..=MAX_TIME_SCALE).contains(span))
-        .collect();
+    let timeouts: Vec<Span> =
+        specs.map(|spec| settings.span(spec.name)).filter(|span| (min..=MAX_TIME_SCALE).contains(span)).collect();
     if timeouts.is_empty() || rng.chance(50) {
-        Span::millis(*rng.choose(TIME_SCALES_MS))
+        let scales: Vec<Span> = TIME_SCALES_MS.iter().map(|ms| Span::millis(*ms)).filter(|span| *span >= min).collect();
+        *rng.choose(&scales)
     } else {
         *rng.choose(&timeouts)
     }

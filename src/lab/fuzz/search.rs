@@ -10,13 +10,24 @@ use super::corpus::Corpus;
 use super::coverage::Coverage;
 use super::guided::{Ending, Feedback, GuidedRun};
 use super::options::Variation;
+use super::plan::max_events;
 use super::{FailingRun, FuzzViolation, Fuzzer, Plan, RECOVERY_TIMEOUT, RunResult};
 use crate::shrink::{self, ShrinkProgress};
 
 /// The share of runs that execute a plan sampled in advance ([`Fuzzer::plan`]).
-const TIMED_PERCENT: u64 = 8;
+const TIMED_PERCENT: u64 = 5;
 /// The share of the other runs that continue a checkpoint from the corpus.
 const MUTATION_PERCENT: u64 = 50;
+const VARIATIONS: &[Variation] = &[
+    Variation::Narrow,
+    Variation::Narrow,
+    Variation::Narrow,
+    Variation::Narrow,
+    Variation::Wide,
+    Variation::Wide,
+    Variation::Wide,
+    Variation::Extended,
+];
 
 /// Runs seeds with feedback from the earlier seeds of their campaign.
 pub struct Search {
@@ -136,8 +147,9 @@ impl Search {
             run.mutate(event, rng);
             return run;
         }
-        let variation = if rng.chance(50) { Variation::Narrow } else { Variation::Wide };
-        GuidedRun::start(self.fuzzer.system, self.fuzzer.sample_settings(seed, variation, rng), rng)
+        let variation = *rng.choose(VARIATIONS);
+        let settings = self.fuzzer.sample_settings(seed, variation, rng);
+        GuidedRun::start(self.fuzzer.system, settings, max_events(self.fuzzer.keeps_options()), rng)
     }
 }
 

@@ -71,6 +71,25 @@ impl Targets<'_> {
         LinkSelector { a, b, one_way: rng.chance(50) }
     }
 
+    /// A node and an effect for a failpoint. In a guided run it is often the latest sender of a random kind of message.
+    pub fn failpoint(&self, rng: &mut Rng) -> (NodeSelector, String) {
+        if let Some(aim) = self.aim
+            && rng.chance(if aim.trigger.is_some() { 30 } else { 70 })
+        {
+            let sent = aim.log.latest_events().filter_map(|event| match event.signal {
+                SignalKind::Sent { message, .. } => Some((event.node, message)),
+                _ => None,
+            });
+            let sent: Vec<(NodeId, u8)> = sent.collect();
+            if let Some((node, message)) = sent.get(rng.below(sent.len() as u64) as usize) {
+                return (self.cluster.selector(*node), self.cluster.messages[usize::from(*message)].to_owned());
+            }
+        }
+        let node = self.victim(rng);
+        let effect = self.effect(&node, rng);
+        (node, effect)
+    }
+
     /// An effect for a failpoint on `node`: a write, a sync, a response or a message. In a guided run, the message is one
     /// that the node has sent before.
     pub fn effect(&self, node: &NodeSelector, rng: &mut Rng) -> String {
