@@ -94,18 +94,17 @@ impl<M: Machine> Server<M> {
     /// Commits proposals in order, up to the first one without a quorum (`Leader.tryToCommit`).
     fn try_to_commit(&mut self, ctx: &mut Ctx<'_, M>) {
         loop {
-            let config = self.config;
+            let (bugs, limit) = (self.config.bugs, self.config.outstanding_limit);
             let Some(leader) = self.leader().filter(|leader| leader.may_commit()) else { return };
             let is_ready = |proposal: &Proposal| {
                 let Proposal { quorum_configs, acks, .. } = proposal;
                 let has_acked = |id| acks.contains(&id);
                 quorum_configs.has_quorum(&has_acked)
-                    || config.bugs.new_members_alone && quorum_configs.last_seen.has_quorum(&has_acked)
-                    || config.bugs.commit_without_quorum && acks.contains(&ctx.me())
+                    || bugs.new_members_alone && quorum_configs.last_seen.has_quorum(&has_acked)
+                    || bugs.commit_without_quorum && acks.contains(&ctx.me())
             };
             let Some(proposal) = leader.outstanding.pop_front_if(|proposal| is_ready(proposal)) else { return };
             self.commit(proposal, ctx);
-            let limit = config.outstanding_limit;
             let is_below_limit = |leader: &Leader<M>| (leader.outstanding.len() as u64) < limit;
             let next =
                 self.leader().filter(|leader| is_below_limit(leader)).and_then(|leader| leader.backlog.pop_front());
@@ -134,7 +133,7 @@ impl<M: Machine> Server<M> {
             ctx.broadcast(observers, inform);
         }
         ctx.output(Output::Committed { zxid });
-        ctx.mark_as(config::COMMITTED, "committed {0}", [zxid.to_string().into()]);
+        ctx.mark_as(config::COMMITTED, "committed {0}", [ctx.arg(zxid)]);
         self.deliver(index, ctx);
         for (learner, client, xid) in pending_syncs {
             ctx.send(learner, Message::Sync { client, xid });
@@ -187,7 +186,7 @@ impl<M: Machine> Server<M> {
                 learner.packets_not_logged.push_back(txn)
             }
             LearnerStage::Serving if zxid <= last => {
-                ctx.note("{0} ignores duplicate proposal {1}", [me.into(), zxid.to_string().into()]);
+                ctx.note("{0} ignores duplicate proposal {1}", [me.into(), ctx.arg(zxid)]);
             }
             LearnerStage::Serving => {
                 let index = self.journal.append(txn, ctx);

@@ -44,6 +44,10 @@ impl ClusterView for Zab {
         messages::legend()
     }
 
+    fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
+        server(world, id).is_some_and(|server| server.known_leader() == Some(id))
+    }
+
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let follows = |id, leader| server(world, id).is_some_and(|server| server.follows(leader));
         let (id, number) = established_leader(world)?;

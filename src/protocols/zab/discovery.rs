@@ -127,7 +127,7 @@ impl<M: Machine> Server<M> {
                 ctx.mark_as(config::ABDICATED, "abdicated because {0} is ahead", [from.into()]);
                 ctx.note(
                     "{0} steps down: {1} is ahead of it, with zxid {2} in epoch {3}",
-                    [me.into(), from.into(), last.to_string().into(), u64::from(current).into()],
+                    [me.into(), from.into(), ctx.arg(last), u64::from(current).into()],
                 );
                 self.return_to_looking("a follower has a more recent history", ctx);
                 return;

@@ -125,7 +125,7 @@ impl<M: Machine> Server<M> {
         } else {
             "{0} looks for a leader (round {1}); its last zxid is {2}"
         };
-        ctx.note(template, [self.me.into(), self.round.into(), self.last_processed_zxid.to_string().into()]);
+        ctx.note(template, [self.me.into(), self.round.into(), ctx.arg(self.last_processed_zxid)]);
         if self.config.uses_oracle {
             self.arm_oracle_timers(ctx);
             return;
@@ -290,9 +290,9 @@ impl<M: Machine> Server<M> {
     }
 
     fn count_votes(&mut self, ctx: &mut Ctx<'_, M>) {
-        let (me, config, round) = (self.me, self.config, self.round);
-        let quorum_configs = self.journal.quorum_configs().clone();
-        let Some(looking) = self.looking() else { return };
+        let (me, config, round) = (self.me, &self.config, self.round);
+        let quorum_configs = self.journal.quorum_configs();
+        let Phase::Looking(looking) = &mut self.phase else { return };
         let Some(vote) = looking.proposal else { return };
         let own_ballot = Ballot { vote, round, state: ServerState::Looking };
         let agrees = |id| looking.received.get(&id).is_some_and(|ballot| votes_agree(ballot, &own_ballot));

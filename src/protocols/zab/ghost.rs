@@ -4,8 +4,7 @@
 use std::collections::BTreeMap;
 
 use litemap::LiteMap;
-use sim::ChunkedLog;
-use sim::{NodeId, Observation, OperationId, Time, TraceEvent};
+use sim::{ChangeCount, ChunkedLog, NodeId, Observation, OperationId, Time, TraceEvent};
 use text::{Text, text};
 
 use super::Zab;
@@ -129,46 +128,59 @@ pub struct Ghost {
     /// A bit for each invariant that has been checked, and the first violation of each.
     checked: u32,
     pub violated: LiteMap<&'static str, (Text, Vec<NodeId>)>,
+    /// Counts the changes of `checked`, `accepted_epochs` and `acked_new_leader_epochs`.
+    changes: ChangeCount,
 }
 
 /// The invariants that the ghost checks as events happen.
-const CHECKED_INVARIANTS: &[&str] = &[
-    "one_established_leader_per_epoch",
-    "leaders_have_all_committed",
-    "prefix_consistency",
-    "integrity",
-    "agreement",
-    "total_order",
-    "local_primary_order",
-    "global_primary_order",
-    "primary_integrity",
-    "elects_the_most_recent",
-    "writes_linearizable",
-    "sessions_monotonic",
-];
-
-/// The index of an invariant in [`CHECKED_INVARIANTS`].
-pub const fn invariant_index(property: &str) -> usize {
-    let mut index = 0;
-    while !str_eq(CHECKED_INVARIANTS[index], property) {
-        index += 1;
-    }
-    index
+#[derive(Clone, Copy)]
+pub enum Invariant {
+    OneEstablishedLeaderPerEpoch,
+    LeadersHaveAllCommitted,
+    PrefixConsistency,
+    Integrity,
+    Agreement,
+    TotalOrder,
+    LocalPrimaryOrder,
+    GlobalPrimaryOrder,
+    PrimaryIntegrity,
+    ElectsTheMostRecent,
+    WritesLinearizable,
+    SessionsMonotonic,
 }
 
-const fn str_eq(one: &str, other: &str) -> bool {
-    let (one, other) = (one.as_bytes(), other.as_bytes());
-    let mut at = 0;
-    while at < one.len() && at < other.len() && one[at] == other[at] {
-        at += 1;
+impl Invariant {
+    /// The name of the property.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Invariant::OneEstablishedLeaderPerEpoch => "one_established_leader_per_epoch",
+            Invariant::LeadersHaveAllCommitted => "leaders_have_all_committed",
+            Invariant::PrefixConsistency => "prefix_consistency",
+            Invariant::Integrity => "integrity",
+            Invariant::Agreement => "agreement",
+            Invariant::TotalOrder => "total_order",
+            Invariant::LocalPrimaryOrder => "local_primary_order",
+            Invariant::GlobalPrimaryOrder => "global_primary_order",
+            Invariant::PrimaryIntegrity => "primary_integrity",
+            Invariant::ElectsTheMostRecent => "elects_the_most_recent",
+            Invariant::WritesLinearizable => "writes_linearizable",
+            Invariant::SessionsMonotonic => "sessions_monotonic",
+        }
     }
-    at == one.len() && at == other.len()
 }
 
 impl Ghost {
-    /// Whether the invariant with this index has been checked at least once.
-    pub fn was_checked(&self, index: usize) -> bool {
-        self.checked >> index & 1 == 1
+    /// Whether the invariant has been checked at least once.
+    pub fn was_checked(&self, invariant: Invariant) -> bool {
+        self.checked >> invariant as u32 & 1 == 1
+    }
+
+    /// Grows when an invariant is first checked or first violated, when a server acknowledges an epoch, when a leader is
+    /// established, and with the first acknowledged write.
+    pub fn version(&self) -> u64 {
+        self.changes.get()
+            + (self.violated.len() + self.leaderships.len()) as u64
+            + u64::from(!self.acknowledged.is_empty())
     }
 
     pub fn observe(&mut self, observation: &Observation<'_, Zab>) {
@@ -209,9 +221,11 @@ impl Ghost {
             Output::Elected { vote, own } => self.on_elected(node, *vote, *own),
             Output::AcceptedEpoch { epoch } => {
                 self.accepted_epochs.insert(node, *epoch);
+                self.changes.increment();
             }
             Output::AckedNewLeader { epoch } => {
                 self.acked_new_leader_epochs.insert(node, *epoch);
+                self.changes.increment();
             }
             Output::Established { epoch, last, log } => self.on_established(node, *epoch, *last, log),
             Output::StoppedServing => {
@@ -229,10 +243,13 @@ impl Ghost {
     }
 
     /// Records a check of an invariant, and its first violation.
-    fn check(&mut self, property: &'static str, holds: bool, nodes: &[NodeId], description: impl FnOnce() -> Text) {
-        self.checked |= 1 << invariant_index(property);
+    fn check(&mut self, invariant: Invariant, holds: bool, nodes: &[NodeId], description: impl FnOnce() -> Text) {
+        if !self.was_checked(invariant) {
+            self.checked |= 1 << invariant as u32;
+            self.changes.increment();
+        }
         if !holds {
-            self.violated.entry(property).or_insert_with(|| (description(), nodes.to_vec()));
+            self.violated.entry(invariant.name()).or_insert_with(|| (description(), nodes.to_vec()));
         }
     }
 
@@ -241,12 +258,20 @@ impl Ghost {
         self.leaderships.last()
     }
 
+    fn leadership_index(&self, epoch: u32) -> Result<usize, usize> {
+        self.leaderships.binary_search_by_key(&epoch, |leadership| leadership.epoch)
+    }
+
     pub fn last_delivered(&self) -> Zxid {
         self.delivery_order.last().map_or(Zxid::ZERO, |delivered| delivered.zxid)
     }
 
     /// The index of a zxid in the global order.
     pub fn index_of(&self, zxid: Zxid) -> Option<u64> {
+        let last = self.delivery_order.last()?.zxid;
+        if zxid >= last {
+            return (zxid == last).then(|| self.delivery_order.next_index() - 1);
+        }
         let (mut low, mut high) = (self.delivery_order.first_index(), self.delivery_order.next_index());
         while low < high {
             let middle = low + (high - low) / 2;
@@ -276,7 +301,7 @@ impl Ghost {
 
     fn on_elected(&mut self, node: NodeId, vote: Vote, own: Option<Vote>) {
         let Some(own) = own else { return };
-        self.check("elects_the_most_recent", (vote.epoch, vote.zxid) >= (own.epoch, own.zxid), &[node], || {
+        self.check(Invariant::ElectsTheMostRecent, (vote.epoch, vote.zxid) >= (own.epoch, own.zxid), &[node], || {
             text!(
                 "elected a leader with zxid {zxid} (epoch {epoch}), although it has zxid {own_zxid} (epoch \
                  {own_epoch}) itself",
@@ -289,17 +314,17 @@ impl Ghost {
     }
 
     fn on_established(&mut self, node: NodeId, epoch: u32, last: Zxid, log: &Log) {
-        let other =
-            self.leaderships.iter().find(|leadership| leadership.epoch == epoch).map(|leadership| leadership.leader);
+        let position = self.leadership_index(epoch);
+        let other = position.ok().map(|index| self.leaderships[index].leader);
         let nodes: Vec<NodeId> = other.into_iter().chain([node]).collect();
-        self.check("one_established_leader_per_epoch", other.is_none(), &nodes, || {
+        self.check(Invariant::OneEstablishedLeaderPerEpoch, other.is_none(), &nodes, || {
             text!("a second leader was established in epoch {epoch}")
         });
         // A paused leader may become established late. It does not need the commits of later epochs.
         let committed =
             self.last_of_epoch.iter().rev().find(|(ended, _)| **ended < epoch).map_or(Zxid::ZERO, |(_, zxid)| *zxid);
         let has_all = committed <= log.base().zxid || log.contains(committed);
-        self.check("leaders_have_all_committed", has_all, &[node], || {
+        self.check(Invariant::LeadersHaveAllCommitted, has_all, &[node], || {
             text!("the leader of epoch {epoch} is missing committed transaction {committed}")
         });
         if log.base().zxid > self.last_delivered() {
@@ -309,15 +334,14 @@ impl Ghost {
         for (_, txn) in log.iter_from(from + 1).filter(|(_, txn)| txn.zxid <= last) {
             self.push_delivered(txn.zxid, Some(txn.digest()), None);
         }
-        if other.is_none() {
-            let position = self.leaderships.partition_point(|leadership| leadership.epoch < epoch);
+        if let Err(position) = position {
             let leadership = Leadership { epoch, leader: node, initial_zxid: last, proposals: ChunkedLog::default() };
             self.leaderships.insert(position, leadership);
         }
     }
 
     fn on_proposed(&mut self, zxid: Zxid, txn: u64) {
-        if let Some(leadership) = self.leaderships.iter_mut().find(|leadership| leadership.epoch == zxid.epoch)
+        if let Some(leadership) = self.leadership_index(zxid.epoch).ok().map(|index| &mut self.leaderships[index])
             && leadership.proposals.next_index() == u64::from(zxid.counter)
         {
             leadership.proposals.push(txn);
@@ -331,7 +355,7 @@ impl Ghost {
         }
         let index = self.index_of(zxid);
         let same = index.is_some_and(|index| self.check_digest(index, digest));
-        self.check("prefix_consistency", same, &[node], || match index {
+        self.check(Invariant::PrefixConsistency, same, &[node], || match index {
             Some(_) => text!("its state at zxid {zxid} differs from that of other servers"),
             None => text!("serves clients at zxid {zxid}, which no leader has committed"),
         });
@@ -339,21 +363,23 @@ impl Ghost {
 
     fn on_delivered(&mut self, node: NodeId, zxid: Zxid, txn: u64, digest: u64) {
         let before = self.delivered.insert(node, zxid).unwrap_or_default();
-        self.check("total_order", zxid > before, &[node], || text!("delivered {zxid} after {before}, out of order"));
+        self.check(Invariant::TotalOrder, zxid > before, &[node], || {
+            text!("delivered {zxid} after {before}, out of order")
+        });
         let is_next_in_epoch = zxid.counter == 1 || before == Zxid::new(zxid.epoch, zxid.counter - 1);
-        self.check("local_primary_order", is_next_in_epoch, &[node], || {
+        self.check(Invariant::LocalPrimaryOrder, is_next_in_epoch, &[node], || {
             text!("delivered {zxid} after {before}, skipping earlier proposals of the same leader")
         });
-        let leadership = self.leaderships.iter().find(|leadership| leadership.epoch == zxid.epoch);
+        let leadership = self.leadership_index(zxid.epoch).ok().map(|index| &self.leaderships[index]);
         let was_proposed =
             leadership.is_some_and(|leadership| leadership.proposals.get(u64::from(zxid.counter)) == Some(&txn));
-        self.check("integrity", was_proposed, &[node], || {
+        self.check(Invariant::Integrity, was_proposed, &[node], || {
             text!("delivered a transaction {zxid} that no leader proposed")
         });
         let index = self.index_of(zxid);
         if self.leaderships.len() > 1 {
             let is_newest = self.leaderships.last().is_some_and(|latest| latest.epoch <= zxid.epoch);
-            self.check("primary_integrity", is_newest || index.is_some(), &[node], || {
+            self.check(Invariant::PrimaryIntegrity, is_newest || index.is_some(), &[node], || {
                 text!("delivered {zxid} after the leader of a later epoch had started without it")
             });
         }
@@ -364,20 +390,20 @@ impl Ghost {
                     .delivery_order
                     .get(index)
                     .is_some_and(|delivered| delivered.txn.is_none_or(|known| known == txn));
-                self.check("agreement", previous == before && same, &[node], || {
+                self.check(Invariant::Agreement, previous == before && same, &[node], || {
                     text!("delivered {zxid} after {before}, but other servers delivered it after {previous}")
                 });
                 let same = self.check_digest(index, digest);
-                self.check("prefix_consistency", same, &[node], || {
+                self.check(Invariant::PrefixConsistency, same, &[node], || {
                     text!("its state at zxid {zxid} differs from that of other servers")
                 });
             }
             None => {
                 let last = self.last_delivered();
-                self.check("global_primary_order", zxid > last, &[node], || {
+                self.check(Invariant::GlobalPrimaryOrder, zxid > last, &[node], || {
                     text!("delivered {zxid} for the first time after {last} had been delivered")
                 });
-                self.check("agreement", before == last || zxid < last, &[node], || {
+                self.check(Invariant::Agreement, before == last || zxid < last, &[node], || {
                     text!("delivered {zxid} after {before}, skipping {last}, which other servers delivered")
                 });
                 if zxid > last {
@@ -389,14 +415,14 @@ impl Ghost {
 
     fn on_client_observed(&mut self, client: NodeId, zxid: Zxid, wrote: Option<OperationId>) {
         if let Some(&before) = self.last_zxid_seen.get(&client) {
-            self.check("sessions_monotonic", zxid >= before, &[client], || {
+            self.check(Invariant::SessionsMonotonic, zxid >= before, &[client], || {
                 text!("received a reply as of zxid {zxid} after it had seen {before}")
             });
         }
         self.last_zxid_seen.insert(client, zxid);
         let Some(operation) = wrote else { return };
         let floor = self.acknowledged_at_invocation.get(&operation).copied().unwrap_or_default();
-        self.check("writes_linearizable", zxid > floor, &[client], || {
+        self.check(Invariant::WritesLinearizable, zxid > floor, &[client], || {
             text!("a write got zxid {zxid}, although {floor} was acknowledged before it began")
         });
         self.last_acknowledged_write = self.last_acknowledged_write.max(zxid);

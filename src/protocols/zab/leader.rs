@@ -288,7 +288,7 @@ impl<M: Machine> Server<M> {
         ctx.mark_as(config::ESTABLISHED, "established as leader of epoch {0}", [u64::from(epoch).into()]);
         ctx.note(
             "{0} is now the established leader of epoch {1}: a quorum has synchronized up to zxid {2}",
-            [me.into(), u64::from(epoch).into(), last.zxid.to_string().into()],
+            [me.into(), u64::from(epoch).into(), ctx.arg(last.zxid)],
         );
         for peer in ready {
             self.send_up_to_date(peer, ctx);
@@ -307,9 +307,9 @@ impl<M: Machine> Server<M> {
 
     /// Pings the learners every half tick, and checks every full tick that a quorum is still synced (`Leader.lead`).
     pub fn on_tick(&mut self, ctx: &mut Ctx<'_, M>) {
-        let (me, config, now) = (self.me, self.config, ctx.monotonic());
-        let quorum_configs = self.journal.quorum_configs().clone();
-        let Some(leader) = self.leader() else { return };
+        let (me, config, now) = (self.me, &self.config, ctx.monotonic());
+        let quorum_configs = self.journal.quorum_configs();
+        let Phase::Leading(leader) = &mut self.phase else { return };
         leader.half_tick = !leader.half_tick;
         if !leader.half_tick {
             leader.tick += 1;
@@ -329,7 +329,7 @@ impl<M: Machine> Server<M> {
             self.return_to_looking("it has lost its quorum", ctx);
             return;
         }
-        let (mut timed_out, mut pinged) = (Vec::new(), Vec::new());
+        let (mut timed_out, mut pinged) = (Vec::new(), Vec::with_capacity(leader.learners.len()));
         for (peer, handler) in &mut leader.learners {
             // The read timeout does not run while the leader is still writing a snapshot to the socket.
             if !handler.has_acked_new_leader && ctx.unsent_bytes(*peer, QUORUM_CHANNEL) > 0 {

@@ -116,7 +116,11 @@ impl<M: Machine> Log<M> {
         if zxid < self.base.zxid {
             return None;
         }
-        let (mut low, mut high) = (self.base.index, self.last().index);
+        let last = self.last();
+        if zxid >= last.zxid {
+            return Some(last);
+        }
+        let (mut low, mut high) = (self.base.index, last.index);
         while low < high {
             let middle = low + (high - low).div_ceil(2);
             if self.get(middle).is_some_and(|txn| txn.zxid <= zxid) { low = middle } else { high = middle - 1 }

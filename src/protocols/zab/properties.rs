@@ -1,81 +1,91 @@
 //! The properties of Zab's TLA+ specification, plus durability and client guarantees.
 
+use sim::random::fold;
 use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Zab;
 use super::embedding::active_members;
-use super::ghost::invariant_index;
+use super::ghost::Invariant;
 use super::leader::LeaderPhase;
 use super::server::{Node, Phase, Server};
 use super::zxid::Zxid;
 
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
-    ($name:literal, $description:literal) => {
-        Property::always($name, $description, |world| {
-            const INDEX: usize = invariant_index($name);
-            ghost_checked(world, $name, INDEX)
-        })
+    ($invariant:expr, $description:literal) => {
+        Property::always($invariant.name(), $description, |world| ghost_checked(world, $invariant))
+            .with_inputs(ghost_version)
     };
 }
 
 pub const PROPERTIES: &[Property<Zab>] = &[
-    Property::always("leadership", "No two servers act as leader in the same epoch", leadership),
-    ghost_checked!("one_established_leader_per_epoch", "At most one leader is ever established per epoch"),
+    Property::always("leadership", "No two servers act as leader in the same epoch", leadership)
+        .with_node_inputs(server_digest),
+    ghost_checked!(Invariant::OneEstablishedLeaderPerEpoch, "At most one leader is ever established per epoch"),
     ghost_checked!(
-        "leaders_have_all_committed",
+        Invariant::LeadersHaveAllCommitted,
         "An established leader has every transaction committed in earlier epochs"
     ),
     Property::always(
         "committed_on_a_quorum",
         "Every committed transaction stays on the disks of a quorum",
         committed_on_a_quorum,
-    ),
-    ghost_checked!("prefix_consistency", "Servers that have applied up to the same zxid have the same state"),
+    )
+    .with_inputs(|world: &World<Zab>| world.ghost().delivery_order.next_index())
+    .with_node_inputs(server_digest),
+    ghost_checked!(Invariant::PrefixConsistency, "Servers that have applied up to the same zxid have the same state"),
     ghost_checked!(
-        "integrity",
+        Invariant::Integrity,
         "Integrity: every delivered transaction was proposed by a leader, with the same content"
     ),
-    ghost_checked!("agreement", "Agreement: of any two servers, one has delivered everything that the other has"),
-    ghost_checked!("total_order", "Total order: every server delivers transactions in zxid order"),
     ghost_checked!(
-        "local_primary_order",
+        Invariant::Agreement,
+        "Agreement: of any two servers, one has delivered everything that the other has"
+    ),
+    ghost_checked!(Invariant::TotalOrder, "Total order: every server delivers transactions in zxid order"),
+    ghost_checked!(
+        Invariant::LocalPrimaryOrder,
         "Local primary order: a leader's proposals are delivered in order, without gaps"
     ),
     ghost_checked!(
-        "global_primary_order",
+        Invariant::GlobalPrimaryOrder,
         "Global primary order: proposals of earlier epochs are delivered before those of later epochs"
     ),
     ghost_checked!(
-        "primary_integrity",
+        Invariant::PrimaryIntegrity,
         "Primary integrity: before it proposes, a leader has delivered every earlier proposal that is ever delivered"
     ),
     Property::always(
         "epochs_are_kept",
         "acceptedEpoch and currentEpoch are durable and never decrease",
         epochs_are_kept,
-    ),
+    )
+    .with_inputs(ghost_version)
+    .with_node_inputs(server_digest),
     Property::always("acks_are_durable", "A server acknowledges a proposal only after it is on disk", acks_are_durable),
-    Property::always("zxids_contiguous", "Within an epoch, the zxids in a log have no gaps", zxids_contiguous),
+    Property::always("zxids_contiguous", "Within an epoch, the zxids in a log have no gaps", zxids_contiguous)
+        .with_node_inputs(server_digest),
     ghost_checked!(
-        "elects_the_most_recent",
+        Invariant::ElectsTheMostRecent,
         "A server only elects a leader whose history is at least as recent as its own"
     ),
     ghost_checked!(
-        "writes_linearizable",
+        Invariant::WritesLinearizable,
         "Writes are linearizable: a write gets a higher zxid than any write acknowledged before it began"
     ),
     ghost_checked!(
-        "sessions_monotonic",
+        Invariant::SessionsMonotonic,
         "Monotonic reads: a client never sees an older zxid than before, even after switching servers"
     ),
-    Property::sometimes("a_leader_is_established", "A leader is established at least once", |world| {
+    Property::sometimes("a_leader_is_established", "A leader is established at least once", |world: &World<Zab>| {
         if world.ghost().leaderships.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
-    }),
-    Property::sometimes("a_write_is_acknowledged", "At least one write is acknowledged", |world| {
+    })
+    .with_inputs(ghost_version),
+    Property::sometimes("a_write_is_acknowledged", "At least one write is acknowledged", |world: &World<Zab>| {
         if world.ghost().acknowledged.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
-    }),
+    })
+    .with_inputs(ghost_version),
     Property::eventually(
         "a_quorum_follows",
         "Once faults have healed, a leader is established and a quorum follows it",
@@ -89,12 +99,22 @@ pub const PROPERTIES: &[Property<Zab>] = &[
     ),
 ];
 
-fn ghost_checked(world: &World<Zab>, name: &str, index: usize) -> PropertyResult {
+fn ghost_version(world: &World<Zab>) -> u64 {
+    world.ghost().version()
+}
+
+/// What the invariants read from one server. Appending a transaction to a disk cannot violate any of them.
+fn server_digest(world: &World<Zab>, id: NodeId) -> u64 {
+    let rewrites = world.host(id).disk.stable().rewrite_count();
+    fold(&[rewrites, led_epoch(world, id).map_or(u64::MAX, u64::from), log_is_contiguous(world, id).digest()])
+}
+
+fn ghost_checked(world: &World<Zab>, invariant: Invariant) -> PropertyResult {
     let ghost = world.ghost();
-    if !ghost.was_checked(index) {
+    if !ghost.was_checked(invariant) {
         return PropertyResult::Vacuous;
     }
-    match ghost.violated.get(name) {
+    match ghost.violated.get(invariant.name()) {
         Some((message, nodes)) => {
             let names = Text::list(nodes.iter().map(|id| Text::data(world.roster().name(*id))));
             violated(text!("{names}: {message}"), nodes.clone())
@@ -123,13 +143,16 @@ pub fn is_on_disk(world: &World<Zab>, server: NodeId, zxid: Zxid) -> bool {
     world.host(server).disk.stable().contains(zxid)
 }
 
+/// The epoch in which a server acts as the leader.
+fn led_epoch(world: &World<Zab>, id: NodeId) -> Option<u32> {
+    match &server(world, id)?.phase {
+        Phase::Leading(leader) if leader.phase >= LeaderPhase::Synchronization => Some(leader.epoch),
+        _ => None,
+    }
+}
+
 fn leadership(world: &World<Zab>) -> PropertyResult {
-    let mut leaders: Vec<(u32, NodeId)> = servers(world)
-        .filter_map(|id| match &server(world, id)?.phase {
-            Phase::Leading(leader) if leader.phase >= LeaderPhase::Synchronization => Some((leader.epoch, id)),
-            _ => None,
-        })
-        .collect();
+    let mut leaders: Vec<(u32, NodeId)> = servers(world).filter_map(|id| Some((led_epoch(world, id)?, id))).collect();
     leaders.sort();
     match leaders.windows(2).find(|pair| pair[0].0 == pair[1].0) {
         Some(pair) => {
@@ -210,25 +233,24 @@ fn acks_are_durable(world: &World<Zab>) -> PropertyResult {
     }
 }
 
-/// Checks only the end of each log, because only that can have changed in the last step.
 fn zxids_contiguous(world: &World<Zab>) -> PropertyResult {
-    let mut result = PropertyResult::Vacuous;
-    for id in servers(world) {
-        let Some(log) = server(world, id).map(|server| server.journal.log()) else { continue };
-        let last = log.last();
-        let Some(before) = last.index.checked_sub(1).and_then(|index| log.zxid_at(index)) else { continue };
-        result = PropertyResult::Holds;
-        let expected = if before.epoch == last.zxid.epoch { before.counter + 1 } else { 1 };
-        if last.zxid < before || last.zxid.counter != expected {
-            let message = text!(
-                "the log of {name} jumps from zxid {before} to {zxid}",
-                name = world.roster().name(id),
-                zxid = last.zxid
-            );
-            return violated(message, vec![id]);
-        }
+    PropertyResult::all(servers(world).map(|id| log_is_contiguous(world, id)))
+}
+
+/// Checks only the end of the log, because only that can have changed in the last step.
+fn log_is_contiguous(world: &World<Zab>, id: NodeId) -> PropertyResult {
+    let Some(log) = server(world, id).map(|server| server.journal.log()) else { return PropertyResult::Vacuous };
+    let last = log.last();
+    let Some(before) = last.index.checked_sub(1).and_then(|index| log.zxid_at(index)) else {
+        return PropertyResult::Vacuous;
+    };
+    let expected = if before.epoch == last.zxid.epoch { before.counter + 1 } else { 1 };
+    if last.zxid >= before && last.zxid.counter == expected {
+        return PropertyResult::Holds;
     }
-    result
+    let message =
+        text!("the log of {name} jumps from zxid {before} to {zxid}", name = world.roster().name(id), zxid = last.zxid);
+    violated(message, vec![id])
 }
 
 /// The leader of the highest epoch, if it still leads.

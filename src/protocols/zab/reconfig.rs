@@ -120,11 +120,8 @@ impl<M: Machine> Server<M> {
     pub fn process_reconfig(&mut self, members: &Arc<Members>, ctx: &mut Ctx<'_, M>) -> bool {
         let is_newer = self.journal.activate_config(members, ctx);
         if is_newer {
-            ctx.mark_as(config::MEMBERS_CHANGED, "voters changed to {0}", [members.to_string().into()]);
-            ctx.note(
-                "{0} activates the new configuration with voters {1}",
-                [self.me.into(), members.to_string().into()],
-            );
+            ctx.mark_as(config::MEMBERS_CHANGED, "voters changed to {0}", [ctx.arg(members)]);
+            ctx.note("{0} activates the new configuration with voters {1}", [self.me.into(), ctx.arg(members)]);
         }
         is_newer
     }

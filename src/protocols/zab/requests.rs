@@ -50,12 +50,7 @@ impl<M: Machine> Server<M> {
         if last_zxid_seen > self.applied.zxid {
             ctx.note(
                 "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
-                [
-                    client.into(),
-                    last_zxid_seen.to_string().into(),
-                    self.me.into(),
-                    self.applied.zxid.to_string().into(),
-                ],
+                [client.into(), ctx.arg(last_zxid_seen), self.me.into(), ctx.arg(self.applied.zxid)],
             );
             ctx.send(client, Message::Reply { xid, reply: Reply::ServerBehind });
             return;

@@ -5,7 +5,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use sim::Context;
+use sim::{ChangeCount, Context};
 
 use super::Zab;
 use super::config::Config;
@@ -66,10 +66,14 @@ pub struct Stable<M: Machine = KeyValue> {
     pub snapshot: Arc<Snapshot<M>>,
     /// None while the initial configuration is active.
     quorum_configs: Option<QuorumConfigs>,
+    rewrites: ChangeCount,
 }
 
 impl<M: Machine> Stable<M> {
     pub fn replay(&mut self, record: &Record<M>) {
+        if !matches!(record, Record::Txn(_)) {
+            self.rewrites.increment();
+        }
         match record {
             Record::Txn(txn) => {
                 self.log.push(txn.clone());
@@ -84,6 +88,11 @@ impl<M: Machine> Stable<M> {
         }
     }
 
+    /// The number of changes other than appending a transaction.
+    pub fn rewrite_count(&self) -> u64 {
+        self.rewrites.get()
+    }
+
     /// The active configuration, unless it is the initial one.
     pub fn members(&self) -> Option<&Arc<Members>> {
         self.quorum_configs.as_ref().map(|quorum_configs| &quorum_configs.current)
@@ -95,6 +104,7 @@ impl<M: Machine> Stable<M> {
 
     /// Without its file, an epoch is taken to be that of the newest transaction (`QuorumPeer.loadDataBase`).
     pub fn erase(&mut self, file: u8) {
+        self.rewrites.increment();
         match file {
             LOG_FILE => self.log = Log::default(),
             ACCEPTED_EPOCH_FILE => self.accepted_epoch = self.last().zxid.epoch,

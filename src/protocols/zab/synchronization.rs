@@ -180,7 +180,7 @@ impl<M: Machine> Server<M> {
     }
 
     fn note_plan(&self, template: &'static str, peer: NodeId, zxid: Zxid, ctx: &mut Ctx<'_, M>) {
-        ctx.note(template, [self.me.into(), peer.into(), zxid.to_string().into()]);
+        ctx.note(template, [self.me.into(), peer.into(), ctx.arg(zxid)]);
     }
 
     fn send_snapshot(&self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
@@ -295,7 +295,7 @@ impl<M: Machine> Server<M> {
             // snapshot.
             ctx.note(
                 "{0} cannot truncate to zxid {1} because its snapshot is newer, and requests a full snapshot",
-                [self.me.into(), to.to_string().into()],
+                [self.me.into(), ctx.arg(to)],
             );
             self.request_snapshot(ctx);
             return;
@@ -509,7 +509,7 @@ impl<M: Machine> Server<M> {
         ctx.mark_as(config::SYNCED, "synced with {0}", [leader.into()]);
         ctx.note(
             "{0} is in sync with leader {1} at zxid {2} and starts serving clients",
-            [self.me.into(), leader.into(), self.applied.zxid.to_string().into()],
+            [self.me.into(), leader.into(), ctx.arg(self.applied.zxid)],
         );
     }
 }

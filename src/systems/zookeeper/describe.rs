@@ -78,6 +78,10 @@ impl ClusterView for ZooKeeper {
         ]
     }
 
+    fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
+        world.node(id).and_then(Node::zab).is_some_and(|zab| zab.known_leader() == Some(id))
+    }
+
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
         let (id, server) = leader(world)?;
         let follows = |id, leader| world.node(id).and_then(Node::zab).is_some_and(|zab| zab.follows(leader));

@@ -217,10 +217,10 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
             0 => call_input(Request::Set { path: "/x".into(), data: value, version: None }),
             _ => call_input(Request::Get { path: "/x".into(), watch: true }),
         },
-        "batches" => match ordinal % 6 {
-            0 => call_input(Request::AddWatch { path: "/".into(), is_recursive: true }),
-            1 => Input::Cache { path: "/".into(), children: false },
-            2 | 4 => Input::Use(NodeId(below(bits, 3) as u16)),
+        "batches" => match ordinal % 8 {
+            1 => call_input(Request::AddWatch { path: "/".into(), is_recursive: true }),
+            2 => Input::Cache { path: "/".into(), children: false },
+            6 | 0 => Input::Use(NodeId(below(bits, 3) as u16)),
             // One transaction with many events, so that a connection can end between two of them.
             _ => {
                 let pair = [

@@ -110,7 +110,7 @@ impl Message {
     pub fn kind(&self) -> u8 {
         let offset = match self {
             Message::Zab(zab::Message::ClientRequest { call: Call::Op(txn), .. })
-                if matches!(txn.request, Request::AddWatch { .. }) =>
+                if matches!(*txn.request, Request::AddWatch { .. }) =>
             {
                 3
             }

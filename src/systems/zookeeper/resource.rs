@@ -32,7 +32,7 @@ impl Resource {
                 } else {
                     (config::WRITE_REJECTED, "write from {0} rejected (stale fencing token {1})")
                 };
-                ctx.mark_as(milestone, template, [from.into(), format!("#{}", Zxid::from_u64(token)).into()]);
+                ctx.mark_as(milestone, template, [from.into(), ctx.arg(format_args!("#{}", Zxid::from_u64(token)))]);
                 ctx.send(from, Message::Written { number, is_accepted });
             }
             Event::Input(Input::Stop) => ctx.exit(),

@@ -6,6 +6,7 @@ mod reads;
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
+use std::sync::Arc;
 
 use litemap::LiteMap;
 use sim::{Event, NodeId, Span, Time};
@@ -39,7 +40,7 @@ pub struct Server {
     /// For each connected client, its session and whether it sent anything since the last report to the leader.
     clients: LiteMap<NodeId, (u64, bool)>,
     /// Pending reads that change the watches when they are answered, by client and xid.
-    pending_watches: Vec<(NodeId, u64, Request)>,
+    pending_watches: Vec<(NodeId, u64, Arc<Request>)>,
     /// Unanswered pings, each with the xid of the request that it waits behind.
     pings: Vec<(NodeId, Option<u64>)>,
     /// This server believes that it is the established leader.
@@ -75,6 +76,11 @@ impl Server {
 
     /// Handles one event, then updates the state that depends on Zab.
     pub fn step(&mut self, event: Event<ZooKeeper>, ctx: &mut Ctx<'_>) {
+        // Most events are heartbeats, which change nothing that `reconcile` reads.
+        let is_heartbeat = matches!(
+            event,
+            Event::Message { body: Message::Ping | Message::Touch { .. } | Message::Zab(zab::Message::Ping), .. }
+        );
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
             Event::Timer(Timer::SessionCheck) => self.check_sessions(ctx),
@@ -94,7 +100,9 @@ impl Server {
                 }
             }
         }
-        self.reconcile(ctx);
+        if !is_heartbeat {
+            self.reconcile(ctx);
+        }
         self.reply_to_pings(ctx);
     }
 
@@ -221,11 +229,11 @@ impl Server {
         txn.at = (ctx.wall() / 1_000).unsigned_abs();
         txn.rules = self.config.rules;
         txn.session = self.clients.get(&client).map_or(0, |(session, _)| *session);
-        if let Request::CreateSession { timeout } = &mut txn.request {
-            *timeout = self.config.negotiated_timeout(*timeout);
+        if let Request::CreateSession { timeout } = *txn.request {
+            txn.request = Arc::new(Request::CreateSession { timeout: self.config.negotiated_timeout(timeout) });
         }
         if txn.request.involves_watches() {
-            self.pending_watches.push((client, xid, txn.request.clone()));
+            self.pending_watches.push((client, xid, Arc::clone(&txn.request)));
         }
     }
 
@@ -236,7 +244,7 @@ impl Server {
         } else if last_zxid_seen > zxid {
             ctx.note(
                 "{2} rejects {0}: the client has seen zxid {1}, but the server is only at {3}",
-                [client.into(), last_zxid_seen.to_string().into(), ctx.me().into(), zxid.to_string().into()],
+                [client.into(), ctx.arg(last_zxid_seen), ctx.me().into(), ctx.arg(zxid)],
             );
             ctx.mark_as(config::CLIENT_AHEAD, "rejected {0}, which has seen a higher zxid", [client.into()]);
             self.close_connection(client, ctx);
@@ -386,7 +394,7 @@ impl Server {
 
     fn submit(&mut self, request: Request, ctx: &mut Ctx<'_>) {
         let time = (ctx.wall() / 1_000).unsigned_abs();
-        let txn = Txn { session: 0, at: time, rules: self.config.rules, request };
+        let txn = Txn { session: 0, at: time, rules: self.config.rules, request: Arc::new(request) };
         self.step_zab(ctx, |zab, ctx| zab.submit(txn, ctx));
     }
 }

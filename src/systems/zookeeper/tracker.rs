@@ -36,9 +36,12 @@ impl SessionTracker {
 
     /// Tracks exactly the sessions in the tree, including those that have not sent a heartbeat yet.
     pub fn track_sessions(&mut self, tree: &DataTree, now: Time, tick: Span) {
+        self.owners.retain(|session, _| tree.sessions.contains_key(session));
+        if self.deadlines.keys().eq(tree.sessions.keys()) {
+            return;
+        }
         self.deadlines.retain(|session, _| tree.sessions.contains_key(session));
         self.closing.retain(|session| tree.sessions.contains_key(session));
-        self.owners.retain(|session, _| tree.sessions.contains_key(session));
         for (session, timeout) in &tree.sessions {
             self.deadlines.entry(*session).or_insert_with(|| round_to_next_tick(now + *timeout, tick));
         }

@@ -153,6 +153,9 @@ impl WatchManager {
 
     /// Returns the clients to notify, each once, and removes their one-time watches (`WatchManager.triggerWatch`).
     pub fn trigger(&mut self, change: &Change) -> Vec<NodeId> {
+        if self.by_path.is_empty() {
+            return Vec::new();
+        }
         let mut fired = Vec::new();
         for path in std::iter::successors(Some(&*change.path), |path| (*path != ROOT).then(|| parent(path))) {
             self.retain_on(path, &mut |watcher| {

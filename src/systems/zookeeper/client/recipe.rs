@@ -93,7 +93,7 @@ fn delete_request(path: Word) -> Request {
 
 impl Client {
     pub(super) fn recipe_mut(&mut self, id: u64) -> Option<&mut Recipe> {
-        self.recipes.iter_mut().find(|recipe_mut| recipe_mut.id == id)
+        self.recipes.iter_mut().find(|recipe| recipe.id == id)
     }
 
     /// The prefix that identifies a recipe's znodes. The seeded bug `no_unique_id` leaves it empty.
@@ -101,21 +101,16 @@ impl Client {
         if self.config.bugs.no_unique_id { String::new() } else { format!("c{}.{id}-", ctx.me().0) }
     }
 
-    fn member_name(&self, ctx: &Ctx<'_>) -> String {
-        crate::ZooKeeper::roster(&self.config).name(ctx.me()).to_owned()
-    }
-
     pub(super) fn acquire(&mut self, kind: RecipeKind, name: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Acquire(kind, name.clone()));
-        let is_cleanup = |recipe_mut: &Recipe| recipe_mut.phase == Phase::Deleting && recipe_mut.operation.is_none();
-        if self.recipes.iter().any(|recipe_mut| recipe_mut.name == name && !is_cleanup(recipe_mut)) {
+        let is_cleanup = |recipe: &Recipe| recipe.phase == Phase::Deleting && recipe.operation.is_none();
+        if self.recipes.iter().any(|recipe| recipe.name == name && !is_cleanup(recipe)) {
             ctx.complete(operation, Completion::Failed("already held or requested"));
             return;
         }
         // A member always uses the same path, so a background delete would remove its new znode.
-        self.recipes.retain(|recipe_mut| {
-            recipe_mut.name != name || recipe_mut.kind != RecipeKind::Group || kind != RecipeKind::Group
-        });
+        self.recipes
+            .retain(|recipe| recipe.name != name || recipe.kind != RecipeKind::Group || kind != RecipeKind::Group);
         let (id, operation) = (operation.number, Some(operation));
         let (phase, znode, error) = (Phase::New, None, None);
         self.recipes.push(Recipe { id, kind, name, znode, phase, operation, retries: 0, is_sleeping: false, error });
@@ -127,11 +122,11 @@ impl Client {
     pub(super) fn resume_recipe(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         ctx.cancel_timer(Timer::Recipe(id));
         let is_protected = !self.config.bugs.no_unique_id;
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        recipe_mut.is_sleeping = false;
-        match recipe_mut.phase {
-            Phase::Creating | Phase::Finding if is_protected && recipe_mut.kind != RecipeKind::Group => {
-                (recipe_mut.phase, recipe_mut.znode) = (Phase::Finding, None);
+        let Some(recipe) = self.recipe_mut(id) else { return };
+        recipe.is_sleeping = false;
+        match recipe.phase {
+            Phase::Creating | Phase::Finding if is_protected && recipe.kind != RecipeKind::Group => {
+                (recipe.phase, recipe.znode) = (Phase::Finding, None);
                 self.list_children(id, ctx);
             }
             Phase::New | Phase::CreatingParent(_) | Phase::Creating | Phase::Finding => self.create_znode(id, ctx),
@@ -142,22 +137,22 @@ impl Client {
     }
 
     /// The request that creates the recipe's znode; None for a queue.
-    fn create_request(&mut self, id: u64, ctx: &Ctx<'_>) -> Option<Request> {
-        let (prefix, member) = (self.unique_prefix(id, ctx), self.member_name(ctx));
-        let recipe_mut = self.recipe_mut(id)?;
-        let (name, is_sequential) = match recipe_mut.kind {
+    fn create_request(&self, id: u64, ctx: &Ctx<'_>) -> Option<Request> {
+        let prefix = self.unique_prefix(id, ctx);
+        let recipe = self.recipes.iter().find(|recipe| recipe.id == id)?;
+        let (name, is_sequential) = match recipe.kind {
             RecipeKind::Queue => return None,
-            RecipeKind::Group => (member, false),
+            RecipeKind::Group => (crate::ZooKeeper::roster(&self.config).name(ctx.me()).to_owned(), false),
             RecipeKind::ReadLock => (format!("{prefix}share-"), true),
             RecipeKind::Lock | RecipeKind::LeaderLatch | RecipeKind::Barrier(_) => (format!("{prefix}lock-"), true),
         };
-        Some(Request::create_with(recipe_mut.child_path(&name), "".into(), CreateMode::Ephemeral, is_sequential))
+        Some(Request::create_with(recipe.child_path(&name), "".into(), CreateMode::Ephemeral, is_sequential))
     }
 
     fn create_znode(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let request = self.create_request(id, ctx);
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        (recipe_mut.phase, recipe_mut.znode) = (Phase::Creating, None);
+        let Some(recipe) = self.recipe_mut(id) else { return };
+        (recipe.phase, recipe.znode) = (Phase::Creating, None);
         match request {
             Some(request) => self.submit(request, Origin::Recipe(id), ctx),
             None => self.list_children(id, ctx),
@@ -165,19 +160,19 @@ impl Client {
     }
 
     fn create_parent(&mut self, id: u64, path: Word, ctx: &mut Ctx<'_>) {
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        (recipe_mut.phase, recipe_mut.znode) = (Phase::CreatingParent(path.clone()), None);
+        let Some(recipe) = self.recipe_mut(id) else { return };
+        (recipe.phase, recipe.znode) = (Phase::CreatingParent(path.clone()), None);
         self.submit(Request::create(&path, "", CreateMode::Container), Origin::Recipe(id), ctx);
     }
 
     fn list_children(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let watches_all = self.config.watches_all;
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        if !matches!(recipe_mut.phase, Phase::Finding | Phase::Deleting) {
-            recipe_mut.phase = Phase::Listing;
+        let Some(recipe) = self.recipe_mut(id) else { return };
+        if !matches!(recipe.phase, Phase::Finding | Phase::Deleting) {
+            recipe.phase = Phase::Listing;
         }
-        let sets_watch = watches_all || matches!(recipe_mut.kind, RecipeKind::Barrier(_) | RecipeKind::Queue);
-        let request = Request::children(recipe_mut.base_path(), sets_watch && recipe_mut.phase != Phase::Deleting);
+        let sets_watch = watches_all || matches!(recipe.kind, RecipeKind::Barrier(_) | RecipeKind::Queue);
+        let request = Request::children(recipe.base_path(), sets_watch && recipe.phase != Phase::Deleting);
         self.submit(request, Origin::Recipe(id), ctx);
     }
 
@@ -187,10 +182,10 @@ impl Client {
             return;
         }
         let (prefix, session) = (self.unique_prefix(id, ctx), self.session.id);
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        recipe_mut.retries = 0;
-        let base_path = recipe_mut.base_path();
-        match (recipe_mut.phase.clone(), response) {
+        let Some(recipe) = self.recipe_mut(id) else { return };
+        recipe.retries = 0;
+        let base_path = recipe.base_path();
+        match (recipe.phase.clone(), response) {
             (Phase::Deleting, response) => self.on_delete_reply(id, response, ctx),
             (Phase::CreatingParent(path), Response::Refused(ErrorCode::NoNode)) => {
                 self.create_parent(id, parent(&path).into(), ctx);
@@ -199,20 +194,16 @@ impl Client {
                 self.create_znode(id, ctx);
             }
             (Phase::Creating, Response::Created(path)) => {
-                recipe_mut.znode = Some((path, zxid));
-                if recipe_mut.kind == RecipeKind::Group {
-                    self.on_acquired(id, ctx)
-                } else {
-                    self.list_children(id, ctx)
-                }
+                recipe.znode = Some((path, zxid));
+                if recipe.kind == RecipeKind::Group { self.on_acquired(id, ctx) } else { self.list_children(id, ctx) }
             }
             (Phase::Creating | Phase::Listing | Phase::Finding, Response::Refused(ErrorCode::NoNode)) => {
                 self.create_parent(id, base_path, ctx);
             }
             (Phase::Finding, Response::Children(names)) => match names.iter().rfind(|name| name.starts_with(&prefix)) {
                 Some(name) => {
-                    let path = recipe_mut.child_path(name);
-                    recipe_mut.znode = Some((path.clone(), zxid));
+                    let path = recipe.child_path(name);
+                    recipe.znode = Some((path.clone(), zxid));
                     self.submit(Request::Exists { path, watch: false }, Origin::Recipe(id), ctx);
                 }
                 None => self.create_znode(id, ctx),
@@ -220,10 +211,10 @@ impl Client {
             // The znode belongs to an expired session (`ProtectedMode.validateFoundNode`).
             (Phase::Finding, Response::Stat(stat)) if stat.ephemeral_owner != session => self.create_znode(id, ctx),
             (Phase::Finding, Response::Stat(stat)) => {
-                if let Some((_, zxid)) = &mut recipe_mut.znode {
+                if let Some((_, zxid)) = &mut recipe.znode {
                     *zxid = Zxid::from_u64(stat.czxid);
                 }
-                recipe_mut.phase = Phase::Listing;
+                recipe.phase = Phase::Listing;
                 self.list_children(id, ctx);
             }
             (Phase::Listing, Response::Children(names)) => self.on_children(id, names, ctx),
@@ -234,7 +225,7 @@ impl Client {
             // The queue item was deleted by this client.
             (Phase::Waiting(_), Response::Done) => self.on_acquired(id, ctx),
             // A latch that lost its session tries again on the next connection.
-            (_, Response::Refused(_)) if recipe_mut.operation.is_none() => recipe_mut.phase = Phase::New,
+            (_, Response::Refused(_)) if recipe.operation.is_none() => recipe.phase = Phase::New,
             (_, Response::Refused(error)) => self.finish_recipe(id, Completion::Failed(error.name()), ctx),
             _ => {}
         }
@@ -244,16 +235,16 @@ impl Client {
     fn on_children(&mut self, id: u64, mut names: Vec<Word>, ctx: &mut Ctx<'_>) {
         names.sort_by(|one, other| sequence_number(one).cmp(sequence_number(other)));
         let (watches_all, prefix) = (self.config.watches_all, self.unique_prefix(id, ctx));
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        let (kind, base_path) = (recipe_mut.kind, recipe_mut.base_path());
+        let Some(recipe) = self.recipe_mut(id) else { return };
+        let (kind, base_path) = (recipe.kind, recipe.base_path());
         if kind == RecipeKind::Queue {
-            recipe_mut.phase = Phase::Waiting(base_path);
-            if let Some(oldest) = names.first().map(|name| recipe_mut.child_path(name)) {
+            recipe.phase = Phase::Waiting(base_path);
+            if let Some(oldest) = names.first().map(|name| recipe.child_path(name)) {
                 self.submit(delete_request(oldest), Origin::Recipe(id), ctx);
             }
             return;
         }
-        let own_name = recipe_mut.znode.as_ref().and_then(|(path, _)| path.rsplit('/').next());
+        let own_name = recipe.znode.as_ref().and_then(|(path, _)| path.rsplit('/').next());
         let Some(position) = names.iter().position(|name| Some(&**name) == own_name) else {
             // Another client deleted the znode, or the session has expired.
             self.create_znode(id, ctx);
@@ -261,7 +252,7 @@ impl Client {
         };
         // A duplicate comes from an expired session, or from a create that was applied after its connection was lost.
         let duplicate = names.iter().find(|name| Some(&***name) != own_name && name.starts_with(&prefix));
-        if let Some(path) = duplicate.filter(|_| !prefix.is_empty()).map(|name| recipe_mut.child_path(name)) {
+        if let Some(path) = duplicate.filter(|_| !prefix.is_empty()).map(|name| recipe.child_path(name)) {
             self.submit(delete_request(path), Origin::Recipe(id), ctx);
             return;
         }
@@ -274,21 +265,21 @@ impl Client {
         match blocker {
             None => self.on_acquired(id, ctx),
             Some(_) if watches_all || matches!(kind, RecipeKind::Barrier(_)) => {
-                recipe_mut.phase = Phase::Waiting(base_path)
+                recipe.phase = Phase::Waiting(base_path)
             }
             Some(predecessor) => {
-                let path = recipe_mut.child_path(predecessor);
-                recipe_mut.phase = Phase::Waiting(path.clone());
+                let path = recipe.child_path(predecessor);
+                recipe.phase = Phase::Waiting(path.clone());
                 self.submit(Request::Exists { path, watch: true }, Origin::Recipe(id), ctx);
             }
         }
     }
 
     fn on_acquired(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        recipe_mut.phase = Phase::Held;
-        let (kind, name, operation) = (recipe_mut.kind, recipe_mut.name.to_string(), recipe_mut.operation.take());
-        let outcome = recipe_mut.token().map_or(Outcome::Ok, Outcome::Acquired);
+        let Some(recipe) = self.recipe_mut(id) else { return };
+        recipe.phase = Phase::Held;
+        let (kind, name, operation) = (recipe.kind, recipe.name.to_string(), recipe.operation.take());
+        let outcome = recipe.token().map_or(Outcome::Ok, Outcome::Acquired);
         let note = match kind {
             RecipeKind::Lock => "{0} acquires lock {1}: its znode has the lowest sequence number",
             RecipeKind::ReadLock => "{0} acquires read lock {1}: no writer is ahead of it",
@@ -302,7 +293,7 @@ impl Client {
             RecipeKind::Lock => ctx.mark_as(config::LOCK_ACQUIRED, "lock {0} acquired", [name.into()]),
             RecipeKind::ReadLock => ctx.mark_as(config::LOCK_ACQUIRED, "read lock {0} acquired", [name.into()]),
             RecipeKind::LeaderLatch => ctx.mark_as(config::LOCK_ACQUIRED, "leader latch {0} acquired", [name.into()]),
-            RecipeKind::Queue => self.recipes.retain(|recipe_mut| recipe_mut.id != id),
+            RecipeKind::Queue => self.recipes.retain(|recipe| recipe.id != id),
             RecipeKind::Barrier(_) | RecipeKind::Group => {}
         }
         if let Some(operation) = operation {
@@ -313,9 +304,7 @@ impl Client {
     /// Wakes the recipes that watch `path`. One with a pending request is skipped, because its reply will reflect the
     /// change.
     pub(super) fn wake_recipes(&mut self, path: &Word, ctx: &mut Ctx<'_>) {
-        for id in
-            self.idle_recipes(|recipe_mut| matches!(&recipe_mut.phase, Phase::Waiting(watched) if watched == path))
-        {
+        for id in self.idle_recipes(|recipe| matches!(&recipe.phase, Phase::Waiting(watched) if watched == path)) {
             self.list_children(id, ctx);
         }
     }
@@ -323,21 +312,21 @@ impl Client {
     /// Releases a lock, or stops waiting for it. Completes when the znode is deleted or the retries are used up.
     pub(super) fn release(&mut self, name: &Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Release(name.clone()));
-        let is_active = |recipe_mut: &&mut Recipe| recipe_mut.name == *name && recipe_mut.phase != Phase::Deleting;
-        let Some(recipe_mut) = self.recipes.iter_mut().find(is_active) else {
+        let is_active = |recipe: &&mut Recipe| recipe.name == *name && recipe.phase != Phase::Deleting;
+        let Some(recipe) = self.recipes.iter_mut().find(is_active) else {
             ctx.complete(operation, Completion::Failed("not held or requested"));
             return;
         };
-        let template = match (recipe_mut.kind, &recipe_mut.phase) {
+        let template = match (recipe.kind, &recipe.phase) {
             (RecipeKind::Lock | RecipeKind::ReadLock, Phase::Held) => "lock {0} released",
             (RecipeKind::LeaderLatch, Phase::Held) => "leader latch {0} released",
             (RecipeKind::Group, _) => "left group {0}",
             (RecipeKind::Barrier(_), _) => "left barrier {0}",
             _ => "stopped waiting for {0}",
         };
-        let (id, is_new) = (recipe_mut.id, recipe_mut.phase == Phase::New);
-        (recipe_mut.phase, recipe_mut.retries, recipe_mut.is_sleeping) = (Phase::Deleting, 0, false);
-        if let Some(acquire) = recipe_mut.operation.replace(operation) {
+        let (id, is_new) = (recipe.id, recipe.phase == Phase::New);
+        (recipe.phase, recipe.retries, recipe.is_sleeping) = (Phase::Deleting, 0, false);
+        if let Some(acquire) = recipe.operation.replace(operation) {
             ctx.complete(acquire, Completion::Failed("cancelled"));
         }
         ctx.mark_as(config::LOCK_RELEASED, template, [name.to_string().into()]);
@@ -351,15 +340,15 @@ impl Client {
     }
 
     fn delete_znode(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let (create, member) = (self.create_request(id, ctx), self.member_name(ctx));
-        let is_protected = !self.config.bugs.no_unique_id;
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
-        let request = match (&recipe_mut.znode, create) {
-            (Some((path, _)), _) => delete_request(path.clone()),
-            (None, _) if recipe_mut.kind == RecipeKind::Group => delete_request(recipe_mut.child_path(&member)),
+        let Some(recipe) = self.recipes.iter().find(|recipe| recipe.id == id) else { return };
+        if let Some((path, _)) = &recipe.znode {
+            return self.submit(delete_request(path.clone()), Origin::Recipe(id), ctx);
+        }
+        let request = match self.create_request(id, ctx) {
+            Some(Request::Create { path, .. }) if recipe.kind == RecipeKind::Group => delete_request(path),
             // An earlier create may still be in flight. A second one is ordered after it; then both are listed and
             // deleted.
-            (None, Some(create)) if is_protected => create,
+            Some(create) if !self.config.bugs.no_unique_id => create,
             _ => return self.finish_recipe(id, Completion::Ok(Outcome::Ok), ctx),
         };
         self.submit(request, Origin::Recipe(id), ctx);
@@ -367,27 +356,27 @@ impl Client {
 
     fn on_delete_reply(&mut self, id: u64, response: Response, ctx: &mut Ctx<'_>) {
         let prefix = self.unique_prefix(id, ctx);
-        let Some(recipe_mut) = self.recipe_mut(id) else { return };
+        let Some(recipe) = self.recipe_mut(id) else { return };
         match &response {
-            Response::Created(path) if parent(path) == &*recipe_mut.base_path() => {
-                if recipe_mut.kind == RecipeKind::Group {
+            Response::Created(path) if parent(path) == &*recipe.base_path() => {
+                if recipe.kind == RecipeKind::Group {
                     self.delete_znode(id, ctx)
                 } else {
                     self.list_children(id, ctx)
                 }
             }
             Response::Children(names) if let Some(name) = names.iter().find(|name| name.starts_with(&prefix)) => {
-                let path = recipe_mut.child_path(name);
+                let path = recipe.child_path(name);
                 self.submit(delete_request(path), Origin::Recipe(id), ctx);
             }
-            Response::Done if recipe_mut.znode.is_none() => self.list_children(id, ctx),
+            Response::Done if recipe.znode.is_none() => self.list_children(id, ctx),
             _ => self.finish_recipe(id, Completion::Ok(Outcome::Ok), ctx),
         }
     }
 
     /// Removes the recipe and completes its operation. An earlier error takes precedence over `completion`.
     fn finish_recipe(&mut self, id: u64, completion: Completion<Outcome>, ctx: &mut Ctx<'_>) {
-        let Some(index) = self.recipes.iter().position(|recipe_mut| recipe_mut.id == id) else { return };
+        let Some(index) = self.recipes.iter().position(|recipe| recipe.id == id) else { return };
         let Recipe { operation, error, .. } = self.recipes.remove(index);
         ctx.cancel_timer(Timer::Recipe(id));
         if let Some(operation) = operation {

@@ -53,10 +53,7 @@ impl Client {
     pub(super) fn on_session_created(&mut self, response: &Response, ctx: &mut Ctx<'_>) {
         self.session = match *response {
             Response::Session { id, timeout } => {
-                ctx.note(
-                    "{0} opens session {1} with a timeout of {2}",
-                    [ctx.me().into(), id.into(), timeout.to_string().into()],
-                );
+                ctx.note("{0} opens session {1} with a timeout of {2}", [ctx.me().into(), id.into(), ctx.arg(timeout)]);
                 Session { id: Some(id), timeout, ..Session::default() }
             }
             Response::ReadOnly { timeout } => Session { timeout, is_read_only: true, ..Session::default() },

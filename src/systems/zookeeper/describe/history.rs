@@ -23,7 +23,7 @@ pub fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<C
         Operation::Put { path, data } => {
             return Some(CheckerOp { function: "put", value: pair(path, Value::Text(data.to_word())) });
         }
-        Operation::Call(Call::Op(txn)) => &txn.request,
+        Operation::Call(Call::Op(txn)) => &*txn.request,
         _ => return None,
     };
     let (function, value) = match request {

@@ -26,7 +26,7 @@ pub fn guarantee(config: &Config) -> Option<Guarantee> {
 /// The outcome of a simulated client has no zxid, so its writes stay indeterminate.
 pub fn checker_op(operation: &Operation, outcome: Option<&Outcome>) -> Option<CheckerOp> {
     let request = match (operation, outcome) {
-        (Operation::Call(Call::Op(txn)), _) => &txn.request,
+        (Operation::Call(Call::Op(txn)), _) => &*txn.request,
         (Operation::Put { path, data }, None) => {
             return Some(CheckerOp { function: "set", value: Value::list([put(path, data)]) });
         }

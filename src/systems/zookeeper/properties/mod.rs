@@ -2,7 +2,9 @@
 
 mod timing;
 
-use sim::{NodeId, NodeKind, Property, PropertyResult, World, concat_slices};
+use sim::fingerprint::hash_of;
+use sim::random::fold;
+use sim::{NodeId, Property, PropertyResult, World, concat_slices};
 use text::{Text, text};
 
 use super::client::Client;
@@ -16,7 +18,10 @@ use super::{Node, ZooKeeper};
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
     ($name:literal, $check:expr, $says:literal) => {
-        Property::always($name, $says, |world| world.ghost().checks.result($check as u8, world.roster()))
+        Property::always($name, $says, |world: &World<ZooKeeper>| {
+            world.ghost().checks.result($check as u8, world.roster())
+        })
+        .with_inputs(ghost_version)
     };
 }
 
@@ -25,12 +30,14 @@ const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
         "ephemerals_have_a_session",
         "Every ephemeral znode belongs to a live session",
         ephemerals_have_a_session,
-    ),
+    )
+    .with_node_inputs(session_digest),
     Property::always(
         "every_session_is_timed",
         "The leader tracks the timeout of every session",
         leader_tracks_every_session,
-    ),
+    )
+    .with_node_inputs(session_digest),
     ghost_checked!(
         "no_news_before_its_event",
         Invariant::WatchOrder,
@@ -55,7 +62,8 @@ const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
         "nobody_waits_for_itself",
         "No client waits for a lock behind a znode of its own session",
         no_client_waits_for_itself,
-    ),
+    )
+    .with_node_inputs(session_digest),
     ghost_checked!(
         "accepted_zxids_never_decrease",
         Invariant::Fencing,
@@ -93,9 +101,30 @@ const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
 pub const PROPERTIES: &[Property<ZooKeeper>] =
     concat_slices![OWN_PROPERTIES, services::properties::properties::<ZooKeeper>()];
 
+fn ghost_version(world: &World<ZooKeeper>) -> u64 {
+    world.ghost().checks.version()
+}
+
+/// What the invariants about sessions and ephemeral znodes read from one node. A tree is only replaced while its server
+/// is not serving.
+fn session_digest(world: &World<ZooKeeper>, id: NodeId) -> u64 {
+    match world.node(id) {
+        Some(Node::Server(server)) if server.zab.is_serving() => {
+            let led_epoch = if server.is_leader { server.zab.journal.current_epoch() } else { 0 };
+            let tracked = server.tracker.deadlines.len() as u64;
+            fold(&[server.zab.machine.session_change_count(), u64::from(led_epoch), tracked])
+        }
+        Some(Node::Client(client)) if client.recipes.iter().any(|recipe| matches!(recipe.phase, Phase::Waiting(_))) => {
+            hash_of(&(client.session.id, &client.recipes))
+        }
+        _ => 0,
+    }
+}
+
 /// Returns the running clients, including those of instances and callers.
 pub fn clients(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Client)> {
-    world.roster().ids().filter_map(|id| match world.node(id) {
+    let ids = world.config().zab.server_count()..world.roster().len() as u16;
+    ids.map(NodeId).filter_map(|id| match world.node(id) {
         Some(Node::Client(client)) => Some((id, &**client)),
         _ => None,
     })
@@ -111,7 +140,7 @@ pub fn relays(world: &World<ZooKeeper>) -> impl Iterator<Item = (NodeId, &Relay)
 
 /// The established leader with the highest epoch.
 pub fn leader(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
-    let leading = world.roster().of_kind(NodeKind::Server).filter_map(|id| match world.node(id) {
+    let leading = world.config().zab.server_ids().filter_map(|id| match world.node(id) {
         Some(Node::Server(server)) if server.is_leader => Some((id, &**server)),
         _ => None,
     });
@@ -120,7 +149,7 @@ pub fn leader(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
 
 fn ephemerals_have_a_session(world: &World<ZooKeeper>) -> PropertyResult {
     let mut result = PropertyResult::Vacuous;
-    for id in world.roster().of_kind(NodeKind::Server) {
+    for id in world.config().zab.server_ids() {
         let Some(zab) = world.node(id).and_then(Node::zab).filter(|zab| zab.is_serving()) else { continue };
         for (owner, path) in zab.machine.ephemerals() {
             result = PropertyResult::Holds;

@@ -10,7 +10,7 @@ use crate::{Ctx, Outcome, Output};
 /// Records a reply at `zxid`.
 pub fn complete(operation: OperationId, call: &Call<DataTree>, response: &Response, zxid: Zxid, ctx: &mut Ctx<'_>) {
     if let Call::Op(txn) = call {
-        if let Request::RemoveWatches { path, only_checks: false, .. } = &txn.request {
+        if let Request::RemoveWatches { path, only_checks: false, .. } = &*txn.request {
             ctx.output(Output::WatchesRemoved { path: path.clone() });
         }
         if let Some((path, mode)) = txn.request.watched_path().zip(WatchMode::set_by(&txn.request, response)) {

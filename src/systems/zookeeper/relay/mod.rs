@@ -135,9 +135,9 @@ impl Relay {
             Command::Ping => self.send(Message::Ping, ctx),
             Command::Request { xid: client_xid, mut call } => {
                 if let Call::Op(txn) = &mut call
-                    && let Request::CloseSession { session } = &mut txn.request
+                    && matches!(*txn.request, Request::CloseSession { .. })
                 {
-                    *session = self.session.unwrap_or_default();
+                    txn.request = Request::CloseSession { session: self.session.unwrap_or_default() }.into();
                 }
                 // A read-only server may show uncommitted transactions, so its sessions are not in the history.
                 let operation = self.session.map(|_| ctx.invoke(Operation::Call(call.clone())));
@@ -221,7 +221,7 @@ impl Relay {
             history::complete(operation, &pending.call, &response, zxid, ctx);
         }
         self.deliver(Delivery::Reply { xid: pending.client_xid, zxid, response }, ctx);
-        if matches!(&pending.call, Call::Op(txn) if matches!(txn.request, Request::CloseSession { .. })) {
+        if matches!(&pending.call, Call::Op(txn) if matches!(*txn.request, Request::CloseSession { .. })) {
             self.session = None;
             self.close(ctx);
         }

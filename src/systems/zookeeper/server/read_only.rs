@@ -61,7 +61,7 @@ impl Server {
         let reply = match call {
             _ if last_zxid_seen > at => Reply::ServerBehind,
             // A read-only session starts without a zxid.
-            Call::Op(txn) if let Request::CreateSession { timeout } = txn.request => Reply::Done {
+            Call::Op(txn) if let Request::CreateSession { timeout } = *txn.request => Reply::Done {
                 response: Response::ReadOnly { timeout: self.config.negotiated_timeout(timeout) },
                 at: Zxid::ZERO,
             },

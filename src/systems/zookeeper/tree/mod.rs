@@ -17,8 +17,8 @@ use litemap::LiteMap;
 use machines::Machine;
 use machines::key_value::Word;
 use serde::{Deserialize, Serialize};
-use sim::Span;
 use sim::fingerprint::hash_of;
+use sim::{ChangeCount, Span};
 
 pub use acl::{Acl, AclEntry};
 pub use data::Data;
@@ -150,6 +150,7 @@ pub struct DataTree {
     #[inspect(name = "news")]
     pub pending_changes: Vec<Change>,
     ephemerals: EphemeralIndex,
+    session_changes: ChangeCount,
 }
 
 impl Default for DataTree {
@@ -160,6 +161,7 @@ impl Default for DataTree {
             last_session_id: 0,
             pending_changes: Vec::new(),
             ephemerals: EphemeralIndex::default(),
+            session_changes: ChangeCount::default(),
         }
     }
 }
@@ -173,6 +175,11 @@ pub fn parent(path: &str) -> &str {
 }
 
 impl DataTree {
+    /// The number of changes to the sessions and their ephemeral znodes since this tree was created or decoded.
+    pub fn session_change_count(&self) -> u64 {
+        self.session_changes.get()
+    }
+
     /// Empty containers and expired TTL znodes, which the leader deletes (`ContainerManager`).
     pub fn expired_znodes(&self, now: u64) -> Vec<Word> {
         let is_expired = |node: &Znode| {
@@ -196,12 +203,13 @@ impl Machine for DataTree {
     }
 
     fn apply_at(&mut self, zxid: u64, txn: &Txn) -> Response {
-        match &txn.request {
+        match &*txn.request {
             Request::CreateSession { timeout } => {
                 if txn.rules.has_system_znodes.0 && self.last_session_id == 0 {
                     self.add_system_znodes();
                 }
                 self.last_session_id += 1;
+                self.session_changes.increment();
                 self.sessions.insert(self.last_session_id, *timeout);
                 Response::Session { id: self.last_session_id, timeout: *timeout }
             }

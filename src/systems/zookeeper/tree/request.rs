@@ -1,6 +1,7 @@
 //! Requests and transactions.
 
 use std::fmt;
+use std::sync::Arc;
 
 use machines::key_value::Word;
 use serde::{Deserialize, Serialize};
@@ -142,12 +143,13 @@ pub struct Txn {
     /// In milliseconds.
     pub at: u64,
     pub rules: Rules,
-    pub request: Request,
+    /// Shared by all copies in messages, logs and disks.
+    pub request: Arc<Request>,
 }
 
 impl From<Request> for Txn {
     fn from(request: Request) -> Txn {
-        Txn { session: 0, at: 0, rules: Rules::default(), request }
+        Txn { session: 0, at: 0, rules: Rules::default(), request: Arc::new(request) }
     }
 }
 

@@ -1,6 +1,7 @@
 //! Replies, and errors with the names of `KeeperException`.
 
 use std::fmt;
+use std::sync::Arc;
 
 use machines::key_value::Word;
 use sim::Span;
@@ -77,8 +78,9 @@ pub struct Stat {
 }
 
 impl Stat {
-    pub fn of(node: &Znode) -> Stat {
-        Stat {
+    /// Shared, which keeps responses and the messages that carry them small.
+    pub fn of(node: &Znode) -> Arc<Stat> {
+        Arc::new(Stat {
             czxid: node.czxid,
             mzxid: node.mzxid,
             pzxid: node.pzxid,
@@ -91,7 +93,7 @@ impl Stat {
             data_length: node.data.len() as u32,
             num_children: node.num_children,
             aversion: Omissible(node.acl.0.1),
-        }
+        })
     }
 }
 
@@ -103,9 +105,9 @@ pub enum Response {
     Created(Word),
     Data {
         data: Data,
-        stat: Stat,
+        stat: Arc<Stat>,
     },
-    Stat(Stat),
+    Stat(Arc<Stat>),
     Children(Vec<Word>),
     Multi(Vec<Response>),
     /// A multi failed at the operation with this index, and was rolled back.
@@ -124,9 +126,9 @@ pub enum Response {
         timeout: Span,
     },
     Refused(ErrorCode),
-    CreatedWithStat(Word, Stat),
-    ChildrenWithStat(Vec<Word>, Stat),
-    Acl(Acl, Stat),
+    CreatedWithStat(Word, Arc<Stat>),
+    ChildrenWithStat(Vec<Word>, Arc<Stat>),
+    Acl(Acl, Arc<Stat>),
     Count(u32),
     /// For each watch to restore, the event that it has missed.
     MissedEvents(Vec<Option<EventType>>),

@@ -16,7 +16,12 @@ impl DataTree {
             Some(node) => self.nodes.insert(path.clone(), node),
             None => self.nodes.remove(&path),
         };
-        if let Some(owner) = previous.and_then(|node| node.ephemeral_owner) {
+        let previous_owner = previous.and_then(|node| node.ephemeral_owner);
+        if owner == previous_owner {
+            return;
+        }
+        self.session_changes.increment();
+        if let Some(owner) = previous_owner {
             self.ephemerals.0.remove(&(owner, path.clone()));
         }
         self.ephemerals.0.extend(owner.map(|owner| (owner, path)));
@@ -36,8 +41,8 @@ impl DataTree {
         }
     }
 
-    fn record_change(&mut self, zxid: u64, path: &str, event_type: EventType) {
-        self.pending_changes.push(Change { zxid, path: path.into(), event_type });
+    fn record_change(&mut self, zxid: u64, path: Word, event_type: EventType) {
+        self.pending_changes.push(Change { zxid, path, event_type });
     }
 
     fn create(&mut self, zxid: u64, txn: &Txn, request: &Request) -> Result<Response, ErrorCode> {
@@ -66,11 +71,15 @@ impl DataTree {
             acl: Omissible((acl.0.clone(), 0)),
             ..Znode::new(zxid, txn.at)
         };
-        let stat = Stat::of(&node);
+        let response = if with_stat.0 {
+            Response::CreatedWithStat(path.clone(), Stat::of(&node))
+        } else {
+            Response::Created(path.clone())
+        };
         self.replace(path.clone(), Some(node));
-        self.record_change(zxid, &path, EventType::NodeCreated);
-        self.record_change(zxid, parent(&path), EventType::NodeChildrenChanged);
-        Ok(if with_stat.0 { Response::CreatedWithStat(path, stat) } else { Response::Created(path) })
+        self.record_change(zxid, path.clone(), EventType::NodeCreated);
+        self.record_change(zxid, parent(&path).into(), EventType::NodeChildrenChanged);
+        Ok(response)
     }
 
     fn remove(&mut self, zxid: u64, path: &Word, updates_pzxid: bool) {
@@ -81,8 +90,8 @@ impl DataTree {
                 parent_node.pzxid = zxid;
             }
         }
-        self.record_change(zxid, path, EventType::NodeDeleted);
-        self.record_change(zxid, parent(path), EventType::NodeChildrenChanged);
+        self.record_change(zxid, path.clone(), EventType::NodeDeleted);
+        self.record_change(zxid, parent(path).into(), EventType::NodeChildrenChanged);
     }
 
     pub(super) fn close_session(&mut self, zxid: u64, session: u64, rules: Rules) {
@@ -91,6 +100,7 @@ impl DataTree {
             self.remove(zxid, &path, !rules.skips_pzxid_on_close);
         }
         self.sessions.remove(&session);
+        self.session_changes.increment();
     }
 
     fn check_version(&mut self, path: &str, version: Option<u32>) -> Result<&mut Znode, ErrorCode> {
@@ -126,7 +136,7 @@ impl DataTree {
                 node.data.clone_from(data);
                 (node.mzxid, node.mtime, node.version) = (zxid, txn.at, node.version + 1);
                 let stat = Stat::of(node);
-                self.record_change(zxid, path, EventType::NodeDataChanged);
+                self.record_change(zxid, path.clone(), EventType::NodeDataChanged);
                 Ok(Response::Stat(stat))
             }
             Request::Check { path, version } => {
