@@ -158,11 +158,16 @@ impl Translation for Mutex {
 
 impl FuzzHints for Mutex {
     /// Excludes settings that violate properties by design: unlocked increments lose updates, opposite lock orders
-    /// deadlock, and a second machine can crash with a lock unnoticed. `silence_is_death` needs a remote lock to show.
+    /// deadlock, a second machine's own locks exclude nobody, and packet loss can break the connection.
     fn is_fuzzable(settings: &Settings) -> bool {
         let in_order = !settings.is("program", "unlocked") && !settings.is("program", "inverted");
-        let is_shared = settings.number("machines") > 1 && settings.is("locks", "first");
-        in_order && if settings.has_bug("silence_is_death") { is_shared } else { settings.number("machines") == 1 }
+        let is_shared = settings.is("locks", "first") && settings.number("loss") == 0;
+        in_order && (settings.number("machines") == 1 || is_shared)
+    }
+
+    /// A remote owner's lock stays held after its machine or its connection fails.
+    fn tolerates_only_pauses(settings: &Settings) -> bool {
+        settings.number("machines") > 1
     }
 }
 
