@@ -2,6 +2,7 @@
 //! votes, decisions and outcomes, whether each was durable before it was sent, and the versions that readers saw.
 
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use litemap::LiteMap;
@@ -64,6 +65,26 @@ impl FromIterator<NodeId> for NodeSet {
     }
 }
 
+/// A set of transactions, as one bit per id. It adds nothing to a fingerprint while it is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct TxSet(LiteMap<u32, u64>);
+
+impl TxSet {
+    fn insert(&mut self, TxId(id): TxId) {
+        *self.0.entry(id / 64).or_insert(0) |= 1 << (id % 64);
+    }
+
+    fn contains(&self, TxId(id): TxId) -> bool {
+        self.0.get(&(id / 64)).is_some_and(|bits| bits >> (id % 64) & 1 == 1)
+    }
+}
+
+impl Hash for TxSet {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.0.iter().for_each(|word| word.hash(state));
+    }
+}
+
 /// The history of one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TransactionRecord {
@@ -101,6 +122,8 @@ struct LogTail {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     pub transactions: BTreeMap<TxId, TransactionRecord>,
+    /// The transactions whose records were dropped. A new record would lack their earlier votes and writes.
+    untracked: TxSet,
     tails: LiteMap<NodeId, LogTail>,
     changes: Vec<(TxId, Vec<(Account, u32)>)>,
     reads: Vec<(TxId, Vec<Reading>)>,
@@ -124,17 +147,24 @@ impl Ghost {
         }
     }
 
-    fn record(&mut self, tx: TxId) -> &mut TransactionRecord {
-        if self.transactions.len() >= MAX_TRACKED_TRANSACTIONS && !self.transactions.contains_key(&tx) {
-            self.transactions.pop_first();
+    /// Returns `None` for a transaction that is no longer tracked.
+    fn record(&mut self, tx: TxId) -> Option<&mut TransactionRecord> {
+        if self.untracked.contains(tx) {
+            return None;
         }
-        self.transactions.entry(tx).or_default()
+        if self.transactions.len() >= MAX_TRACKED_TRANSACTIONS
+            && !self.transactions.contains_key(&tx)
+            && let Some((oldest, _)) = self.transactions.pop_first()
+        {
+            self.untracked.insert(oldest);
+        }
+        Some(self.transactions.entry(tx).or_default())
     }
 
     fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::Voted { tx, vote } => {
-                let record = self.record(*tx);
+                let Some(record) = self.record(*tx) else { return };
                 match vote {
                     Ballot::Yes => record.yes.insert(node),
                     Ballot::No(_) => record.no.insert(node),
@@ -142,7 +172,7 @@ impl Ghost {
                 }
             }
             Output::Decided { tx, commit, unanimous, participants } => {
-                let record = self.record(*tx);
+                let Some(record) = self.record(*tx) else { return };
                 if *commit {
                     record.decided_commit.insert(node);
                     let lacking = participants.iter().find(|participant| {
@@ -154,8 +184,10 @@ impl Ghost {
                     record.aborted_despite_all_yes |= *unanimous;
                 }
             }
-            Output::Ended { tx, commit: true } => self.record(*tx).committed.insert(node),
-            Output::Ended { tx, commit: false } => self.record(*tx).aborted.insert(node),
+            Output::Ended { tx, commit } => {
+                let Some(record) = self.record(*tx) else { return };
+                if *commit { record.committed.insert(node) } else { record.aborted.insert(node) }
+            }
             Output::Changed { tx, versions } => {
                 match self.changes.iter_mut().find(|(known, _)| known == tx) {
                     Some((_, known)) => known.extend(versions.iter().copied()),
@@ -208,7 +240,7 @@ impl Ghost {
         let Some(tail) = self.tails.get_mut(&node) else { return };
         let durable: Vec<_> = tail.unsynced.extract_if(.., |(record, _, _)| *record <= upto).collect();
         for (_, tx, is_decision) in durable {
-            let record = self.record(tx);
+            let Some(record) = self.record(tx) else { continue };
             if is_decision { record.decision_durable.insert(node) } else { record.prepare_durable.insert(node) }
         }
     }
@@ -216,7 +248,7 @@ impl Ghost {
     fn on_sent(&mut self, node: NodeId, body: &Message) {
         match body {
             Message::Vote { tx, vote: Ballot::Yes } => {
-                let record = self.record(*tx);
+                let Some(record) = self.record(*tx) else { return };
                 record.sent_yes = true;
                 if !record.prepare_durable.contains(node) && record.early_yes.is_none() {
                     record.early_yes = Some(node);
@@ -224,7 +256,7 @@ impl Ghost {
             }
             // Only the decider needs a commit record; peers merely relay the decision.
             Message::Decision { tx, commit: true } => {
-                let record = self.record(*tx);
+                let Some(record) = self.record(*tx) else { return };
                 record.sent_commit = true;
                 if record.decided_commit.contains(node)
                     && !record.decision_durable.contains(node)

@@ -1,6 +1,6 @@
 //! Plays the scenarios, and fuzzes with participants as coordinators.
 
-use lab::testing::fuzz_with_commands;
+use lab::testing::{fuzz_with_commands, play};
 
 lab::system_tests!(two_phase_commit::TwoPhaseCommit);
 
@@ -21,4 +21,10 @@ fn any_server_can_coordinate_under_faults() {
         commits += u64::from(engine.milestone_counts().count("commit decided"));
     });
     assert!(commits > stats.runs, "only {commits} commits in {} runs", stats.runs);
+}
+
+/// Found by the fuzzer: the ghost dropped the record of a transaction between its vote and its decision.
+#[test]
+fn a_dropped_ghost_record_is_not_a_missing_vote() {
+    play(SYSTEM, include_str!("many_transactions.txt"));
 }
