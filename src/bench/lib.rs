@@ -9,6 +9,8 @@ mod fuzzing;
 mod checking;
 mod kernel;
 mod live_checking;
+mod proposals;
+mod scaling;
 mod seeking;
 mod ping_pong;
 
@@ -49,6 +51,8 @@ pub const BENCHMARKS: &[Benchmark] = &[
     Benchmark { name: "kernel", run: kernel::measurements },
     Benchmark { name: "seeking", run: seeking::measurements },
     Benchmark { name: "engines", run: engines::measurements },
+    Benchmark { name: "proposals", run: proposals::measurements },
+    Benchmark { name: "scaling", run: scaling::measurements },
     Benchmark { name: "fuzzing", run: fuzzing::measurements },
     Benchmark { name: "checking", run: checking::measurements },
     Benchmark { name: "live_checking", run: live_checking::measurements },

@@ -159,6 +159,17 @@ impl HistoryMonitor {
         guarantee: &Guarantee,
         checker: Checker,
     ) -> Option<HistoryViolation> {
+        self.check_within(MAX_CONFIGURATIONS, client_history, guarantee, checker)
+    }
+
+    /// Like [`HistoryMonitor::check`], but a search from scratch gives up after `limit` configurations.
+    pub(crate) fn check_within(
+        &mut self,
+        limit: u64,
+        client_history: &ClientHistory,
+        guarantee: &Guarantee,
+        checker: Checker,
+    ) -> Option<HistoryViolation> {
         let processed = u64::from(self.builder.history.events);
         if self.guarantee.as_ref() != Some(guarantee) || processed > client_history.event_count() {
             let incremental = checker.incremental(&guarantee.assumptions, guarantee.consistency);
@@ -181,17 +192,23 @@ impl HistoryMonitor {
         // A linearizability violation is final: later events neither repair nor move it.
         let is_final = self.violation.is_some() && guarantee.consistency == ConsistencyModel::Linearizable;
         if !is_explained && !is_final && client_history.event_count() >= self.backoff_until {
-            self.check_from_scratch(client_history, guarantee, checker);
+            self.check_from_scratch(limit, client_history, guarantee, checker);
         }
         self.violation.clone()
     }
 
-    fn check_from_scratch(&mut self, client_history: &ClientHistory, guarantee: &Guarantee, checker: Checker) {
+    fn check_from_scratch(
+        &mut self,
+        limit: u64,
+        client_history: &ClientHistory,
+        guarantee: &Guarantee,
+        checker: Checker,
+    ) {
         let history = &self.builder.history;
         self.incremental = None;
         self.violation = None;
         self.backoff_until = 0;
-        let Some(report) = ClientHistory::run_checker(history, guarantee, checker) else { return };
+        let Some(report) = ClientHistory::run_checker(limit, history, guarantee, checker) else { return };
         if report.verdict == Verdict::Unknown {
             self.backoff_until = client_history.event_count() / 2 * 3;
         }
@@ -219,7 +236,9 @@ pub fn row_name(client: &str, process: Option<&str>) -> String {
 }
 
 /// The work limit of one check. Beyond it, the verdict is unknown.
-const MAX_CONFIGURATIONS: u64 = 200_000;
+pub(crate) const MAX_CONFIGURATIONS: u64 = 200_000;
+/// The same limit in a fuzzed run, where a few very hard histories would otherwise take most of the time.
+pub(crate) const MAX_FUZZING_CONFIGURATIONS: u64 = 10_000;
 
 impl ClientHistory {
     pub fn record_call(&mut self, point: TracePoint, key: OperationKey, text: String, checker_op: Option<CheckerOp>) {
@@ -297,8 +316,8 @@ impl ClientHistory {
         builder
     }
 
-    fn run_checker(history: &History, guarantee: &Guarantee, checker: Checker) -> Option<CheckReport> {
-        let should_continue = &mut |explored| explored < MAX_CONFIGURATIONS;
+    fn run_checker(limit: u64, history: &History, guarantee: &Guarantee, checker: Checker) -> Option<CheckReport> {
+        let should_continue = &mut |explored| explored < limit;
         // A system's operations are always valid for the model that it declares.
         checker.check(history, &guarantee.assumptions, guarantee.consistency, should_continue).ok()
     }
@@ -372,7 +391,7 @@ impl ClientHistory {
 
     fn check_view(&self, guarantee: &Guarantee, checker: Checker) -> Option<CheckView> {
         let HistoryBuilder { history, calls, .. } = self.build();
-        let report = ClientHistory::run_checker(&history, guarantee, checker)?;
+        let report = ClientHistory::run_checker(MAX_CONFIGURATIONS, &history, guarantee, checker)?;
         let end = |prefix| Some(self.last_event_of(prefix)?.at);
         Some(CheckView::from_report(report, guarantee.model, guarantee.consistency, end, |operation| {
             calls[operation as usize]

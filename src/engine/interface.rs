@@ -131,7 +131,7 @@ pub trait Viewing {
     fn node_name(&self, id: sim::NodeId) -> String;
     /// One node of [`Viewing::frame`]. Like the following methods, it checks no history.
     fn node_frame(&self, id: sim::NodeId) -> worker_api::frame::NodeFrame;
-    /// The protocol's commands in a node's menu that are enabled now, as a script spells them after the node's name.
+    /// The protocol's commands in a node's menu, enabled or not, as a script spells them after the node's name.
     fn node_inputs(&self, id: sim::NodeId) -> Vec<String>;
     fn leader(&self) -> Option<sim::NodeId>;
     fn acked_writes(&self) -> describe::AckedWrites;

@@ -1,5 +1,7 @@
 //! Templates: text with placeholders, which are either all names (`{node}`) or all positions (`{0}`).
 
+use std::cell::LazyCell;
+
 pub(crate) enum Segment<'t> {
     Literal(&'t str),
     Placeholder(&'t str),
@@ -42,7 +44,7 @@ pub fn literals(template: &str) -> impl Iterator<Item = &str> {
 
 /// Fills `translation`, which is `template` or a translation of it. Named arguments are in [`placeholders`] order.
 pub(crate) fn fill(translation: &str, template: &str, args: &[impl AsRef<str>]) -> String {
-    let names = placeholders(template);
+    let names = LazyCell::new(|| placeholders(template));
     let mut text = String::with_capacity(translation.len() + 16);
     for segment in segments(translation) {
         match segment {
@@ -59,6 +61,9 @@ pub(crate) fn fill(translation: &str, template: &str, args: &[impl AsRef<str>]) 
 /// Chinese templates put spaces around placeholders, for Latin names. This drops such a space where it would end up between
 /// two Chinese characters or next to full-width punctuation.
 fn append(text: &mut String, segment: &str) {
+    if text.is_ascii() && segment.is_ascii() {
+        return text.push_str(segment);
+    }
     let is_wide = |char: char| ('\u{3000}'..='\u{ffef}').contains(&char);
     let is_punctuation = |char: char| "，。：；、（）？！".contains(char);
     let (before, after) = (text.trim_end_matches(' '), segment.trim_start_matches(' '));

@@ -216,7 +216,7 @@ impl Recorder {
     /// Prefixes a sentence with the node's name, unless it starts with that name already.
     fn with_node_prefix(&self, node: NodeId, sentence: Text) -> Text {
         let name = self.node_name(node);
-        if sentence.split([' ', ':', '\'']).next() == Some(name) {
+        if sentence.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with([' ', ':', '\''])) {
             sentence
         } else {
             labelled(Text::data(name), sentence)

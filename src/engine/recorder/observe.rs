@@ -49,10 +49,13 @@ impl Recorder {
             }
             ErasedEvent::Milestone { milestone, sentence } => {
                 *self.milestone_counts.entry(*milestone).or_default() += 1;
+                if self.skips_trace() {
+                    return;
+                }
                 let (template, args) = sentence.unwrap_or((milestone, &[]));
                 let mark = StoredMark::Milestone { at, node, template, args: args.into() };
-                self.transcribe(time, |this| this.render_mark(&mark).text.to_string());
-                if !is_background && !self.skips_trace() {
+                self.transcribe(time, |this| this.render_mark(&mark).text.as_str().to_owned());
+                if !is_background {
                     self.timeline.marks.push(mark);
                 }
             }
@@ -190,7 +193,9 @@ impl Recorder {
         frame.outcome = outcome;
         frame.result = Some(result);
         frame.completed_at = Some(time);
-        self.transcribe(time, |this| requote(operation_line(this.node_name(operation.client), &frame).to_string()));
+        self.transcribe(time, |this| {
+            requote(operation_line(this.node_name(operation.client), &frame).as_str().to_owned())
+        });
         match outcome {
             Outcome::Ok => {
                 self.operations.ok_times.push(time);

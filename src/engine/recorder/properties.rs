@@ -58,6 +58,38 @@ impl PropertyLog {
         let state = &self.states[index];
         state.exercised_earlier + state.holds_since.map_or(0, |since| self.checked_states - since)
     }
+
+    /// Records a property's result in the latest checked state. It also stands for later states, until the next call.
+    /// Returns the message of a violated invariant.
+    fn record(&mut self, at: Position, checked: CheckedProperty) -> Option<Text> {
+        let CheckedProperty { index, name, expectation, result } = checked;
+        let earlier_states = self.checked_states - 1;
+        let state = &mut self.states[index];
+        state.exercised_earlier += state.holds_since.take().map_or(0, |since| earlier_states - since);
+        match result {
+            PropertyResult::Holds => state.holds_since = Some(earlier_states),
+            PropertyResult::Violated { message, nodes } if expectation == Expectation::Always => {
+                state.exercised_earlier += 1;
+                state.violation = Some(Violation { at, message: message.clone(), nodes });
+                self.violated |= 1 << index;
+                self.first_violated.get_or_insert(name);
+                return Some(message);
+            }
+            PropertyResult::Vacuous | PropertyResult::Violated { .. } => {}
+        }
+        None
+    }
+
+    /// Whether recording this result would change nothing.
+    #[inline]
+    pub fn agrees_with(&self, checked: &CheckedProperty) -> bool {
+        let holds = self.states[checked.index].holds_since.is_some();
+        match checked.result {
+            PropertyResult::Holds => holds,
+            PropertyResult::Vacuous => !holds,
+            PropertyResult::Violated { .. } => !holds && checked.expectation != Expectation::Always,
+        }
+    }
 }
 
 /// The result of one check, with what the recorder needs to know about the property.
@@ -69,36 +101,46 @@ pub struct CheckedProperty {
 }
 
 impl Recorder {
-    /// Records a property's result in the latest checked state. It also stands for later states, until the next call.
-    pub fn record_check(&mut self, time: Time, CheckedProperty { index, name, expectation, result }: CheckedProperty) {
-        let earlier_states = self.properties.checked_states - 1;
-        let state = &mut self.properties.states[index];
-        state.exercised_earlier += state.holds_since.take().map_or(0, |since| earlier_states - since);
-        match result {
-            PropertyResult::Holds => state.holds_since = Some(earlier_states),
-            PropertyResult::Violated { message, nodes } if expectation == Expectation::Always => {
-                state.exercised_earlier += 1;
-                state.violation =
-                    Some(Violation { at: Position { time, seq: self.seq }, message: message.clone(), nodes });
-                self.properties.violated |= 1 << index;
-                self.properties.first_violated.get_or_insert(name);
-                self.add_mark(time, message, MarkKind::Violation);
-            }
-            PropertyResult::Vacuous | PropertyResult::Violated { .. } => {}
+    /// Records a property's result in the latest checked state.
+    pub fn record_check(&mut self, time: Time, checked: CheckedProperty) {
+        if let Some(message) = self.properties.record(Position { time, seq: self.seq }, checked) {
+            self.add_mark(time, message, MarkKind::Violation);
         }
     }
 
     /// Records a failed assertion if the result of a check from scratch differs from the recorded one.
-    pub fn audit_check(&mut self, time: Time, CheckedProperty { index, name, expectation, result }: CheckedProperty) {
-        let holds = self.properties.states[index].holds_since.is_some();
-        let agrees = match result {
-            PropertyResult::Holds => holds,
-            PropertyResult::Vacuous => !holds,
-            PropertyResult::Violated { .. } => !holds && expectation != Expectation::Always,
-        };
-        if !agrees && self.properties.assertion_failure.is_none() {
-            let message = text!("the result of `{name}` changed, but its input digests did not");
+    pub fn audit_check(&mut self, time: Time, checked: &CheckedProperty) {
+        if !self.properties.agrees_with(checked) && self.properties.assertion_failure.is_none() {
+            let message = text!("the result of `{name}` changed, but its input digests did not", name = checked.name);
             self.record_assertion_failure(Position { time, seq: self.seq }, message, Vec::new());
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn invariant(result: &PropertyResult) -> CheckedProperty {
+        CheckedProperty { index: 0, name: "safe", expectation: Expectation::Always, result: result.clone() }
+    }
+
+    #[test]
+    fn a_result_stands_for_the_states_in_which_the_check_is_skipped() {
+        let violated = PropertyResult::Violated { message: Text::default(), nodes: Vec::new() };
+        let results = [PropertyResult::Vacuous, PropertyResult::Holds, violated];
+        let mut log = PropertyLog::new(1);
+        // The index of a result, the number of states that it stands for, and the count after them.
+        for (result, states, times_exercised) in [(0, 2, 0), (1, 3, 3), (1, 1, 4), (0, 5, 4), (1, 2, 6), (2, 4, 7)] {
+            log.checked_states += 1;
+            let violation = log.record(Position::at(Time::ZERO), invariant(&results[result]));
+            log.checked_states += states - 1;
+            assert_eq!((log.times_exercised(0), violation.is_some()), (times_exercised, result == 2));
+            if violation.is_none() {
+                let agreement = results.each_ref().map(|other| log.agrees_with(&invariant(other)));
+                assert_eq!(agreement, [0, 1, 2].map(|other| other == result));
+            }
+        }
+        assert_eq!((log.violated, log.first_violated), (1, Some("safe")));
     }
 }

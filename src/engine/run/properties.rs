@@ -6,7 +6,7 @@ use text::{Text, text};
 use worker_api::frame::Violation;
 
 use super::Run;
-use crate::client_history::{HistoryViolation, row_name};
+use crate::client_history::{HistoryViolation, MAX_CONFIGURATIONS, MAX_FUZZING_CONFIGURATIONS, row_name};
 use crate::recorder::properties::{ASSERTIONS_PROPERTY, CheckedProperty, CheckingEnded};
 use crate::trace_text::labelled;
 use crate::{PropertyChecking, PropertyReport, PropertyStatus};
@@ -132,7 +132,9 @@ impl<P: Describe> Run<P> {
         let mut stale = self.inputs.take_stale(&mut self.world) & !self.recorder.properties.violated;
         while stale != 0 {
             let checked = self.check_property(stale.trailing_zeros() as usize);
-            self.recorder.record_check(now, checked);
+            if !self.recorder.properties.agrees_with(&checked) {
+                self.recorder.record_check(now, checked);
+            }
             stale &= stale - 1;
         }
         if self.audits_inputs {
@@ -152,7 +154,7 @@ impl<P: Describe> Run<P> {
         for (index, property) in P::PROPERTIES.iter().enumerate() {
             if property.expectation != Expectation::Eventually && self.recorder.properties.violated >> index & 1 == 0 {
                 let checked = self.check_property(index);
-                self.recorder.audit_check(now, checked);
+                self.recorder.audit_check(now, &checked);
             }
         }
     }
@@ -190,7 +192,9 @@ impl<P: Describe> Run<P> {
 
     fn check_guarantee(&self, guarantee: &Guarantee) -> Option<Violation> {
         let checker = (self.checkers)(guarantee.model)?;
-        let found = self.history_monitor.borrow_mut().check(&self.recorder.client_history, guarantee, checker);
+        let limit = if self.recorder.skips_trace() { MAX_FUZZING_CONFIGURATIONS } else { MAX_CONFIGURATIONS };
+        let found =
+            self.history_monitor.borrow_mut().check_within(limit, &self.recorder.client_history, guarantee, checker);
         let HistoryViolation { at, message, client, process } = found?;
         let message = labelled(row_name(self.world.roster().name(client), process.as_deref()).into(), message);
         Some(Violation { at, message, nodes: vec![client] })

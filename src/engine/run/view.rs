@@ -107,8 +107,7 @@ impl<P: Describe> Viewing for Run<P> {
     }
 
     fn node_inputs(&self, id: NodeId) -> Vec<String> {
-        let actions = P::node_actions(&self.world, id).into_iter();
-        actions.filter(|action| action.disabled_reason.is_none()).map(|action| action.input).collect()
+        P::node_actions(&self.world, id).into_iter().map(|action| action.input).collect()
     }
 
     fn leader(&self) -> Option<NodeId> {
