@@ -237,6 +237,10 @@ pub const WORKLOADS: &[(&str, &str)] = &[
     ("reads", "Gets one of three keys, rotating through the default, consistent and stale modes"),
     ("offers", "Registers a service, fails and passes its check, and deregisters it, repeatedly"),
     ("locks", "Acquires a lock, writes to the resource twice, and releases the lock"),
+    (
+        "holds",
+        "Acquires a lock and keeps it, like an elected leader: writes to the resource, and locks again if it is lost",
+    ),
     ("watched", "Watches a key and a service, puts and deletes the key, and saves and restores snapshots"),
     ("dc1", "Alternates puts and consistent reads with --dc=dc1"),
 ];
@@ -272,6 +276,8 @@ pub fn workload(kind: &str, client: NodeId, ordinal: u64, bits: u64) -> Option<I
             1 => Input::Lock("printer".into()),
             _ => Input::Write { lock: "printer".into(), value: value() },
         },
+        "holds" if ordinal % 2 == 1 => Input::Lock("printer".into()),
+        "holds" => Input::Write { lock: "printer".into(), value: value() },
         "watched" => match ordinal {
             1 => Input::Watch(Request::Get("x".into())),
             2 => Input::Watch(Request::Instances { service: web(), passing_only: true }),

@@ -2,15 +2,16 @@
 //! configuration.
 
 use litemap::LiteMap;
+use machines::key_value::Word;
 use raft::members::{Change, ChangeStep};
-use sim::{NodeId, Span, Time};
+use sim::{NodeId, Protocol, Span, Time};
 use swim::Status;
 
 use super::Server;
 use super::forwarding::CallState;
 use crate::gossip::{self, Pool};
 use crate::store::{MemberStatus, Request};
-use crate::{Ctx, Timer, config};
+use crate::{Consul, Ctx, Timer, config};
 
 /// How often the leader reconciles all members (`ReconcileInterval`).
 const RECONCILE_INTERVAL: Span = Span::seconds(60);
@@ -79,6 +80,7 @@ impl Server {
     fn reconcile_members(&mut self, ctx: &mut Ctx<'_>) {
         let Some(leader) = self.leader.as_mut().filter(|leader| !leader.unreconciled.is_empty()) else { return };
         let queued = std::mem::take(&mut leader.unreconciled);
+        let roster = Consul::roster(&self.config);
         let mut updates = Vec::new();
         for id in (0..self.config.lan.agents).map(NodeId).filter(|id| queued.contains(id)) {
             let status = match self.lan.peer(id).status {
@@ -96,7 +98,7 @@ impl Server {
                     MemberStatus::Failed => {}
                 }
             }
-            let name = self.config.node_name(id);
+            let name = Word::from(roster.name(id));
             match (self.raft.machine.catalog.nodes.get(&name).map(|node| node.is_alive), status) {
                 (None, MemberStatus::Left)
                 | (Some(true), MemberStatus::Alive)

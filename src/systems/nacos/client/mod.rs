@@ -11,6 +11,7 @@ pub mod rpc;
 pub mod registry;
 pub mod subscriptions;
 
+use machines::key_value::Word;
 use raft::message::CLIENT_CHANNEL;
 use services::{Application, ServiceHost};
 use sim::{Completion, Event, NodeId, OperationId, Protocol, Time};
@@ -36,6 +37,8 @@ pub const REGISTERED: &str = "registered";
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Client {
     config: Config,
+    /// The address under which a script registers this client: its node name.
+    address: Word,
     /// The server that it last connected to (2.x) or that last responded (1.x).
     pub server: NodeId,
     /// The servers to which a connection is ready for requests. A 2.x client has at most one.
@@ -64,6 +67,7 @@ impl Client {
     pub fn boot(config: Config, snapshot: Configurations, ctx: &Ctx<'_>) -> Client {
         Client {
             config,
+            address: Nacos::roster(&config).name(ctx.me()).into(),
             server: NodeId((ctx.me().0 - config.raft.server_count()) % config.raft.server_count()),
             connections: Vec::new(),
             rpc: RpcClient::default(),
@@ -158,7 +162,7 @@ impl Client {
             }
             _ => {
                 let operation =
-                    ctx.invoke(Operation::Command { input: input.clone(), client_address: self.address(ctx).into() });
+                    ctx.invoke(Operation::Command { input: input.clone(), client_address: self.address.clone() });
                 match self.check_arguments(&input) {
                     Ok(()) => self.execute(input, operation, ctx),
                     Err(error) => ctx.complete(operation, Completion::Failed(error)),
@@ -181,7 +185,7 @@ impl Client {
     }
 
     fn execute(&mut self, input: Input, operation: OperationId, ctx: &mut Ctx<'_>) {
-        let (address, operation) = (self.address(ctx), Some(operation));
+        let (address, operation) = (self.address.clone(), Some(operation));
         match input {
             Input::Register { service, is_persistent, weight } => {
                 self.register(service, Instance::new(address, weight), is_persistent, operation, ctx);
@@ -237,11 +241,6 @@ impl Client {
 
     fn server_after(&self, server: NodeId) -> NodeId {
         NodeId((server.0 + 1) % self.config.raft.server_count())
-    }
-
-    /// The address under which a script registers this client: its node name.
-    fn address(&self, ctx: &Ctx<'_>) -> String {
-        crate::Nacos::roster(&self.config).name(ctx.me()).to_owned()
     }
 
     /// Starts the periodic 1.x heartbeats and lock renewals, unless they are running.

@@ -54,9 +54,10 @@ impl Server {
             .retain(|address, probe| probe.running.is_some() || checked().any(|instance| instance.address == *address));
         let mut has_added = false;
         for address in checked().map(|instance| &instance.address) {
-            let Some(node) = self.config.node_of_address(address).filter(|_| !self.probes.contains_key(address)) else {
+            if self.probes.contains_key(address) {
                 continue;
-            };
+            }
+            let Some(node) = self.config.node_of_address(address) else { continue };
             let bound = 1 + ctx.random("probe", MAX_INTERVAL.0);
             let interval = FIRST_INTERVAL + Span(ctx.random("probe", bound));
             let next_check = ctx.monotonic() + interval;
