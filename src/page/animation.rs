@@ -5,6 +5,7 @@ use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Interval;
 use wasm_bindgen::{JsCast, closure::Closure};
+use web_sys::Performance;
 
 use crate::frame_times::FrameTimes;
 
@@ -17,6 +18,7 @@ const POLL_INTERVAL_MS: u32 = 125;
 
 thread_local! {
     static LOOPS: RefCell<Vec<Weak<AnimationLoop>>> = const { RefCell::new(Vec::new()) };
+    static PERFORMANCE: Option<Performance> = web_sys::window().and_then(|window| window.performance());
 }
 
 /// Makes every loop of the page run on the next animation frame.
@@ -95,5 +97,5 @@ impl Drop for AnimationLoop {
 
 /// Returns `performance.now()`, in milliseconds.
 pub fn performance_now() -> f64 {
-    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
+    PERFORMANCE.with(|performance| performance.as_ref().map_or(0.0, Performance::now))
 }

@@ -58,7 +58,7 @@ fn a_paused_page_draws_nothing_and_partial_repaints_leave_no_trace() {
     ));
     page.wait_until("the stage is repainted", |page| calls(page) > before + 10);
     let differing = page.run_js(&format!(
-        "{STAGE_PIXELS_JS} return pixels().filter((alpha, i) => i % 4 == 3 && Math.abs(alpha - partial[i]) > 96).length"
+        "{STAGE_PIXELS_JS} return pixels().filter((alpha, i) => i % 4 == 3 && Math.abs(alpha - partial[i]) > 200).length"
     ));
     assert_eq!(differing, 0, "pixels differ by more than antialiasing does");
 

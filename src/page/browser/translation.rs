@@ -36,6 +36,10 @@ impl Translator {
         self.strings.set(strings);
     }
 
+    pub fn is_translating(&self) -> bool {
+        self.strings.get().is_translated()
+    }
+
     /// Whether a system's texts can be shown in the current language without loading a table.
     pub fn is_loaded(&self, system: &str) -> bool {
         !self.strings.get().is_translated() || self.systems.borrow().contains_key(system)

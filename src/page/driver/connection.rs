@@ -6,6 +6,7 @@ use std::cell::{Cell, RefCell};
 use wasm_bindgen_futures::spawn_local;
 use worker_api::{Reply, Request, RunSource};
 
+use super::view_decoder::ViewDecoder;
 use super::{Driver, DriverEvent};
 use crate::animation::request_frame;
 use crate::browser::site;
@@ -15,6 +16,7 @@ use crate::workers::client::WorkerClient;
 #[derive(Default)]
 pub struct WorkerConnection {
     pub worker: RefCell<Option<WorkerClient>>,
+    pub decoder: RefCell<ViewDecoder>,
     system: RefCell<String>,
     /// The current branch's script, from which a replacement worker resumes.
     pub script: RefCell<String>,

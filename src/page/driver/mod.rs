@@ -4,7 +4,7 @@
 //!
 //! Each submodule adds one group of methods to [`Driver`]:
 //!
-//! - `connection` and `replies`: the worker and its replies
+//! - `connection`, `replies` and `view_decoder`: the worker and its replies
 //! - `clock` and `playback`: when and how fast time advances
 //! - `lesson`: where a scenario starts and pauses
 //! - `live`: the connection to a live cluster
@@ -24,6 +24,7 @@ mod renderer;
 pub mod playback;
 mod queries;
 mod replies;
+mod view_decoder;
 
 use std::cell::{Cell, Ref, RefCell};
 use std::rc::{Rc, Weak};

@@ -4,13 +4,24 @@ use std::rc::Rc;
 
 use worker_api::{Reply, Request, RunSource, View, share};
 
+use super::view_decoder::ViewDecoder;
 use super::{Driver, DriverEvent, WorkerNotice};
 use crate::animation::performance_now;
 use crate::state::ComparisonState;
 
 impl Driver {
     pub(super) fn on_worker_message(&self, bytes: &[u8]) {
-        let response = self.connection.worker.borrow_mut().as_mut().and_then(|worker| worker.receive(bytes));
+        let mut decode = |request: Option<&Request>| {
+            let mut decoder = self.connection.decoder.borrow_mut();
+            // Translation and `reveal_used_resources` change a view. Only the latter stays true, and only while playing.
+            if !matches!(request, Some(Request::Advance { .. })) || self.services.translator.is_translating() {
+                *decoder = ViewDecoder::default();
+                return worker_api::decode(bytes);
+            }
+            decoder.decode(bytes)
+        };
+        let response =
+            self.connection.worker.borrow_mut().as_mut().and_then(|worker| worker.receive_with(bytes, &mut decode));
         if let Some((request, reply)) = response {
             self.handle_reply(&request, reply);
         }
@@ -93,6 +104,7 @@ impl Driver {
     fn show_view(&self, request: &Request, mut view: View) {
         reveal_used_resources(&mut view);
         let view = Rc::new(view);
+        self.connection.decoder.borrow_mut().keep(&view);
         let before = self.current_view.replace(Some(view.clone()));
         let is_opened = matches!(request, Request::Open { .. });
         if let Some(before) = &before {

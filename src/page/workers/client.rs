@@ -11,6 +11,8 @@ const REPLY_TIMEOUT_MS: f64 = 20_000.0;
 /// Longer, because the worker has to be downloaded first.
 const START_TIMEOUT_MS: f64 = 60_000.0;
 
+type Decode<'a> = &'a mut dyn FnMut(Option<&Request>) -> Option<Envelope<Reply>>;
+
 /// A worker and its request queue. Dropping it terminates the worker, even in the middle of a request.
 pub struct WorkerClient {
     worker: WebWorker,
@@ -50,13 +52,18 @@ impl WorkerClient {
     /// Returns `None` for the ready signal, for a reply to another request, and for an undecodable message, which also
     /// marks the worker as failed.
     pub fn receive(&mut self, bytes: &[u8]) -> Option<(Request, Reply)> {
+        self.receive_with(bytes, &mut |_| decode(bytes))
+    }
+
+    /// Like [`Self::receive`], with a function that decodes `bytes`. It gets the request that is in flight.
+    pub fn receive_with(&mut self, bytes: &[u8], decode: Decode<'_>) -> Option<(Request, Reply)> {
         self.waited_ms = 0.0;
         if bytes.is_empty() {
             self.is_ready = true;
             self.send_next();
             return None;
         }
-        let Some(Envelope { id, body }) = decode::<Envelope<Reply>>(bytes) else {
+        let Some(Envelope { id, body }) = decode(self.queue.in_flight()) else {
             self.worker.mark_failed();
             return None;
         };
