@@ -69,17 +69,10 @@ enum Command {
     /// Run random fault schedules until an invariant is violated, then shrink the counterexample
     #[command(alias = "hunt")]
     Fuzz(fuzz::FuzzArgs),
-    /// Measure how many runs the fuzzer needs to find each seeded bug
+    /// Measure how soon the fuzzer finds each seeded bug
     Scorecard(scorecard::ScorecardArgs),
     /// Measure the speed of the simulator on this machine
-    Bench {
-        /// Run only this benchmark
-        #[arg(conflicts_with = "run", value_parser = bench::names())]
-        name: Option<String>,
-        /// Only simulate this many events, and report the checkpoints and peak memory
-        #[arg(long, value_name = "EVENTS")]
-        run: Option<u64>,
-    },
+    Bench(bench::BenchArgs),
     /// Check whether a recorded history is linearizable
     #[command(alias = "judge")]
     Check(check::CheckArgs),
@@ -102,7 +95,7 @@ fn main() -> ExitCode {
         Command::Explore(args) => model_check::model_check(&args),
         Command::Fuzz(args) => fuzz::fuzz(&args),
         Command::Scorecard(args) => scorecard::scorecard(&args),
-        Command::Bench { name, run } => Ok(bench::bench(name.as_deref(), run)),
+        Command::Bench(args) => Ok(bench::bench(&args)),
         Command::Check(args) => check::check(&args),
         Command::Manual { folder } => manual(&folder),
     };

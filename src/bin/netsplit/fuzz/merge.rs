@@ -56,7 +56,7 @@ pub fn merge(paths: &[String]) -> Result<Value, BadInput> {
     let seconds: f64 = shards.values().filter_map(|report| report["seconds"].as_f64()).sum();
     Ok(json!({
         "system": first["system"], "flaw": first["flaw"], "runs": total("runs"), "counted": total("counted"),
-        "seconds": seconds, "violation": violation,
+        "events": total("events"), "seconds": seconds, "violation": violation,
     }))
 }
 
