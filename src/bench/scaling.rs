@@ -7,16 +7,16 @@ use engine::system::RecordOptions;
 use super::{Clock, Measurement, Unit};
 
 /// The simulated length of the short run. Its client sends 50 requests a second.
-const SHORT_SECONDS: u64 = 40;
+const SHORT_SECONDS: u64 = 20;
 
 /// Each system with its workload, and the names of its two measurements.
 const RUNS: [(&str, &str, [&str; 2]); 6] = [
-    ("raft", "mixed", ["Raft, 40 s of requests", "… Raft, ten times as long"]),
-    ("etcd", "mixed", ["etcd, 40 s of requests", "… etcd, ten times as long"]),
-    ("zab", "mixed", ["Zab, 40 s of requests", "… Zab, ten times as long"]),
-    ("zookeeper", "mixed", ["ZooKeeper, 40 s of requests", "… ZooKeeper, ten times as long"]),
-    ("consul", "writes", ["Consul, 40 s of requests", "… Consul, ten times as long"]),
-    ("nacos", "ephemeral", ["Nacos, 40 s of requests", "… Nacos, ten times as long"]),
+    ("raft", "mixed", ["Raft, 20 s of requests", "… Raft, ten times as long"]),
+    ("etcd", "mixed", ["etcd, 20 s of requests", "… etcd, ten times as long"]),
+    ("zab", "mixed", ["Zab, 20 s of requests", "… Zab, ten times as long"]),
+    ("zookeeper", "mixed", ["ZooKeeper, 20 s of requests", "… ZooKeeper, ten times as long"]),
+    ("consul", "writes", ["Consul, 20 s of requests", "… Consul, ten times as long"]),
+    ("nacos", "ephemeral", ["Nacos, 20 s of requests", "… Nacos, ten times as long"]),
 ];
 
 /// Returns a pair of measurements per system: the short run, then the long one.
