@@ -4,7 +4,6 @@
 use machines::Bytes;
 use raft::Call;
 use sim::{Completion, OperationId};
-use text::Text;
 
 use super::{Client, Purpose};
 use crate::store::{Compare, KeyValue, Keys, Operand, Operator, Range, Request, Response, ResponseBody, Selection};
@@ -145,7 +144,7 @@ impl Client {
         lock.phase = Phase::Held;
         let (key, token) = (lock.key.clone(), lock.create_revision);
         ctx.note("{0} holds lock \"{1}\" with fencing token {2}", [ctx.me().into(), ctx.arg(&lock.name), token.into()]);
-        ctx.mark_as(config::LOCK_ACQUIRED, "lock \"{0}\" acquired", [Text::data(&lock.name).into()]);
+        ctx.mark_as(config::LOCK_ACQUIRED, "lock \"{0}\" acquired", [ctx.arg(&lock.name)]);
         ctx.output(Output::LockAcquired { key, revision, token, is_election: lock.is_election });
         if let Some(operation) = lock.operation.take() {
             ctx.complete(operation, Completion::Ok(Outcome::Locked(token)));
@@ -190,7 +189,7 @@ impl Client {
         let Some(lock) = id.and_then(|id| self.remove_lock(id, Completion::Failed(errors::CANCELED), ctx)) else {
             return ctx.complete(operation, Completion::Failed("lock not held"));
         };
-        ctx.mark_as(config::LOCK_RELEASED, "lock \"{0}\" released", [Text::data(name).into()]);
+        ctx.mark_as(config::LOCK_RELEASED, "lock \"{0}\" released", [ctx.arg(name)]);
         if lock.phase == Phase::Starting {
             ctx.complete(operation, Completion::Ok(Outcome::Ok));
         } else {
