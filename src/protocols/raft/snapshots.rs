@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use sim::{DisconnectReason, NodeId};
+use sim::{DisconnectReason, NodeId, Span};
 
 use super::config;
 use super::log::{EntryId, Log, Snapshot};
@@ -11,6 +11,10 @@ use super::members::Members;
 use super::message::{Message, SNAPSHOT_CHANNEL};
 use super::progress::ProgressState;
 use super::server::{Ctx, Server, ServerState};
+
+/// The TCP keepalive of etcd's peer connections (`transport.NewTimeoutTransport`). Without it, a leader whose snapshot
+/// has arrived would wait forever if the follower's end of the connection were lost.
+const KEEP_ALIVE: Span = Span::seconds(30);
 
 /// A snapshot that the leader is sending.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -78,6 +82,7 @@ impl<M: Machine> Server<M> {
             return;
         };
         outgoing.is_sent = true;
+        ctx.keep_alive(peer, SNAPSHOT_CHANNEL, KEEP_ALIVE);
         let Snapshot { last_included, prefix_hash, members, state } = &*outgoing.snapshot;
         let bytes = state.encode();
         let header = Message::Snap {

@@ -93,3 +93,35 @@ expect recent_logs_have_all_committed violated
 ";
     lab::testing::play(SYSTEM, script);
 }
+
+/// n3 receives a snapshot and is isolated before its response and the end of the connection reach the leader.
+#[test]
+fn the_leader_notices_a_half_open_snapshot_connection() {
+    let script = "\
+system raft
+seed 101025
+option catch_up 4
+option latency 2ms
+option members appended
+option snapshot_count 2
+option transport_timeout 1s
+option voters 4
+run 2s
+c2 member remove n3
+run 100ms
+c1 member add n4
+c2 put y f10
+c1 put z e11
+c1 member remove n2
+run 1s
+c1 member add n3
+until snapshot sent
+run 7ms
+isolate n3
+run 10s
+heal
+run 25s
+expect everyone_catches_up holds
+";
+    lab::testing::play(SYSTEM, script);
+}
