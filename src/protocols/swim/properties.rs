@@ -104,8 +104,14 @@ fn one_bad_link_accuses_nobody(world: &World<Swim>) -> PropertyResult {
         let peer = prober.peer(id);
         peer.state.health == Health::Alive || now.since(peer.state_changed_at) < waited
     };
-    let mut others = world.roster().ids().filter(|id| ![by, about].contains(id) && may_have_relayed(*id));
-    if !is_network_fast || !has_time || !is_member(world, about) || !others.all(can_help) {
+    // Only members that are alive when the direct ping times out are asked (memberlist's `probeNode`).
+    let was_always_alive = |id: NodeId| {
+        let peer = prober.peer(id);
+        peer.state.health == Health::Alive && now.since(peer.state_changed_at) >= waited
+    };
+    let others = || world.roster().ids().filter(|id| ![by, about].contains(id));
+    let has_relay = others().any(was_always_alive) && others().filter(|id| may_have_relayed(*id)).all(can_help);
+    if !is_network_fast || !has_time || !is_member(world, about) || !has_relay {
         return no_violation;
     }
     let name = |id| world.roster().name(id);
