@@ -37,7 +37,8 @@ pub fn run_seeds(
     run_seeds_until(fuzzer, seeds, jobs, None, progress)
 }
 
-/// Like [`run_seeds`], but starts no run after the `deadline`.
+/// Like [`run_seeds`], but starts no run after the `deadline`. The time to replay the start of a campaign is added to
+/// it, so that a resumed search always makes progress.
 ///
 /// The statistics then cover the consecutive seeds from the first one, and the failure is the smallest one found in time.
 pub fn run_seeds_until(
@@ -88,10 +89,17 @@ impl Pool<'_> {
         let mut search = Search::new(self.fuzzer.clone());
         loop {
             let campaign = self.queue().take_campaign()?;
+            let replay_started = Instant::now();
+            while search.replay_towards(campaign.start) {}
+            let deadline = self.deadline.and_then(|deadline| deadline.checked_add(replay_started.elapsed()));
             let mut next = campaign.start;
             while next < campaign.end {
                 let (from, mut stats, mut failure) = (next, FuzzStats::default(), None);
-                while failure.is_none() && next < campaign.end && next - from < BATCH_SEEDS && self.is_needed(next) {
+                while failure.is_none()
+                    && next < campaign.end
+                    && next - from < BATCH_SEEDS
+                    && self.is_needed(next, deadline)
+                {
                     failure = search.run(next, &mut stats);
                     next += 1;
                 }
@@ -106,8 +114,8 @@ impl Pool<'_> {
         }
     }
 
-    fn is_needed(&self, seed: u64) -> bool {
-        let is_in_time = self.deadline.is_none_or(|deadline| Instant::now() < deadline);
+    fn is_needed(&self, seed: u64, deadline: Option<Instant>) -> bool {
+        let is_in_time = deadline.is_none_or(|deadline| Instant::now() < deadline);
         is_in_time && self.queue().remainder(seed..seed + 1).is_some()
     }
 }

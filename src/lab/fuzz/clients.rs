@@ -36,6 +36,7 @@ struct Client {
     /// The client stops once it has sent this many requests, and keeps whatever it holds.
     limit: u64,
     next_at: Time,
+    awaits_response: bool,
 }
 
 impl Clients {
@@ -44,7 +45,7 @@ impl Clients {
         let (shared, is_mixed) = (sample_workload(system, rng), rng.chance(30));
         let clients = cluster.requesters.iter().filter_map(|(id, _)| {
             let workload = if is_mixed && rng.chance(60) { sample_workload(system, rng) } else { shared }?;
-            Some(Client { id: *id, workload, sent: 0, limit: 0, next_at: Time::MAX })
+            Some(Client { id: *id, workload, sent: 0, limit: 0, next_at: Time::MAX, awaits_response: false })
         });
         Clients { clients: clients.collect(), ..Clients::default() }
     }
@@ -52,13 +53,15 @@ impl Clients {
     /// Samples the pace of the requests for a fault phase that starts now and lasts about `duration`.
     pub fn start(&mut self, now: Time, duration: Span, rng: &mut Rng) {
         let stops_early = rng.chance(25);
-        let per_client = (rng.log_uniform(8, MAX_REQUESTS) / self.clients.len().max(1) as u64).max(2);
+        let per_client = (rng.log_uniform(16, MAX_REQUESTS) / self.clients.len().max(1) as u64).max(2);
         self.think_time = Span(duration.0 / per_client);
         self.burst_percent = *rng.choose(&[0, 20, 50]);
         self.is_closed_loop = rng.chance(70);
         for client in &mut self.clients {
             client.limit = client.sent + if stops_early { 1 + rng.below(3) } else { 2 * per_client };
-            client.next_at = now + Span(1 + rng.below(self.think_time.0 / 2));
+            if !(client.awaits_response && self.is_closed_loop && client.next_at > now) {
+                (client.next_at, client.awaits_response) = (now + Span(1 + rng.below(self.think_time.0 / 2)), false);
+            }
         }
     }
 
@@ -82,7 +85,7 @@ impl Clients {
     ) -> Option<Command> {
         let next_at = now + self.sample_think_time(rng);
         let client = self.clients.iter_mut().find(|client| client.sent < client.limit && client.next_at <= now)?;
-        client.next_at = next_at;
+        (client.next_at, client.awaits_response) = (next_at, false);
         if system.checker_model().is_some() && self.pending_operations + indeterminate >= MAX_IN_DOUBT {
             client.limit -= 1;
             return None;
@@ -95,9 +98,9 @@ impl Clients {
         self.clients.iter_mut().filter_map(|client| client.next_request(system, cluster, rng)).collect()
     }
 
-    /// Makes each client's next request due within a few milliseconds.
+    /// Makes the next request of each client that awaits no response due within a few milliseconds.
     pub fn hurry(&mut self, now: Time, rng: &mut Rng) {
-        for client in &mut self.clients {
+        for client in self.clients.iter_mut().filter(|client| !client.awaits_response) {
             client.next_at = client.next_at.min(now + sample_moment(rng));
         }
     }
@@ -115,7 +118,7 @@ impl Clients {
             _ => return false,
         };
         let Some(client) = self.clients.iter_mut().find(|client| client.id == event.node) else { return false };
-        client.next_at = now + delay;
+        (client.next_at, client.awaits_response) = (now + delay, event.signal == SignalKind::Invoked);
         true
     }
 

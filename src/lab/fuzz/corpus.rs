@@ -5,7 +5,7 @@ use sim::rng::Rng;
 use super::coverage::{Coverage, Event, Feature};
 use super::guided::GuidedRun;
 
-const MAX_ENTRIES: usize = 256;
+const MAX_ENTRIES: usize = 128;
 /// An entry is chosen as the best, and evicted as the worst, of this many random ones.
 const TOURNAMENT_SIZE: usize = 4;
 /// A feature of another event must be this many times rarer than one of a milestone to be preferred.

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use engine::{Signal, SignalKind};
 use sim::NodeId;
 use sim::random::mix;
+use sim::rng::Rng;
 
 /// A protocol event that is not routine.
 #[derive(Clone, Copy, Debug)]
@@ -20,6 +21,8 @@ pub struct Event {
     pub peer: NodeId,
     /// The number of events of this type in the run, including this one. Milestones are counted from the latest fault.
     pub occurrence: u64,
+    /// From 1 for a type that every run has, up to [`MAX_RARITY`].
+    pub rarity: u64,
 }
 
 impl Event {
@@ -41,6 +44,7 @@ enum Condition {
 /// An index into a campaign's counters. Features with the same hash share one.
 pub type Feature = usize;
 
+const MAX_RARITY: u64 = 12;
 const FEATURE_SLOTS: u64 = 1 << 14;
 /// Two for each [`Condition`].
 const CONDITION_CONTEXTS: usize = 8;
@@ -53,6 +57,8 @@ pub struct Coverage {
     /// Milestones and note templates, numbered in order of appearance so that their wording does not affect the search.
     labels: BTreeMap<&'static str, usize>,
     counters: Vec<Counter>,
+    /// For each event type, the number of runs that have introduced it.
+    introductions: Vec<u64>,
     runs: u32,
 }
 
@@ -65,7 +71,7 @@ struct Counter {
 impl Coverage {
     pub fn new(message_kinds: usize) -> Coverage {
         let counters = vec![Counter::default(); FEATURE_SLOTS as usize];
-        Coverage { message_kinds, labels: BTreeMap::new(), counters, runs: 0 }
+        Coverage { message_kinds, labels: BTreeMap::new(), counters, introductions: Vec::new(), runs: 0 }
     }
 
     pub fn begin_run(&mut self) {
@@ -86,6 +92,16 @@ impl Coverage {
         }
         *counter = Counter { runs: counter.runs + 1, latest_run: self.runs };
         counter.runs.is_power_of_two() && counter.runs * 8 <= self.runs
+    }
+
+    /// Counts the first event of a type in a run, and returns the type's rarity.
+    fn introduce(&mut self, event_type: usize) -> u64 {
+        if self.introductions.len() <= event_type {
+            self.introductions.resize(event_type + 1, 0);
+        }
+        self.introductions[event_type] += 1;
+        // Half of the runs inherit the common types from a checkpoint.
+        (u64::from(self.runs) / (2 * self.introductions[event_type])).clamp(1, MAX_RARITY)
     }
 
     /// Returns `None` for routine traffic, such as heartbeats.
@@ -146,7 +162,12 @@ impl EventLog {
     ///
     /// One feature is the event's type with the node's condition, and with whether another node had the same before. A
     /// milestone has a second one: its type with the node's previous milestone.
-    pub fn record(&mut self, event_type: usize, signal: &Signal) -> (Event, [Option<Feature>; 2]) {
+    pub fn record(
+        &mut self,
+        event_type: usize,
+        signal: &Signal,
+        coverage: &mut Coverage,
+    ) -> (Event, [Option<Feature>; 2]) {
         if self.types.len() <= event_type {
             self.types.resize(event_type + 1, TypeRecord::default());
         }
@@ -163,7 +184,9 @@ impl EventLog {
             node.condition = Condition::Diverged;
         }
         let occurrence = record.latest.map_or(1, |latest| latest.occurrence + 1);
-        let event = Event { event_type, signal: signal.kind, node: signal.node, peer: node.latest_peer, occurrence };
+        let rarity = record.latest.map_or_else(|| coverage.introduce(event_type), |latest| latest.rarity);
+        let event =
+            Event { event_type, signal: signal.kind, node: signal.node, peer: node.latest_peer, occurrence, rarity };
         record.latest = Some(event);
 
         let feature = |context: usize| (mix((event_type as u64) << 32 | context as u64) % FEATURE_SLOTS) as Feature;
@@ -173,9 +196,16 @@ impl EventLog {
         (event, [Some(in_condition), previous.map(|previous| feature(CONDITION_CONTEXTS + previous))])
     }
 
-    /// The latest event of each type.
-    pub fn latest_events(&self) -> impl Iterator<Item = Event> + '_ {
-        self.types.iter().filter_map(|record| record.latest)
+    /// The latest event of a random type among the eligible ones, weighted by rarity. Its node is often the current leader
+    /// or lock holder.
+    pub fn sample_latest(&self, is_eligible: fn(&Event) -> bool, rng: &mut Rng) -> Option<Event> {
+        let events = || self.types.iter().filter_map(|record| record.latest).filter(is_eligible);
+        let mut ticket = rng.below(events().map(|event| event.rarity).sum());
+        events().find(|event| {
+            let is_chosen = ticket < event.rarity;
+            ticket = ticket.saturating_sub(event.rarity);
+            is_chosen
+        })
     }
 
     /// The kinds of message that a node has sent.

@@ -24,8 +24,7 @@ const MAX_FAULTS_AFTER_CHECKPOINT: u64 = 5;
 const EVENT_BUDGET: u64 = 4_000;
 /// No checkpoint is taken of a run with more steps, which keeps counterexamples quick to shrink.
 const MAX_CHECKPOINT_STEPS: usize = 150;
-/// Twice as many are taken at milestones.
-const MAX_CHECKPOINTS_PER_RUN: u32 = 2;
+const MAX_CHECKPOINTS_PER_RUN: u32 = 3;
 /// Every client sends a request at each of these seconds after healing, until the system has recovered.
 const RECOVERY_ROUNDS: [u64; 5] = [1, 5, 10, 15, 20];
 
@@ -131,12 +130,12 @@ impl GuidedRun {
     /// The fault phase. Like the following methods, it returns `None` if the run is interrupted.
     fn inject_faults(&mut self, feedback: &mut Feedback, rng: &mut Rng) -> Option<()> {
         let (mut first_event, mut checkpoints) = (0, 0);
-        let linger = Span(1 + rng.below(self.state.scheduler.time_scale.0));
+        let linger = Span(1 + rng.below(self.state.scheduler.time_scale.0 / 2));
         let (mut end, mut signals) = (None, Vec::new());
         loop {
             if let Some((event, feature)) = self.state.discovery.take()
                 && self.state.steps.len() <= MAX_CHECKPOINT_STEPS
-                && checkpoints < MAX_CHECKPOINTS_PER_RUN * (1 + u32::from(event.is_milestone()))
+                && (checkpoints == 0 || checkpoints < MAX_CHECKPOINTS_PER_RUN && event.is_milestone())
             {
                 checkpoints += 1;
                 feedback.corpus.insert(self.fork(), event, feature, &feedback.coverage, rng);
@@ -215,7 +214,8 @@ impl GuidedRun {
             let at = until.filter(|_| kind == StepKind::Recovery).unwrap_or(now + after);
             state.agenda.push((at, kind, command));
         }
-        if fault_rng.chance(50) {
+        let is_failpoint = |(.., command): &(_, _, Command)| matches!(command, Command::SetFailpoint { .. });
+        if fault_rng.chance(50) || state.agenda.iter().any(is_failpoint) {
             state.clients.hurry(now, rng);
         }
     }
@@ -281,7 +281,7 @@ impl RunState {
         let mut is_rescheduled = false;
         for signal in signals {
             let Some(event_type) = coverage.event_type(signal.kind) else { continue };
-            let (event, features) = self.log.record(event_type, signal);
+            let (event, features) = self.log.record(event_type, signal, coverage);
             for feature in features.into_iter().flatten() {
                 if coverage.count(feature) && self.discovery.is_none_or(|(other, _)| !other.is_milestone()) {
                     self.discovery = Some((event, feature));

@@ -16,7 +16,7 @@ const MAX_TIME_SCALE: Span = Span::seconds(60);
 const STARTUP_TIMEOUT: Span = Span::seconds(15);
 /// The share of fault phases that have a single long outage, which lets leases and sessions expire in an otherwise healthy
 /// cluster.
-const LONG_OUTAGE_PERCENT: u64 = 16;
+const LONG_OUTAGE_PERCENT: u64 = 22;
 const MIN_OUTAGE_SCALE: Span = Span::seconds(4);
 const MIN_STORM_TIMEOUT: Span = Span::seconds(4);
 
@@ -29,6 +29,8 @@ pub struct Scheduler {
     /// The probability that the first event of a type triggers a fault. For the n-th it is n times smaller, which favours
     /// rare types.
     trigger_percent: u64,
+    /// The longest time until the next fault.
+    max_gap: Span,
     faults_left: u64,
     has_started: bool,
     awaits_success: bool,
@@ -84,9 +86,11 @@ impl Scheduler {
             kinds = vec![(1, nemesis::choose_kind(&all, rng)), (1, nemesis::choose_kind(&all, rng))];
         }
         let plans_storm = rng.chance(25);
+        let time_scale = sample_time_scale(system, settings, Span::millis(1), rng);
         let mut scheduler = Scheduler {
             kinds,
-            time_scale: sample_time_scale(system, settings, Span::millis(1), rng),
+            time_scale,
+            max_gap: time_scale.times(2),
             trigger_percent: *rng.choose(&[0, 1, 3, 10]),
             faults_left: if plans_storm { 2 + rng.below(3) } else { rng.log_uniform(1, max_faults) },
             has_started: false,
@@ -100,6 +104,7 @@ impl Scheduler {
         if !plans_storm && !system.tolerates_only_pauses(settings) && rng.chance(LONG_OUTAGE_PERCENT) {
             (scheduler.kinds, scheduler.faults_left) = (nemesis::OUTAGE_KINDS.to_vec(), 1);
             scheduler.time_scale = sample_time_scale(system, settings, MIN_OUTAGE_SCALE, rng);
+            scheduler.max_gap = scheduler.time_scale;
         }
         scheduler.schedule_next(now, rng);
         scheduler
@@ -151,7 +156,7 @@ impl Scheduler {
         let is_triggered = match self.storm {
             Some(storm) => event.event_type == storm.event_type,
             None => {
-                let percent = self.trigger_percent * if event.is_milestone() { 4 } else { 1 };
+                let percent = self.trigger_percent * if event.is_milestone() { 4 } else { event.rarity.min(4) };
                 !self.plans_storm && rng.below(100 * event.occurrence) < percent
             }
         };
@@ -198,7 +203,7 @@ impl Scheduler {
 
     /// Schedules a fault in case no event triggers one earlier.
     fn schedule_next(&mut self, now: Time, rng: &mut Rng) {
-        let gap = 1 + if rng.chance(15) { rng.below(3_000) } else { rng.below(2 * self.time_scale.0) };
+        let gap = 1 + if rng.chance(15) { rng.below(3_000) } else { rng.below(self.max_gap.0) };
         self.next_at = now + Span(gap);
         self.listens_from = if rng.chance(50) { now } else { now + Span(rng.below(gap)) };
     }
@@ -222,9 +227,8 @@ fn sample_delay(rng: &mut Rng) -> Span {
     if rng.chance(60) { Span(1) } else { rng.span(Span(100), Span::millis(100)) }
 }
 
-/// The latest event of a random type, usually of a milestone. Its node is often the current leader or lock holder.
+/// An earlier event to aim at, usually a milestone.
 fn sample_past_event(log: &EventLog, rng: &mut Rng) -> Option<Event> {
-    let only_milestones = rng.chance(70) && log.latest_events().any(|event| event.is_milestone());
-    let events: Vec<Event> = log.latest_events().filter(|event| !only_milestones || event.is_milestone()).collect();
-    events.get(rng.below(events.len() as u64) as usize).copied()
+    let milestone = if rng.chance(70) { log.sample_latest(Event::is_milestone, rng) } else { None };
+    milestone.or_else(|| log.sample_latest(|_| true, rng))
 }

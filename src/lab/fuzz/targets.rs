@@ -74,16 +74,11 @@ impl Targets<'_> {
     /// A node and an effect for a failpoint. In a guided run it is often the latest sender of a random kind of message.
     pub fn failpoint(&self, rng: &mut Rng) -> (NodeSelector, String) {
         if let Some(aim) = self.aim
-            && rng.chance(if aim.trigger.is_some() { 30 } else { 70 })
+            && rng.chance(if aim.trigger.is_some() { 40 } else { 70 })
+            && let Some(Event { node, signal: SignalKind::Sent { message, .. }, .. }) =
+                aim.log.sample_latest(|event| matches!(event.signal, SignalKind::Sent { .. }), rng)
         {
-            let sent = aim.log.latest_events().filter_map(|event| match event.signal {
-                SignalKind::Sent { message, .. } => Some((event.node, message)),
-                _ => None,
-            });
-            let sent: Vec<(NodeId, u8)> = sent.collect();
-            if let Some((node, message)) = sent.get(rng.below(sent.len() as u64) as usize) {
-                return (self.cluster.selector(*node), self.cluster.messages[usize::from(*message)].to_owned());
-            }
+            return (self.cluster.selector(node), self.cluster.messages[usize::from(message)].to_owned());
         }
         let node = self.victim(rng);
         let effect = self.effect(&node, rng);
