@@ -1,35 +1,30 @@
-//! Raft replication in both implementations: five servers commit and apply the same number of sequential proposals.
-//! TiKV's crate is called without disk, network or clock; Netsplit simulates all three, with a client that writes every millisecond.
+//! Prints how many sequential proposals five servers of TiKV's `raft` crate commit and apply per second. The crate is called
+//! without disk, network or clock. `cargo xtask bench raft` compares this with `netsplit bench proposals`.
 
 use std::collections::VecDeque;
+use std::time::{Duration, Instant};
 
-use engine::play::Playback;
-use engine::script::Script;
-use engine::system::RecordOptions;
 use raft::prelude::{ConfState, Message};
 use raft::storage::MemStorage;
 use raft::{Config, RawNode};
 use slog::{Discard, Logger, o};
 
-use crate::{print, timed};
+/// The same as in `netsplit`.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 const SERVERS: u64 = 5;
 const PROPOSALS: u64 = 10_000;
+/// The run is repeated for at least this long.
+const MIN_DURATION: Duration = Duration::from_millis(500);
 
-pub fn compare() {
-    let (committed, their_seconds) = timed(|| Cluster::elected().commit(PROPOSALS));
-    assert_eq!(committed, PROPOSALS, "committed by their leader and applied everywhere");
-    let ((), our_seconds) = timed(simulate);
-    let name = format!("Raft, {SERVERS} servers, {PROPOSALS} proposals");
-    let rate = |seconds: f64| format!("{:.0} a second", PROPOSALS as f64 / seconds);
-    print(name, "raft", rate(their_seconds), format_args!("{}, with disks, network and client", rate(our_seconds)));
-}
-
-fn simulate() {
-    let script = format!("system raft\nuntil committed\nworkload c1 writes every 1ms\nuntil committed x{PROPOSALS}\n");
-    let script = Script::parse(&script).expect("a script");
-    let playback = catalogue::play(&script, RecordOptions::default()).expect("a system");
-    assert!(Playback::ok(&playback), "all is committed, and no invariant violated");
+fn main() {
+    let (started, mut committed) = (Instant::now(), 0);
+    while started.elapsed() < MIN_DURATION {
+        assert_eq!(Cluster::elected().commit(PROPOSALS), PROPOSALS, "every server applies every proposal");
+        committed += PROPOSALS;
+    }
+    println!("{:.0}", committed as f64 / started.elapsed().as_secs_f64());
 }
 
 struct Cluster {
