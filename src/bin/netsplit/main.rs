@@ -27,6 +27,10 @@ use netsplit::parallel_fuzz::jobs;
 
 use error::BadInput;
 
+/// Simulations spend a tenth of their time in the system allocator.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// A deterministic simulator, fuzzer and checker for distributed coordination protocols.
 #[derive(Parser)]
 #[command(
