@@ -11,6 +11,7 @@ mod package;
 mod program;
 mod real_clients;
 mod run;
+mod rustc_wrapper;
 mod serve;
 mod site;
 mod size;
@@ -52,7 +53,8 @@ cargo xtask <command>
              checkers          the model checker and the linearizability checker, beside stateright
              serve             `netsplit serve` beside a real etcd (also --serve)
              browser           the simulator in Chromium
-             frames            the size and the frame times of the built site
+             frames            the size and the frame times of the built site; beside RaftScope, if
+                               NETSPLIT_REFERENCE_PAGE is the absolute path of its checkout
              --rounds <n>      of fuzzing, scaling and raft, instead of 5
              --program <path>  use this netsplit instead of building it in the release profile
              --site <folder>   instead of dist/
@@ -89,6 +91,9 @@ pub fn target() -> PathBuf {
 
 fn main() -> ExitCode {
     let args: Vec<String> = env::args().skip(1).collect();
+    if let Some(code) = rustc_wrapper::run(&args) {
+        return code;
+    }
     let (command, rest) = match args.split_first() {
         Some((command, rest)) => (command.as_str(), Args(rest.to_vec())),
         None => ("help", Args(Vec::new())),

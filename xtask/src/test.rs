@@ -18,7 +18,7 @@ use crate::{
     real_clients::{self, Clients},
     root,
     run::{TaskResult, run},
-    site, size, target,
+    rustc_wrapper, site, size, target,
     tools::{self, Tools, WASM_TARGET},
 };
 
@@ -82,7 +82,7 @@ pub fn test(mut args: Args) -> TaskResult {
     })?;
     steps.step("native build", || {
         cargo(&["test", "--package", "xtask", "--profile", "tool"])?;
-        run(native_tests(all).arg("--no-run"))
+        run(rustc_wrapper::install(native_tests(all).arg("--no-run")))
     })?;
     // The other two have no doctests. With them, features unify as in the native build, and nothing is recompiled.
     let documented = ["test", "--doc", "--package=netsplit", "--package=recordings", "--package=text_macros"];
