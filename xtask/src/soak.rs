@@ -20,8 +20,8 @@ use crate::{
 const DEFAULT_SEEDS: u64 = 1_000_000;
 /// The systems take turns of equal length, so that they have had about the same time whenever the soak ends.
 const MAX_TURN: Duration = Duration::from_secs(60);
-/// A shorter turn is not worth starting the program.
-const MIN_TURN: Duration = Duration::from_secs(1);
+/// A shorter turn is not worth repeating the runs of its campaign, which the fuzzer must do to continue.
+const MIN_TURN: Duration = Duration::from_secs(10);
 
 struct Soak {
     program: Program,
@@ -88,7 +88,7 @@ impl Soak {
             let unfinished = systems.iter().filter(|progress| progress.is_unfinished(self.seeds)).count();
             turn_length(limit.map(|limit| limit.saturating_sub(started.elapsed())), unfinished)
         };
-        let mut turn = Some(next_turn(systems).unwrap_or(MIN_TURN));
+        let mut turn = next_turn(systems);
         while let Some(length) = turn {
             for index in 0..systems.len() {
                 if systems[index].is_unfinished(self.seeds) {
@@ -96,7 +96,7 @@ impl Soak {
                     write(&self.folder.join("results.md"), &table(systems, self.seeds))?;
                 }
             }
-            turn = next_turn(systems);
+            turn = next_turn(systems).filter(|length| *length >= MIN_TURN);
         }
         Ok(())
     }
@@ -113,7 +113,7 @@ impl Soak {
     }
 
     fn fuzz(&self, progress: &mut Progress, folder: &Path, length: Duration) -> TaskResult {
-        let (seeds, seconds) = (format!("1..{}", self.seeds.saturating_add(1)), format!("{:.3}", length.as_secs_f64()));
+        let (seeds, seconds) = (format!("1..{}", self.seeds.saturating_add(1)), length.as_secs_f64().to_string());
         let mut fuzz = self.program.command(&["fuzz", &progress.system, "--seeds", &seeds, "--time-limit", &seconds]);
         fuzz.args(self.jobs.map(|jobs| format!("--jobs={jobs}")));
         fuzz.args(["--json", "--resume"]).arg(folder.join(format!("progress-{}.json", self.seeds)));
@@ -131,10 +131,10 @@ impl Soak {
     }
 }
 
-/// Divides the remaining time equally. Returns `None` if no system is unfinished, or too little time is left.
+/// Divides the remaining time equally. Returns `None` if no system is unfinished.
 fn turn_length(remaining: Option<Duration>, unfinished: usize) -> Option<Duration> {
     let share = remaining.unwrap_or(Duration::MAX).checked_div(unfinished as u32)?;
-    (share >= MIN_TURN).then(|| share.min(MAX_TURN))
+    Some(share.min(MAX_TURN))
 }
 
 impl Progress {
@@ -166,7 +166,7 @@ mod tests {
         assert_eq!(turn_length(seconds(120), 12), seconds(10));
         assert_eq!(turn_length(seconds(3_600), 2), Some(MAX_TURN));
         assert_eq!(turn_length(None, 12), Some(MAX_TURN));
-        assert_eq!(turn_length(seconds(11), 12), None);
+        assert_eq!(turn_length(seconds(6), 12), Some(Duration::from_millis(500)));
         assert_eq!(turn_length(None, 0), None);
     }
 
