@@ -145,6 +145,8 @@ pub struct Config {
     pub probe_timeout: Span,
     pub gossip_interval: Span,
     pub push_pull_interval: Span,
+    /// The deadline of a push/pull exchange (`TCPTimeout`).
+    pub tcp_timeout: Span,
     /// How long dead members still receive gossip (`GossipToTheDeadTime`).
     pub gossip_to_the_dead_time: Span,
     pub gossip_nodes: u8,
@@ -194,6 +196,7 @@ impl Config {
             probe_timeout: Span::millis(500),
             gossip_interval: Span::millis(200),
             push_pull_interval: Span::seconds(30),
+            tcp_timeout: Span::seconds(10),
             gossip_to_the_dead_time: Span::seconds(30),
             gossip_nodes: 3,
             indirect_checks: 3,
@@ -214,6 +217,7 @@ impl Config {
             probe_timeout: Span::seconds(3),
             gossip_interval: Span::millis(500),
             push_pull_interval: Span::seconds(60),
+            tcp_timeout: Span::seconds(30),
             gossip_to_the_dead_time: Span::seconds(60),
             gossip_nodes: 4,
             suspicion_mult: 6,
@@ -226,6 +230,7 @@ impl Config {
             probe_timeout: Span::millis(200),
             gossip_interval: Span::millis(100),
             push_pull_interval: Span::seconds(15),
+            tcp_timeout: Span::seconds(1),
             gossip_to_the_dead_time: Span::seconds(15),
             indirect_checks: 1,
             suspicion_mult: 3,

@@ -1,6 +1,6 @@
 //! Push/pull anti-entropy: two agents exchange their full state over TCP, to join and to repair missed updates.
 
-use sim::{Context, NodeId, Span};
+use sim::{Context, NodeId, Span, Time};
 
 use super::agent::{Agent, Lifecycle};
 use super::message::{Body, Entry, Message, Rumour, State};
@@ -17,6 +17,7 @@ const JOIN_RETRY_INTERVAL: Span = Span::seconds(30);
 pub struct PushPull {
     pub peer: NodeId,
     pub is_join: bool,
+    pub deadline: Time,
 }
 
 impl Agent {
@@ -25,11 +26,18 @@ impl Agent {
         u8::from(self.me > other)
     }
 
+    /// Starts an exchange, unless one with this peer is in progress. One that has passed its deadline is replaced.
     fn push_pull(&mut self, peer: NodeId, is_join: bool, ctx: &mut Context<'_, Swim>) {
-        if !self.push_pulls.iter().any(|push_pull| push_pull.peer == peer) {
-            self.push_pulls.push(PushPull { peer, is_join });
-            ctx.connect(peer, self.dial_channel(peer));
+        let (now, channel) = (ctx.monotonic(), self.dial_channel(peer));
+        if let Some(index) = self.push_pulls.iter().position(|push_pull| push_pull.peer == peer) {
+            if now < self.push_pulls[index].deadline {
+                return;
+            }
+            self.push_pulls.remove(index);
+            ctx.close(peer, channel);
         }
+        self.push_pulls.push(PushPull { peer, is_join, deadline: now + self.config.tcp_timeout });
+        ctx.connect(peer, channel);
     }
 
     /// Contacts the seeds until one answers or, with `joins_all_seeds`, until all are known.

@@ -9,3 +9,30 @@ fn member_that_refutes_during_a_probe_is_not_a_relay() {
     let transcript = lab::testing::play(SYSTEM, script).transcript;
     assert!(transcript.contains("n3: suspects n1"), "{transcript}");
 }
+
+/// n2's host accepts n5's push/pull and then loses power, so only the exchange's deadline lets n5 dial n2 again.
+#[test]
+fn unanswered_push_pull_does_not_block_reconnects() {
+    let script = "system swim
+        crash n1
+        crash n2
+        crash n3
+        crash n4
+        crash n5
+        run 1s
+        restart n3
+        restart n2
+        run 200ms
+        pause n2
+        restart n5
+        run 1s
+        n3 leave
+        crash n2 power
+        run 10s
+        restart n1
+        restart n2
+        restart n4
+        run 300s
+        expect the_living_are_known holds";
+    lab::testing::play(SYSTEM, script);
+}
