@@ -299,8 +299,25 @@ fn acks_are_durable<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     }
 }
 
+/// Whether no voter can win an election, and one of them needs the vote of a removed server with a more up-to-date log.
+/// The dissertation lets that server campaign (§4.2.2); etcd-io/raft (`promotable`) and hashicorp/raft (`runFollower`)
+/// do not, so they stay without a leader too.
+fn is_blocked_by_removed_server<P: RaftSystem>(world: &World<P>) -> bool {
+    let voters = || servers(world).filter(|server| server.members.is_voter(server.me));
+    let can_win = |voter: &Server<P::Machine>| {
+        voter.members.has_quorum(&|id| server(world, id).is_some_and(|other| other.log.last() <= voter.log.last()))
+    };
+    let blocks = |removed: &Server<P::Machine>| {
+        voters().any(|voter| voter.members.is_voter(removed.me) && voter.log.last() < removed.log.last())
+    };
+    !voters().any(can_win) && servers(world).filter(|server| !server.members.is_voter(server.me)).any(blocks)
+}
+
 fn everyone_catches_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
-    let Some(leader) = leader(world) else { return violated(text!("there is no leader"), Vec::new()) };
+    let Some(leader) = leader(world) else {
+        let is_exempt = is_blocked_by_removed_server(world);
+        return if is_exempt { PropertyResult::Vacuous } else { violated(text!("there is no leader"), Vec::new()) };
+    };
     for id in leader.members.all_members() {
         let applied = server(world, id).map_or(0, |server| server.applied);
         if applied != leader.applied {

@@ -125,3 +125,25 @@ expect everyone_catches_up holds
 ";
     lab::testing::play(SYSTEM, script);
 }
+
+/// Only n1 has the entry that removes it, so it does not campaign, and it refuses n2 its vote.
+#[test]
+fn liveness_is_not_required_while_a_removed_server_blocks_every_election() {
+    let script = "\
+system raft
+option members appended
+option voters 2
+fire n1 election
+until committed
+crash n2
+c1 member remove n1
+run 100ms
+crash n1
+restart n1
+restart n2
+run 10s
+expect no leader
+expect everyone_catches_up holds
+";
+    lab::testing::play(SYSTEM, script);
+}
