@@ -196,14 +196,16 @@ impl EventLog {
         (event, [Some(in_condition), previous.map(|previous| feature(CONDITION_CONTEXTS + previous))])
     }
 
-    /// The latest event of a random type among the eligible ones, weighted by rarity. Its node is often the current leader
+    /// The latest event of a random type among the eligible ones, weighted by its rarity or the square of it. Its node is often the current leader
     /// or lock holder.
     pub fn sample_latest(&self, is_eligible: fn(&Event) -> bool, rng: &mut Rng) -> Option<Event> {
         let events = || self.types.iter().filter_map(|record| record.latest).filter(is_eligible);
-        let mut ticket = rng.below(events().map(|event| event.rarity).sum());
+        let exponent = if rng.chance(60) { 2 } else { 1 };
+        let weight = |event: &Event| event.rarity.pow(exponent);
+        let mut ticket = rng.below(events().map(|event| weight(&event)).sum());
         events().find(|event| {
-            let is_chosen = ticket < event.rarity;
-            ticket = ticket.saturating_sub(event.rarity);
+            let is_chosen = ticket < weight(event);
+            ticket = ticket.saturating_sub(weight(event));
             is_chosen
         })
     }

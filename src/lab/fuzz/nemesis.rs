@@ -51,7 +51,7 @@ const GUIDED_FAULT_KINDS: &[(u64, FaultSampler)] = &[
 
 /// The faults that make one node unavailable.
 pub const OUTAGE_KINDS: &[(u64, FaultSampler)] =
-    &[(6, crash), (2, pause), (4, pause_before), (1, isolate), (1, isolate_from_members), (1, hold)];
+    &[(6, crash), (3, pause), (4, pause_before), (1, isolate), (1, isolate_from_members), (1, hold)];
 
 /// The kinds of fault that the fuzzer injects into a system, with their weights. A seed enables them by position, so
 /// the optional ones come last.

@@ -103,8 +103,8 @@ impl Scheduler {
         };
         if !plans_storm && !system.tolerates_only_pauses(settings) && rng.chance(LONG_OUTAGE_PERCENT) {
             (scheduler.kinds, scheduler.faults_left) = (nemesis::OUTAGE_KINDS.to_vec(), 1);
-            scheduler.time_scale = sample_time_scale(system, settings, MIN_OUTAGE_SCALE, rng);
-            scheduler.max_gap = scheduler.time_scale;
+            scheduler.max_gap = sample_time_scale(system, settings, MIN_OUTAGE_SCALE, rng);
+            scheduler.time_scale = Span(scheduler.max_gap.0 * 5 / 4);
         }
         scheduler.schedule_next(now, rng);
         scheduler
@@ -156,7 +156,7 @@ impl Scheduler {
         let is_triggered = match self.storm {
             Some(storm) => event.event_type == storm.event_type,
             None => {
-                let percent = self.trigger_percent * if event.is_milestone() { 4 } else { event.rarity.min(4) };
+                let percent = self.trigger_percent * event.rarity.max(if event.is_milestone() { 4 } else { 1 });
                 !self.plans_storm && rng.below(100 * event.occurrence) < percent
             }
         };
@@ -182,7 +182,7 @@ impl Scheduler {
             return Action::Recover;
         }
         let trigger =
-            trigger.or_else(|| if self.plans_storm || rng.chance(40) { sample_past_event(log, rng) } else { None });
+            trigger.or_else(|| if self.plans_storm || rng.chance(55) { sample_past_event(log, rng) } else { None });
         let fault =
             Injection { sampler: nemesis::choose_kind(&self.kinds, rng), seed: rng.next_u64(), trigger, until: None };
         if let Some(event) = trigger.filter(|_| self.plans_storm) {

@@ -105,7 +105,7 @@ impl Targets<'_> {
     /// A fault's duration: usually around the run's time scale, otherwise from a moment to longer than most timeouts.
     pub fn duration(&self, rng: &mut Rng) -> Span {
         match self.aim {
-            Some(Aim { time_scale, .. }) if rng.chance(75) => Span(time_scale.0 / 2 + rng.below(time_scale.0 * 5 / 2)),
+            Some(Aim { time_scale, .. }) if rng.chance(85) => Span(time_scale.0 / 2 + rng.below(time_scale.0 * 5 / 2)),
             _ => rng.span(MIN_DURATION, Span::seconds(16)),
         }
     }
