@@ -1,4 +1,4 @@
-//! Fuzzer runs per second, and the cost of a long Zab run with all properties checked.
+//! Fuzzer runs and events per second, and the cost of a long Zab run with all properties checked.
 
 use catalogue::SYSTEMS;
 use engine::command::{Command, NodeSelector};
@@ -11,11 +11,29 @@ use super::{Clock, Measurement, Unit};
 
 /// The number of seeds per system.
 const SEEDS: u64 = 200;
+/// The systems that `cargo xtask bench fuzzing` compares with an earlier release.
+const COMPARED_SYSTEMS: [&str; 6] = ["raft", "etcd", "zab", "zookeeper", "consul", "nacos"];
 
 pub fn measurements(clock: Clock<'_>) -> Vec<Measurement> {
     let mut measurements: Vec<Measurement> = SYSTEMS.iter().map(|system| runs_per_second(clock, *system)).collect();
     measurements.extend(long_zab_run(clock));
     measurements
+}
+
+/// Events per second on timed plans, which are sampled without feedback, as in the first release's fuzzer.
+pub fn timed_plans(clock: Clock<'_>) -> Vec<Measurement> {
+    let systems = COMPARED_SYSTEMS.iter().filter_map(|name| catalogue::find(name).ok());
+    let measure = |system: &'static dyn System| {
+        let fuzzer = Fuzzer { system, settings: Settings::defaults(system.options()), fixed_options: Vec::new() };
+        let started = clock();
+        let events: u64 = (1..=SEEDS).map(|seed| fuzzer.run(seed).events).sum();
+        Measurement {
+            name: system.name(),
+            value: events * 1_000_000 / (clock() - started).max(1),
+            unit: Unit::EventsPerSecond,
+        }
+    };
+    systems.map(measure).collect()
 }
 
 fn runs_per_second(clock: Clock<'_>, system: &'static dyn System) -> Measurement {

@@ -38,6 +38,7 @@ pub enum Unit {
     VirtualTime,
     Bytes,
     RunsPerSecond,
+    EventsPerSecond,
     /// On one core.
     CoreMilliseconds,
 }
@@ -54,6 +55,7 @@ pub const BENCHMARKS: &[Benchmark] = &[
     Benchmark { name: "proposals", run: proposals::measurements },
     Benchmark { name: "scaling", run: scaling::measurements },
     Benchmark { name: "fuzzing", run: fuzzing::measurements },
+    Benchmark { name: "timed_plans", run: fuzzing::timed_plans },
     Benchmark { name: "checking", run: checking::measurements },
     Benchmark { name: "live_checking", run: live_checking::measurements },
     Benchmark { name: "assess", run: |clock| vec![assessing::report_time(clock)] },
@@ -96,6 +98,7 @@ impl fmt::Display for Measurement {
             Unit::Times => write!(f, "{:<44} {value:>9} times", self.name),
             Unit::VirtualTime => write!(f, "{:<44} {:>9} ms of virtual time", self.name, value / 1_000),
             Unit::RunsPerSecond => write!(f, "fuzz runs,  {:<33} {value:>9} a second", self.name),
+            Unit::EventsPerSecond => write!(f, "fuzz events, {:<31} {value:>9} a second", self.name),
             Unit::CoreMilliseconds => write!(f, "{:<44} {value:>9} ms on one core", self.name),
             Unit::Bytes => write!(f, "{:<44} {value:>9} bytes", self.name),
             Unit::Nanoseconds if value < 10_000 => write!(f, "{:<44} {value:>9} ns", self.name),
