@@ -74,7 +74,27 @@ fn seeded_bugs_do_not_affect_the_sampled_options() {
 }
 
 /// Bugs that often take hundreds of runs to find. The long test and the scorecard cover them.
-const RARE_BUGS: &[&str] = &[];
+const RARE_BUGS: &[&str] = &[
+    "renews_at_one_server",
+    "index_lost",
+    "lock_index_anew",
+    "trunc_behind_snapshot",
+    "no_unique_id",
+    "trusts_sessions",
+    "closes_quietly",
+    "event_advances_zxid",
+    "no_fencing",
+    "lease_ignored",
+    "timed_out_is_granted",
+    "wall_clock_leases",
+    "epoch_before_log",
+    "commit_of_old_terms",
+    "append_without_check",
+    "read_without_quorum",
+    "stale_leader_expires",
+    "change_before_own_commit",
+    "new_members_alone",
+];
 
 #[test]
 fn seeded_bugs_are_found_and_their_counterexamples_replay() {
