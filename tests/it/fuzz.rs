@@ -81,19 +81,19 @@ const RARE_BUGS: &[&str] = &[
     "trunc_behind_snapshot",
     "no_unique_id",
     "trusts_sessions",
-    "closes_quietly",
     "event_advances_zxid",
     "no_fencing",
     "lease_ignored",
-    "timed_out_is_granted",
-    "wall_clock_leases",
     "epoch_before_log",
     "commit_of_old_terms",
-    "append_without_check",
     "read_without_quorum",
     "stale_leader_expires",
     "change_before_own_commit",
     "new_members_alone",
+    "commit_beyond_match",
+    "torn_snapshot_accepted",
+    "no_failover",
+    "stops_at_once",
 ];
 
 #[test]
