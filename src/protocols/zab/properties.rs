@@ -1,5 +1,6 @@
 //! The properties of Zab's TLA+ specification, plus durability and client guarantees.
 
+use sim::fingerprint::hash_of;
 use sim::random::fold;
 use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
@@ -106,7 +107,11 @@ fn ghost_version(world: &World<Zab>) -> u64 {
 /// What the invariants read from one server. Appending a transaction to a disk cannot violate any of them.
 fn server_digest(world: &World<Zab>, id: NodeId) -> u64 {
     let rewrites = world.host(id).disk.stable().rewrite_count();
-    fold(&[rewrites, led_epoch(world, id).map_or(u64::MAX, u64::from), log_is_contiguous(world, id).digest()])
+    fold(&[
+        rewrites,
+        acting_leader(world, id).map_or(0, |leader| hash_of(&leader)),
+        log_is_contiguous(world, id).digest(),
+    ])
 }
 
 fn ghost_checked(world: &World<Zab>, invariant: Invariant) -> PropertyResult {
@@ -143,24 +148,51 @@ pub fn is_on_disk(world: &World<Zab>, server: NodeId, zxid: Zxid) -> bool {
     world.host(server).disk.stable().contains(zxid)
 }
 
-/// The epoch in which a server acts as the leader.
-fn led_epoch(world: &World<Zab>, id: NodeId) -> Option<u32> {
-    match &server(world, id)?.phase {
-        Phase::Leading(leader) if leader.phase >= LeaderPhase::Synchronization => Some(leader.epoch),
-        _ => None,
+/// A leader whose epoch a quorum has accepted.
+#[derive(Hash)]
+struct ActingLeader {
+    id: NodeId,
+    epoch: u32,
+    is_established: bool,
+    config_version: Zxid,
+}
+
+impl ActingLeader {
+    /// Discovery counts only the leader's active configuration (`Leader.waitForEpochAck`), so after a reconfig, disjoint
+    /// quorums can accept the same epoch. An established leader may have activated its configuration since then.
+    fn conflicts_with(&self, other: &ActingLeader) -> bool {
+        let has_same_config = self.config_version == other.config_version;
+        self.epoch == other.epoch
+            && match (self.is_established, other.is_established) {
+                (true, true) => true,
+                (false, false) => has_same_config,
+                _ => has_same_config && self.config_version == Zxid::ZERO,
+            }
     }
 }
 
+fn acting_leader(world: &World<Zab>, id: NodeId) -> Option<ActingLeader> {
+    let server = server(world, id)?;
+    let Phase::Leading(leader) = &server.phase else { return None };
+    (leader.phase >= LeaderPhase::Synchronization).then(|| ActingLeader {
+        id,
+        epoch: leader.epoch,
+        is_established: leader.is_established(),
+        config_version: server.journal.quorum_configs().current.version,
+    })
+}
+
 fn leadership(world: &World<Zab>) -> PropertyResult {
-    let mut leaders: Vec<(u32, NodeId)> = servers(world).filter_map(|id| Some((led_epoch(world, id)?, id))).collect();
-    leaders.sort();
-    match leaders.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-        Some(pair) => {
-            violated(text!("two servers are leaders of epoch {epoch}", epoch = pair[0].0), vec![pair[0].1, pair[1].1])
+    let leaders: Vec<ActingLeader> = servers(world).filter_map(|id| acting_leader(world, id)).collect();
+    for (index, one) in leaders.iter().enumerate() {
+        if let Some(other) = leaders[index + 1..].iter().find(|other| one.conflicts_with(other)) {
+            return violated(
+                text!("two servers are leaders of epoch {epoch}", epoch = one.epoch),
+                vec![one.id, other.id],
+            );
         }
-        None if leaders.is_empty() => PropertyResult::Vacuous,
-        None => PropertyResult::Holds,
     }
+    if leaders.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
 }
 
 /// The number of recent epochs that are checked.

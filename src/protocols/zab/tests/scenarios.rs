@@ -1,6 +1,6 @@
 //! Plays the scenarios, and fuzzes.
 
-use lab::testing::{continue_with, fuzz_with_commands};
+use lab::testing::{continue_with, fuzz_with_commands, play};
 
 lab::system_tests!(zab::Zab);
 
@@ -28,4 +28,10 @@ fn the_ensemble_serves_clients_after_faults_and_reconfigs() {
         continue_with(engine, "c1 put x last\nc1 get x\nrun 4s");
         assert_eq!(engine.ok_count(), before + 2, "seed {seed}");
     });
+}
+
+/// Found by the fuzzer: quorums of the old and of the new configuration accept epoch 4 from different leaders.
+#[test]
+fn only_one_of_two_leaders_of_an_epoch_is_established_after_a_reconfig() {
+    play(SYSTEM, include_str!("epoch_accepted_twice.txt"));
 }
