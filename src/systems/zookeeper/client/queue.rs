@@ -108,7 +108,7 @@ impl Client {
             Origin::User(operation) => complete(operation, response, ctx),
             Origin::Put(operation) => self.on_put_reply(operation, call, response, ctx),
             Origin::Session => self.on_session_created(&response, ctx),
-            Origin::Recipe(id) => self.on_recipe_reply(id, response, zxid, ctx),
+            Origin::Recipe(id) => self.on_recipe_reply(id, &call, response, zxid, ctx),
             Origin::Cache(id) => self.on_cache_reply(id, response, ctx),
             Origin::Register => self.on_registered(&response, ctx),
             // The parent exists now, even if another client created it.

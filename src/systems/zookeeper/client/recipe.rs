@@ -5,12 +5,12 @@ use std::fmt;
 
 use machines::key_value::Word;
 use sim::{Completion, OperationId, Protocol};
-use zab::Zxid;
+use zab::{Call, Zxid};
 
 use super::Client;
 use super::queue::Origin;
 use crate::input::absolute_path;
-use crate::tree::{CreateMode, ErrorCode, Request, Response, parent};
+use crate::tree::{CreateMode, DataTree, ErrorCode, Request, Response, parent};
 use crate::{Ctx, Operation, Outcome, Timer, config};
 
 /// The length of a sequential znode's suffix.
@@ -176,7 +176,14 @@ impl Client {
         self.submit(request, Origin::Recipe(id), ctx);
     }
 
-    pub(super) fn on_recipe_reply(&mut self, id: u64, response: Response, zxid: Zxid, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_recipe_reply(
+        &mut self,
+        id: u64,
+        call: &Call<DataTree>,
+        response: Response,
+        zxid: Zxid,
+        ctx: &mut Ctx<'_>,
+    ) {
         if response == Response::Refused(ErrorCode::SessionExpired) {
             self.on_recipe_error(id, "SessionExpired", ctx);
             return;
@@ -185,7 +192,14 @@ impl Client {
         let Some(recipe) = self.recipe_mut(id) else { return };
         recipe.retries = 0;
         let base_path = recipe.base_path();
+        let was_delete = matches!(call, Call::Op(txn) if matches!(*txn.request, Request::Delete { .. }));
         match (recipe.phase.clone(), response) {
+            // That znode expired with an earlier session, but the recipe may have another one.
+            (Phase::Deleting, Response::Refused(ErrorCode::NoNode))
+                if was_delete && recipe.kind != RecipeKind::Group =>
+            {
+                self.on_delete_reply(id, Response::Done, ctx);
+            }
             (Phase::Deleting, response) => self.on_delete_reply(id, response, ctx),
             (Phase::CreatingParent(path), Response::Refused(ErrorCode::NoNode)) => {
                 self.create_parent(id, parent(&path).into(), ctx);

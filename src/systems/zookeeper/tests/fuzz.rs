@@ -50,3 +50,9 @@ fn properties_hold_with_instances_and_callers() {
 fn a_restarted_resource_may_accept_a_lower_token() {
     play(SYSTEM, include_str!("restarted_resource.txt"));
 }
+
+/// Found by the fuzzer: the first of a failed attempt's two znodes expires between the listing and the delete.
+#[test]
+fn a_background_delete_continues_after_no_node() {
+    play(SYSTEM, include_str!("expired_before_delete.txt"));
+}
