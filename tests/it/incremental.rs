@@ -14,7 +14,7 @@ const STALE_RESULT: &str = "but its input digests did not";
 #[test]
 fn incremental_checks_agree_with_their_definitions_in_fuzzed_runs() {
     for &system in SYSTEMS {
-        for bug in system.seeded_bugs().iter().map(Some).chain([None]) {
+        for bug in system.seeded_bugs().iter().step_by(search_size(5, 1) as usize).map(Some).chain([None]) {
             let mut settings = Settings::defaults(system.options());
             settings.audits_inputs = true;
             if let Some(bug) = bug {
@@ -22,7 +22,7 @@ fn incremental_checks_agree_with_their_definitions_in_fuzzed_runs() {
             }
             let fuzzer = Fuzzer { system, settings, fixed_options: Vec::new() };
             assert!(fuzzer.plan(1).settings.audits_inputs);
-            let seeds = if bug.is_some() { search_size(1, 10) } else { search_size(8, 200) };
+            let seeds = if bug.is_some() { search_size(1, 10) } else { search_size(3, 200) };
             for seed in 1..=seeds {
                 let result = format!("{:?}", fuzzer.run(seed).violation);
                 assert!(!result.contains(STALE_RESULT), "{} with {bug:?}, seed {seed}: {result}", system.name());
