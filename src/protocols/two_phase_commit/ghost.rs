@@ -53,7 +53,7 @@ impl NodeSet {
     }
 
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        (0..64).map(NodeId).filter(move |node| self.contains(*node))
+        (0..64 - self.0.leading_zeros() as u16).map(NodeId).filter(move |node| self.contains(*node))
     }
 }
 
