@@ -12,7 +12,7 @@ use std::{
 const VARIABLE: &str = "RUSTC_WRAPPER";
 
 /// The test binaries that compute enough to be worth optimising.
-const OPTIMISED: [&str; 1] = ["it"];
+const OPTIMISED: [&str; 3] = ["it", "checkers", "two_phase_commit"];
 
 /// Makes a cargo command call rustc through this program, unless the user has set a wrapper.
 pub fn install(cargo: &mut Command) -> &mut Command {
