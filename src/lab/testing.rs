@@ -151,7 +151,8 @@ pub fn fuzz_with_commands(
     for seed in seeds {
         let mut plan = fuzzer.plan(seed);
         insert_commands(&mut plan, &commands, &mut Rng::new(!seed));
-        let (result, mut engine) = plan.run_once(system);
+        // With the higher limit, so that `inspect` does not get a run that was abandoned before healing.
+        let (result, mut engine) = plan.run_once(system, max_events(true));
         fuzzer.add_stats(&mut stats, &plan, &result);
         if let Some(failure) = Failure::new(seed, plan, result) {
             let failing = failure.shrink(system);

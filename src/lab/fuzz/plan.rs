@@ -75,13 +75,14 @@ impl Plan {
     ///
     /// With seeded bugs enabled, a violation counts only if it disappears with the bugs off.
     pub fn run(&self, system: &'static dyn System) -> RunResult {
-        let mut result = self.run_once(system).0;
+        let max_events = max_events(self.keeps_options);
+        let mut result = self.run_once(system, max_events).0;
         let Some(violation) = result.violation.as_ref().filter(|_| self.settings.bugs().next().is_some()) else {
             return result;
         };
         let mut without_bugs = self.clone();
         without_bugs.settings.clear_bugs();
-        let other = without_bugs.run_once(system).0.violation;
+        let other = without_bugs.run_once(system, max_events).0.violation;
         if other.is_some_and(|other| other.property == violation.property) {
             result.violation = None;
         }
@@ -89,14 +90,13 @@ impl Plan {
     }
 
     /// Runs the plan without the comparison that `run` makes for seeded bugs, and returns the headless run too.
-    pub(crate) fn run_once(&self, system: &dyn System) -> (RunResult, Box<dyn Engine>) {
+    pub(crate) fn run_once(&self, system: &dyn System, max_events: u64) -> (RunResult, Box<dyn Engine>) {
         let mut engine = start_engine(system, &self.settings);
-        (self.execute(engine.as_mut(), !system.workloads().is_empty()), engine)
+        (self.execute(engine.as_mut(), !system.workloads().is_empty(), max_events), engine)
     }
 
-    fn execute(&self, engine: &mut dyn Engine, has_workloads: bool) -> RunResult {
+    fn execute(&self, engine: &mut dyn Engine, has_workloads: bool, max_events: u64) -> RunResult {
         let mut result = RunResult { effective: vec![false; self.steps.len()], ..RunResult::default() };
-        let max_events = max_events(self.keeps_options);
         let (mut has_relevant_fault, mut ok_before_healing) = (false, 0);
         for (index, step) in self.steps.iter().enumerate() {
             if step.gap > Span::ZERO && !run_for(engine, step.gap, max_events) {
