@@ -157,6 +157,8 @@ impl Ghost {
                 self.refutations += u64::from(*incarnation > 1);
                 let facts = self.agent(node);
                 facts.incarnation = facts.incarnation.max(*incarnation);
+                // Incarnation 1 is a new agent, also on a `join` after `leave`. Its health score starts at 0.
+                facts.missed_all_nacks &= *incarnation > 1;
             }
             Output::StateChanged { about, was, is } => self.on_state_changed(now, node, *about, *was, *is),
             Output::ProbeFailed { about, raises_suspicion, waited, usual, has_others, missed_all_nacks } => {

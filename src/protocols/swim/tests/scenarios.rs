@@ -36,3 +36,19 @@ fn unanswered_push_pull_does_not_block_reconnects() {
         expect the_living_are_known holds";
     lab::testing::play(SYSTEM, script);
 }
+
+/// n2's last probe before it leaves and its first after it joins both go unanswered, but the two agents share no state.
+#[test]
+fn agent_that_joins_again_starts_healthy() {
+    let script = "system swim
+        option agents 3
+        n2 leave
+        isolate n2
+        run 1.7s
+        rejoin n3
+        n2 join
+        crash n1
+        run 10s";
+    let transcript = lab::testing::play(SYSTEM, script).transcript;
+    assert!(transcript.contains("n2: suspects n1"), "{transcript}");
+}
