@@ -50,5 +50,5 @@ fn agent_that_joins_again_starts_healthy() {
         crash n1
         run 10s";
     let transcript = lab::testing::play(SYSTEM, script).transcript;
-    assert!(transcript.contains("n2: suspects n1"), "{transcript}");
+    assert!(transcript.contains("n2: suspects n3") && transcript.contains("n2: joins through n3"), "{transcript}");
 }
