@@ -116,16 +116,16 @@ async fn send(client: &Client, request: &Request) -> Result<Response, String> {
         Request::Set { path, data, version: at } => client
             .set_data(path, &data.to_bytes().unwrap_or_default(), version(at))
             .await
-            .map(|found| Response::Stat(stat(&found))),
+            .map(|found| Response::Stat(stat(&found).into())),
         Request::Get { path, .. } => client.get_data(path).await.map(|(data, found)| {
             let data = (&*String::from_utf8_lossy(&data)).into();
-            Response::Data { data, stat: stat(&found) }
+            Response::Data { data, stat: stat(&found).into() }
         }),
         Request::Exists { path, .. } => client
             .check_stat(path)
             .await
             .and_then(|found| found.ok_or(ZooError::NoNode))
-            .map(|found| Response::Stat(stat(&found))),
+            .map(|found| Response::Stat(stat(&found).into())),
         Request::Children { path, .. } => client.list_children(path).await.map(|mut names| {
             names.sort();
             Response::Children(names.into_iter().map(Into::into).collect())
