@@ -202,6 +202,9 @@ impl Server {
                     self.on_revalidated(client, timeout, ctx);
                 }
             }
+            // The answer is for an earlier connection: the current one has not asked to resume a session.
+            Message::Revalidated { client, .. }
+                if self.zab.sessions.contains_key(&client) && !self.clients.contains_key(&client) => {}
             Message::Revalidated { client, timeout } => self.on_revalidated(client, timeout, ctx),
             // This server is no longer the leader. The client will try another server.
             Message::Touch { .. } | Message::Revalidate { .. } => {}

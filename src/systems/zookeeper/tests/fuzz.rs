@@ -56,3 +56,9 @@ fn a_restarted_resource_may_accept_a_lower_token() {
 fn a_background_delete_continues_after_no_node() {
     play(SYSTEM, include_str!("expired_before_delete.txt"));
 }
+
+/// Found by the fuzzer: n3 revalidates c2's old session after c2 has reconnected to open a new one.
+#[test]
+fn a_late_revalidation_does_not_reach_a_new_connection() {
+    play(SYSTEM, include_str!("late_revalidation.txt"));
+}
