@@ -125,10 +125,11 @@ impl Agent {
     pub(super) fn reset_nodes(&mut self, ctx: &mut Context<'_, Swim>) {
         let now = ctx.monotonic();
         let timeout = self.config.gossip_to_the_dead_time;
-        let peers = &mut self.peers;
+        let (me, peers) = (self.me, &mut self.peers);
         self.probe_order.retain(|id| {
             let peer = &mut peers[usize::from(id.0)];
-            let is_expired = peer.state.health.is_gone() && now.since(peer.state_changed_at) > timeout;
+            // An agent that was paused while leaving stays in its own list, which is therefore never empty.
+            let is_expired = *id != me && peer.state.health.is_gone() && now.since(peer.state_changed_at) > timeout;
             if is_expired {
                 peer.state = NodeState::default();
             }
