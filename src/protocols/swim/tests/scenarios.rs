@@ -52,3 +52,21 @@ fn agent_that_joins_again_starts_healthy() {
     let transcript = lab::testing::play(SYSTEM, script).transcript;
     assert!(transcript.contains("n2: suspects n3") && transcript.contains("n2: joins through n3"), "{transcript}");
 }
+
+/// n1 has forgotten both peers, and resumes long after it marked itself as left.
+#[test]
+fn agent_paused_while_leaving_resumes_and_leaves() {
+    let script = "system swim
+        option agents 3
+        crash n2
+        crash n3
+        run 60s
+        n1 leave
+        run 200ms
+        pause n1
+        run 60s
+        resume n1
+        run 5s";
+    let transcript = lab::testing::play(SYSTEM, script).transcript;
+    assert!(transcript.contains("n1: has left"), "{transcript}");
+}
