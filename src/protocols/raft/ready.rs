@@ -136,7 +136,8 @@ impl<M: Machine> Server<M> {
         if let Some(PendingInstall { snapshot, has_file: false, .. }) = &self.disk.installing {
             let record = ctx.write(Record::Snapshot(Arc::clone(snapshot)));
             ctx.sync(SNAP_FILE);
-            self.disk.batch = Some(WriteBatch { file: SNAP_FILE, record, last_index: 0, messages: Vec::new() });
+            let last_index = snapshot.last_included.index;
+            self.disk.batch = Some(WriteBatch { file: SNAP_FILE, record, last_index, messages: Vec::new() });
             return true;
         }
         let (state, old, last_index) = (self.hard_state(), self.disk.hard_state, self.log.last_index());
@@ -220,7 +221,8 @@ impl<M: Machine> Server<M> {
         let Some(batch) = self.disk.batch.take_if(|batch| batch.file == file && batch.record <= upto) else { return };
         if file == SNAP_FILE {
             if let Some(installing) = &mut self.disk.installing {
-                installing.has_file = true;
+                // A later snapshot that arrived during the write needs a file of its own.
+                installing.has_file = installing.snapshot.last_included.index == batch.last_index;
             }
             return;
         }

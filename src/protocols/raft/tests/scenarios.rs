@@ -147,3 +147,9 @@ expect everyone_catches_up holds
 ";
     lab::testing::play(SYSTEM, script);
 }
+
+/// Found by the fuzzer: a second snapshot arrives while n1 writes the first, and n1 then restarts.
+#[test]
+fn a_snapshot_that_replaces_another_gets_its_own_file() {
+    lab::testing::play(SYSTEM, include_str!("second_snapshot.txt"));
+}
