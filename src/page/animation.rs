@@ -13,7 +13,7 @@ use crate::frame_times::FrameTimes;
 const MAX_FRAME_MS: f64 = 100.0;
 /// The elapsed time of the first frame after a rest.
 const FIRST_FRAME_MS: f64 = 16.0;
-/// How often a loop at rest polls for what has no event: timeouts, progress reports and the pixel ratio.
+/// How often an idle loop polls for changes without an event: timeouts, progress reports and the pixel ratio.
 const POLL_INTERVAL_MS: u32 = 125;
 
 thread_local! {

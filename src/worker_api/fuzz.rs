@@ -15,7 +15,7 @@ pub struct FuzzTarget {
     pub bugs: Vec<String>,
 }
 
-/// What the page asks a worker to fuzz.
+/// The cluster or system that the page asks a worker to fuzz.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FuzzSubject {
     /// Random configurations of a system.

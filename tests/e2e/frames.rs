@@ -1,4 +1,4 @@
-//! What the page draws per frame: nothing while it is paused, and only the changes while it plays.
+//! A paused page draws nothing, and a playing one repaints only the changed areas.
 
 use crate::page::{Device, Page};
 

@@ -33,7 +33,7 @@ struct Client {
     id: NodeId,
     workload: &'static str,
     sent: u64,
-    /// The client stops once it has sent this many requests, and keeps whatever it holds.
+    /// The client stops once it has sent this many requests, and keeps its locks.
     limit: u64,
     next_at: Time,
     awaits_response: bool,

@@ -125,7 +125,7 @@ impl Coverage {
     }
 }
 
-/// What has happened so far in one run.
+/// The latest events and node conditions of one run.
 #[derive(Clone)]
 pub struct EventLog {
     types: Vec<TypeRecord>,

@@ -194,7 +194,7 @@ pub(crate) fn run_for(engine: &mut dyn Engine, span: Span, max_events: u64) -> b
     true
 }
 
-/// Boots a run that records only what the fuzzer reads.
+/// Boots a headless run without a trace.
 pub(super) fn start_engine(system: &dyn System, settings: &Settings) -> Box<dyn Engine> {
     let mut engine = system.start(settings, RecordOptions { headless: true, ..RecordOptions::default() });
     engine.skip_trace();

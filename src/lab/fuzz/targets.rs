@@ -17,7 +17,7 @@ pub struct Targets<'a> {
     pub aim: Option<Aim<'a>>,
 }
 
-/// What a guided run knows at the time of a fault.
+/// A fault's context in a guided run: its trigger, the leader and the earlier events.
 #[derive(Clone, Copy)]
 pub struct Aim<'a> {
     pub trigger: Option<Event>,

@@ -10,7 +10,7 @@ use worker_api::{Envelope, Reply, View, decode};
 /// The variant index of [`Reply::View`].
 const VIEW_REPLY: u32 = 0;
 
-/// What a view was decoded from.
+/// The encoded fields of a view.
 #[derive(Default)]
 struct Encoding {
     /// The bytes of each field.

@@ -1,5 +1,5 @@
 //! Paints one frame of the stage, layer by layer. It runs in the animation frame, outside the virtual DOM. On screen,
-//! the layers go into a display list, which repaints only what has changed.
+//! the layers go into a display list, which repaints only the changed areas.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -96,7 +96,7 @@ pub struct Painter {
     /// `None` when rendering to SVG.
     element: Option<HtmlCanvasElement>,
     context: Canvas,
-    /// What `element` shows; `None` if it must be repainted as a whole.
+    /// The display list on `element`; `None` if it must be repainted as a whole.
     shown: Option<DisplayList>,
     /// The list of the frame before, kept for its memory.
     spare: DisplayList,

@@ -1,4 +1,4 @@
-//! What the page fuzzes: the open run's cluster, or random configurations of a system.
+//! The page's fuzzing job: the open run's cluster, or random configurations of a system.
 
 use worker_api::fuzz::{FuzzSubject, FuzzTarget};
 use worker_api::{NEW_CLUSTER, OptionView, View};

@@ -104,7 +104,7 @@ fn ghost_version(world: &World<Zab>) -> u64 {
     world.ghost().version()
 }
 
-/// What the invariants read from one server. Appending a transaction to a disk cannot violate any of them.
+/// The invariants' input digest for one server. Appending a transaction to a disk cannot violate any of them.
 fn server_digest(world: &World<Zab>, id: NodeId) -> u64 {
     let rewrites = world.host(id).disk.stable().rewrite_count();
     fold(&[

@@ -105,7 +105,7 @@ fn ghost_version(world: &World<ZooKeeper>) -> u64 {
     world.ghost().checks.version()
 }
 
-/// What the invariants about sessions and ephemeral znodes read from one node. A tree is only replaced while its server
+/// One node's input digest for the invariants about sessions and ephemerals. A tree is only replaced while its server
 /// is not serving.
 fn session_digest(world: &World<ZooKeeper>, id: NodeId) -> u64 {
     match world.node(id) {
