@@ -49,6 +49,18 @@ fn elements_are_found_by_role_and_name() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
+fn choosing_waits_for_an_option_that_loads_later() {
+    let page = page_of_controls();
+    page.run_js(
+        "document.body.innerHTML = '<select id=list aria-label=Bug><option value=none>None</option></select>';
+         setTimeout(() => document.getElementById('list').add(new Option('Late', 'late')), 1000);",
+    );
+    page.choose("Bug", "late");
+    assert_eq!(page.find("combobox", "Bug").value(), "late");
+}
+
+#[test]
+#[ignore = "needs the built page: `cargo xtask e2e`"]
 fn mouse_and_keyboard_input_reach_the_page() {
     let page = page_of_controls();
     page.click("button", "Go");

@@ -143,7 +143,7 @@ fn a_recorded_history_is_checked() {
     // Choose another model, then drop another file.
     page.choose("Model", "mutex");
     page.wait_for_text("the model has no function");
-    page.choose("Model", "model: automatic");
+    page.choose("Model", "");
     page.wait_for_text("Not linearizable: ");
     open_file(&page, "many.txt", &sample("porcupine/c10-bad.txt"), true);
     page.wait_for_text(", key-value model");

@@ -292,14 +292,19 @@ impl Page {
         field.command("value", &json!({ "text": text }));
     }
 
-    /// Selects the option with the value `choice` in a drop-down list.
+    /// Selects the option with the value `choice` in a drop-down list. Waits for it, since options may load later.
     #[track_caller]
     pub fn choose(&self, name: &str, choice: &str) {
-        let list = self.find("combobox", name);
-        list.script(&format!(
-            "arguments[0].value = {}; arguments[0].dispatchEvent(new Event('change', {{ bubbles: true }}))",
+        let select = format!(
+            "const list = arguments[0], choice = {};
+             if (![...list.options].some((option) => option.value === choice)) return false;
+             list.value = choice;
+             list.dispatchEvent(new Event('change', {{ bubbles: true }}));
+             return true",
             json!(choice)
-        ));
+        );
+        let chosen = self.wait(|| (self.find("combobox", name).script(&select) == true).then_some(()));
+        assert!(chosen.is_some(), "\"{name}\" has no option with the value {choice:?} within {:?}", self.timeout);
     }
 
     /// Presses a key or a chord: `k`, `Space`, `Escape`, `Shift+ArrowRight`.
