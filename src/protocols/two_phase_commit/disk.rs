@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use machines::bank::{Bank, Change};
-use sim::NodeId;
+use sim::{ChangeCount, NodeId};
 use text::Inspect;
 
 use super::message::TxId;
@@ -88,6 +88,8 @@ pub struct Stable {
     pub heuristics: BTreeMap<TxId, HeuristicDecision>,
     /// The net change of the total balance by plain writes, as opposed to transfers.
     pub written: i64,
+    /// The number of replayed records.
+    pub version: ChangeCount,
 }
 
 pub const LOG: u8 = 0;
@@ -124,6 +126,7 @@ impl Outcomes {
 
 impl Stable {
     pub fn replay(&mut self, record: &Record) {
+        self.version.increment();
         match record {
             Record::Prepared { tx, state: prepared } => {
                 self.prepared.insert(*tx, prepared.clone());

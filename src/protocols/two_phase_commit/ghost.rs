@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use litemap::LiteMap;
 use machines::bank::Account;
-use sim::{NodeId, Observation, TraceEvent};
+use sim::{ChangeCount, NodeId, Observation, TraceEvent};
 use text::Inspect;
 
 use super::TwoPhaseCommit;
@@ -44,6 +44,10 @@ impl NodeSet {
         NodeSet(self.0 | others.0)
     }
 
+    pub fn intersection(self, others: NodeSet) -> NodeSet {
+        NodeSet(self.0 & others.0)
+    }
+
     pub fn difference(self, others: NodeSet) -> NodeSet {
         NodeSet(self.0 & !others.0)
     }
@@ -53,7 +57,10 @@ impl NodeSet {
     }
 
     pub fn iter(self) -> impl Iterator<Item = NodeId> {
-        (0..64 - self.0.leading_zeros() as u16).map(NodeId).filter(move |node| self.contains(*node))
+        // Each step clears the lowest bit.
+        std::iter::successors(Some(self.0), |bits| Some(bits & bits.wrapping_sub(1)))
+            .take_while(|bits| *bits != 0)
+            .map(|bits| NodeId(bits.trailing_zeros() as u16))
     }
 }
 
@@ -130,6 +137,19 @@ pub struct Ghost {
     pub multi_account_reads: u64,
     /// A reader, and a transaction of which it saw only some writes.
     pub fractured_read: Option<(TxId, TxId)>,
+    pub versions: Versions,
+}
+
+/// Counts the changes of [`Ghost::transactions`] by kind, so that each property is checked only when its inputs change.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Versions {
+    pub votes: ChangeCount,
+    pub decisions: ChangeCount,
+    pub outcomes: ChangeCount,
+    /// Yes votes and commit decisions that were sent.
+    pub announcements: ChangeCount,
+    /// Records that were added, and so also those that were dropped.
+    pub records: ChangeCount,
 }
 
 impl Ghost {
@@ -152,11 +172,13 @@ impl Ghost {
         if self.untracked.contains(tx) {
             return None;
         }
-        if self.transactions.len() >= MAX_TRACKED_TRANSACTIONS
-            && !self.transactions.contains_key(&tx)
-            && let Some((oldest, _)) = self.transactions.pop_first()
-        {
-            self.untracked.insert(oldest);
+        if !self.transactions.contains_key(&tx) {
+            self.versions.records.increment();
+            if self.transactions.len() >= MAX_TRACKED_TRANSACTIONS
+                && let Some((oldest, _)) = self.transactions.pop_first()
+            {
+                self.untracked.insert(oldest);
+            }
         }
         Some(self.transactions.entry(tx).or_default())
     }
@@ -164,6 +186,7 @@ impl Ghost {
     fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::Voted { tx, vote } => {
+                self.versions.votes.increment();
                 let Some(record) = self.record(*tx) else { return };
                 match vote {
                     Ballot::Yes => record.yes.insert(node),
@@ -172,6 +195,7 @@ impl Ghost {
                 }
             }
             Output::Decided { tx, commit, unanimous, participants } => {
+                self.versions.decisions.increment();
                 let Some(record) = self.record(*tx) else { return };
                 if *commit {
                     record.decided_commit.insert(node);
@@ -185,6 +209,7 @@ impl Ghost {
                 }
             }
             Output::Ended { tx, commit } => {
+                self.versions.outcomes.increment();
                 let Some(record) = self.record(*tx) else { return };
                 if *commit { record.committed.insert(node) } else { record.aborted.insert(node) }
             }
@@ -194,31 +219,17 @@ impl Ghost {
                     None => self.changes.push((*tx, versions.clone())),
                 }
                 drop_oldest(&mut self.changes);
-                self.find_fractured_read();
+                let changed = self.changes.iter().filter(|(writer, _)| writer == tx);
+                self.fractured_read = self.fractured_read.or_else(|| find_fractured_read(&self.reads, changed));
             }
             Output::Read { tx, readings } if readings.len() > 1 => {
                 self.multi_account_reads += 1;
-                self.reads.push((*tx, readings.clone()));
+                let read = [(*tx, readings.clone())];
+                self.fractured_read = self.fractured_read.or_else(|| find_fractured_read(&read, self.changes.iter()));
+                self.reads.extend(read);
                 drop_oldest(&mut self.reads);
-                self.find_fractured_read();
             }
             Output::Read { .. } => {}
-        }
-    }
-
-    /// Looks for a reader that saw a transaction's write to one account but not to another.
-    fn find_fractured_read(&mut self) {
-        for (reader, readings) in &self.reads {
-            for (writer, versions) in &self.changes {
-                let seen = readings.iter().filter_map(|(account, _, version)| {
-                    versions.iter().find(|(changed, _)| changed == account).map(|(_, after)| version >= after)
-                });
-                let (mut saw_some, mut missed_some) = (false, false);
-                seen.for_each(|saw| if saw { saw_some = true } else { missed_some = true });
-                if saw_some && missed_some && self.fractured_read.is_none() {
-                    self.fractured_read = Some((*reader, *writer));
-                }
-            }
         }
     }
 
@@ -248,6 +259,7 @@ impl Ghost {
     fn on_sent(&mut self, node: NodeId, body: &Message) {
         match body {
             Message::Vote { tx, vote: Ballot::Yes } => {
+                self.versions.announcements.increment();
                 let Some(record) = self.record(*tx) else { return };
                 record.sent_yes = true;
                 if !record.prepare_durable.contains(node) && record.early_yes.is_none() {
@@ -256,6 +268,7 @@ impl Ghost {
             }
             // Only the decider needs a commit record; peers merely relay the decision.
             Message::Decision { tx, commit: true } => {
+                self.versions.announcements.increment();
                 let Some(record) = self.record(*tx) else { return };
                 record.sent_commit = true;
                 if record.decided_commit.contains(node)
@@ -268,6 +281,22 @@ impl Ghost {
             _ => {}
         }
     }
+}
+
+/// Returns a reader that saw a transaction's write to one account but not to another, and that transaction.
+fn find_fractured_read<'a>(
+    reads: &[(TxId, Vec<Reading>)],
+    changes: impl Iterator<Item = &'a (TxId, Vec<(Account, u32)>)> + Clone,
+) -> Option<(TxId, TxId)> {
+    reads.iter().find_map(|(reader, readings)| {
+        let (writer, _) = changes.clone().find(|(_, versions)| {
+            let mut seen = readings.iter().filter_map(|(account, _, version)| {
+                versions.iter().find(|(changed, _)| changed == account).map(|(_, after)| version >= after)
+            });
+            seen.next().is_some_and(|first| seen.any(|other| other != first))
+        })?;
+        Some((*reader, *writer))
+    })
 }
 
 fn drop_oldest<T>(list: &mut Vec<T>) {

@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use machines::bank::{Account, INITIAL_BALANCE};
+use sim::random::mix;
 use sim::{Health, NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::TwoPhaseCommit;
 use super::disk::Outcome;
-use super::ghost::{NodeSet, TransactionRecord};
+use super::ghost::{NodeSet, TransactionRecord, Versions};
 use super::message::TxId;
 use super::node::Node;
 
@@ -19,47 +20,96 @@ pub const PROPERTIES: &[Property<TwoPhaseCommit>] = &[
         "all_or_nothing",
         "Atomicity: no participant aborts or loses a transaction that another commits",
         all_or_nothing,
-    ),
+    )
+    .with_inputs(digest_of_outcomes)
+    .with_node_inputs(digest_of_branches),
     Property::always(
         "commit_needs_every_yes",
         "A coordinator commits only if every participant voted yes or read-only",
         commit_needs_every_yes,
-    ),
-    Property::always("a_no_means_abort", "A transaction with a no vote is never committed", a_no_means_abort),
-    Property::always("decisions_are_final", "A decision is never reversed, even after a crash", decisions_are_final),
+    )
+    .with_inputs(digest_of_decisions),
+    Property::always("a_no_means_abort", "A transaction with a no vote is never committed", a_no_means_abort)
+        .with_inputs(digest_of_decisions_and_votes),
+    Property::always("decisions_are_final", "A decision is never reversed, even after a crash", decisions_are_final)
+        .with_inputs(digest_of_decisions_and_outcomes),
     Property::always(
         "commits_are_obeyed",
         "No participant aborts a transaction that its coordinator decided to commit",
         commits_are_obeyed,
-    ),
+    )
+    .with_inputs(digest_of_decisions_and_outcomes),
     Property::always(
         "all_yes_commits",
         "A coordinator does not abort after receiving yes votes from all participants",
         all_yes_commits,
-    ),
+    )
+    .with_inputs(digest_of_decisions),
     Property::always(
         "prepared_is_durable_before_yes_leaves",
         "A participant votes yes only after its prepare record is durable",
         prepared_is_durable_before_yes_leaves,
-    ),
+    )
+    .with_inputs(digest_of_announcements),
     Property::always(
         "commit_is_durable_before_it_leaves",
         "A coordinator sends a commit decision only after it is durable",
         commit_is_durable_before_it_leaves,
-    ),
-    Property::always("the_sum_is_kept", "Transfers preserve the total balance", the_sum_is_kept),
+    )
+    .with_inputs(digest_of_announcements),
+    Property::always("the_sum_is_kept", "Transfers preserve the total balance", the_sum_is_kept)
+        .with_inputs(digest_of_outcomes)
+        .with_node_inputs(digest_of_disk),
     Property::always(
         "no_half_transfer_is_read",
         "Isolation: a read sees all of a transaction's writes or none",
         no_half_transfer_is_read,
     ),
-    Property::sometimes("a_transaction_commits", "At least one transaction commits", a_transaction_commits),
+    Property::sometimes("a_transaction_commits", "At least one transaction commits", a_transaction_commits)
+        .with_inputs(digest_of_outcomes),
     Property::eventually(
         "every_transaction_ends",
         "After faults heal, every transaction finishes on every node",
         every_transaction_ends,
     ),
 ];
+
+fn digest_of_decisions(world: &TwoPhaseWorld) -> u64 {
+    let Versions { records, decisions, .. } = &world.ghost().versions;
+    records.get() + decisions.get()
+}
+
+fn digest_of_decisions_and_votes(world: &TwoPhaseWorld) -> u64 {
+    digest_of_decisions(world) + world.ghost().versions.votes.get()
+}
+
+fn digest_of_decisions_and_outcomes(world: &TwoPhaseWorld) -> u64 {
+    digest_of_decisions(world) + world.ghost().versions.outcomes.get()
+}
+
+/// Includes the votes, because only a participant that voted yes can commit or lose a transaction.
+fn digest_of_outcomes(world: &TwoPhaseWorld) -> u64 {
+    let Versions { records, votes, outcomes, .. } = &world.ghost().versions;
+    records.get() + votes.get() + outcomes.get()
+}
+
+fn digest_of_announcements(world: &TwoPhaseWorld) -> u64 {
+    let Versions { records, announcements, .. } = &world.ghost().versions;
+    records.get() + announcements.get()
+}
+
+fn digest_of_disk(world: &TwoPhaseWorld, id: NodeId) -> u64 {
+    world.host(id).disk.stable().version.get()
+}
+
+/// Covers a server's disk and the transactions that are open in its memory.
+fn digest_of_branches(world: &TwoPhaseWorld, id: NodeId) -> u64 {
+    let disk = digest_of_disk(world, id);
+    match world.node(id) {
+        Some(Node::Server(server)) => server.active.keys().fold(disk, |digest, tx| mix(mix(digest) ^ u64::from(tx.0))),
+        _ => disk,
+    }
+}
 
 /// Checks the transactions selected by `applies` and returns the first violation; vacuous if none is selected.
 fn check_transactions(
@@ -98,16 +148,16 @@ fn conflict(
 fn committed(world: &TwoPhaseWorld, tx: TxId, record: &TransactionRecord) -> NodeSet {
     let has_committed =
         |id: &NodeId| world.host(*id).disk.stable().outcomes.get(tx).is_some_and(Outcome::has_committed);
-    record.yes.iter().filter(has_committed).collect::<NodeSet>().union(record.committed)
+    record.yes.difference(record.committed).iter().filter(has_committed).collect::<NodeSet>().union(record.committed)
 }
 
 /// Returns the participants that voted yes on `tx` and now have neither a prepare record nor an outcome.
 fn lost(world: &TwoPhaseWorld, tx: TxId, record: &TransactionRecord) -> NodeSet {
     let has_lost = |id: &NodeId| {
         let stable = world.host(*id).disk.stable();
-        let is_open = matches!(world.node(*id), Some(Node::Server(server)) if server.active.contains_key(&tx));
-        let is_on_disk = stable.prepared.contains_key(&tx) || stable.outcomes.get(tx).is_some();
-        !is_open && !is_on_disk && stable.outcomes.covers(tx)
+        let is_on_disk = stable.outcomes.get(tx).is_some() || stable.prepared.contains_key(&tx);
+        let is_open = || matches!(world.node(*id), Some(Node::Server(server)) if server.active.contains_key(&tx));
+        !is_on_disk && !is_open() && stable.outcomes.covers(tx)
     };
     record.yes.iter().filter(has_lost).collect()
 }
@@ -172,9 +222,8 @@ fn decisions_are_final(world: &TwoPhaseWorld) -> PropertyResult {
         world,
         |record| !record.decided_commit.is_empty() || !record.decided_abort.is_empty(),
         |tx, record| {
-            let coordinator = record.decided_commit.iter().find(|node| record.decided_abort.contains(*node));
-            let participant = record.committed.iter().find(|node| record.aborted.contains(*node));
-            let node = coordinator.or(participant)?;
+            let coordinators = record.decided_commit.intersection(record.decided_abort);
+            let node = coordinators.iter().chain(record.committed.intersection(record.aborted).iter()).next()?;
             let name = world.roster().name(node);
             Some((text!("{name} both committed and aborted {tx}"), vec![node]))
         },
