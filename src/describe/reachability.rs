@@ -27,10 +27,10 @@ pub fn connected_components(nodes: &[NodeId], is_adjacent: &dyn Fn(NodeId, NodeI
             }
             !is_adjacent
         });
-        component.sort();
+        tiny_sort::stable::sort(&mut component);
         groups.push(component);
     }
-    groups.sort();
+    tiny_sort::stable::sort(&mut groups);
     groups
 }
 

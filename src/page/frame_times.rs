@@ -30,7 +30,8 @@ impl FrameTimes {
     }
 
     pub fn stats(&self) -> Option<FrameStats> {
-        let times = self.recent.iter().copied().sorted_by(f64::total_cmp).collect_vec();
+        let mut times = self.recent.iter().copied().collect_vec();
+        tiny_sort::stable::sort_by(&mut times, f64::total_cmp);
         let percentile = |percent: usize| times.get(times.len() * percent / 100).copied();
         Some(FrameStats { median: percentile(50)?, p95: percentile(95)?, worst: *times.last()? })
     }

@@ -1,6 +1,5 @@
 //! "Did you mean" hints for unknown names.
 
-use itertools::Itertools;
 use text::{Text, text};
 
 /// If there are more names than this, a hint lists only the [`SIMILAR_NAMES`] most similar ones.
@@ -29,8 +28,8 @@ fn suggest(name: &str, known: Vec<&str>) -> Text {
         None if known.len() <= MAX_LISTED_NAMES => text!("available: {names}", names = list(&known)),
         None => {
             let similarity = |known: &&str| strsim::sorensen_dice(name, known);
-            let by_similarity =
-                known.into_iter().sorted_by(|a, b| similarity(b).total_cmp(&similarity(a))).collect_vec();
+            let mut by_similarity = known;
+            tiny_sort::stable::sort_by(&mut by_similarity, |a, b| similarity(b).total_cmp(&similarity(a)));
             text!("available: {names}, …", names = list(&by_similarity[..SIMILAR_NAMES]))
         }
     }

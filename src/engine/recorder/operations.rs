@@ -2,7 +2,6 @@
 
 use std::collections::VecDeque;
 
-use itertools::Itertools;
 use litemap::LiteMap;
 use sim::{ChunkedLog, NodeId, OperationId, Time};
 use text::Text;
@@ -89,6 +88,8 @@ impl OperationLog {
     /// The recent and the pending operations, grouped by client; within a client, the completed ones come first.
     pub fn frames(&self) -> Vec<OperationFrame> {
         let completed = self.recent.values().flatten();
-        completed.chain(&self.pending).cloned().sorted_by_key(|frame: &OperationFrame| frame.id.client).collect_vec()
+        let mut frames: Vec<OperationFrame> = completed.chain(&self.pending).cloned().collect();
+        tiny_sort::stable::sort_by_key(&mut frames, |frame| frame.id.client);
+        frames
     }
 }

@@ -1,6 +1,5 @@
 //! The actions that apply to a selection. An action's shortcut and icon are derived from its script command.
 
-use itertools::Itertools;
 use text::Text;
 use worker_api::View;
 use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, NodeAction};
@@ -179,7 +178,7 @@ pub fn split_primary(actions: &[NodeAction]) -> (Vec<NodeAction>, Vec<NodeAction
         actions.iter().cloned().partition(|action| action.is_primary);
     if first.len() > 4 {
         // Disabled actions are demoted first.
-        first = first.into_iter().sorted_by_key(|action| action.disabled_reason.is_some()).collect_vec();
+        tiny_sort::stable::sort_by_key(&mut first, |action| action.disabled_reason.is_some());
         rest.splice(0..0, first.split_off(4));
     }
     (first, rest)

@@ -154,7 +154,7 @@ fn show_notes(driver: &Driver, state: &AppState, presentation: &Presentation, st
 pub fn capture_incident(driver: &Driver, view: &SharedView) {
     let narrated = view.timeline.marks.iter().filter(|mark| mark.kind == MarkKind::Caption).map(|mark| mark.at);
     let mut instants: Vec<Position> = narrated.chain([driver.position()]).collect();
-    instants.sort();
+    tiny_sort::stable::sort(&mut instants);
     instants.dedup();
     driver.capture_screenshots(instants);
 }

@@ -56,7 +56,8 @@ pub fn actual_rows(timeline: &TimelineView, now: Time, max_rows: usize) -> Vec<I
             _ => (1, now.since(end)),
         }
     };
-    let nearest = rows.iter().map(distance).zip(0..).sorted_by_key(|(distance, _)| *distance).collect_vec();
+    let mut nearest = rows.iter().map(distance).zip(0..).collect_vec();
+    tiny_sort::stable::sort_by_key(&mut nearest, |(distance, _)| *distance);
     let chosen: Vec<usize> = nearest.into_iter().take(max_rows).map(|(_, index)| index).collect();
     rows.into_iter().zip(0..).filter(|(_, index)| chosen.contains(index)).map(|(row, _)| row).collect()
 }
@@ -132,7 +133,7 @@ fn ownership_section(view: &SharedView, subject: &str, strings: &'static Strings
             rows.push(&bar.value.track);
         }
     }
-    rows.sort_by_key(|name| (name.len(), *name));
+    tiny_sort::stable::sort_by_key(&mut rows, |name| (name.len(), *name));
     let conflicts = conflicting_beliefs(&bars, now);
     html! {
         <section class="ownership" aria-label={fill(strings.holder_of, &[&subject])}>
@@ -152,7 +153,8 @@ fn conflicting_beliefs(bars: &[&TrackInterval], now: Time) -> Vec<(Time, Time)> 
         bars.iter().filter(|bar| bar.value.kind == TrackKind::Belief && bar.value.certainty != Certainty::InProgress);
     let edges = beliefs.flat_map(|bar| [(bar.from, 1), (bar.to.unwrap_or(now).min(now), -1)]);
     // At equal times, ends sort before starts.
-    let edges = edges.sorted_by_key(|(time, change)| time.0 * 2 + u64::from(*change > 0)).collect_vec();
+    let mut edges = edges.collect_vec();
+    tiny_sort::stable::sort_by_key(&mut edges, |(time, change)| time.0 * 2 + u64::from(*change > 0));
     let (mut believers, mut start, mut found) = (0, None, Vec::new());
     for (time, change) in edges {
         believers += change;

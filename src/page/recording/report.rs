@@ -44,7 +44,7 @@ fn nearby_operations(strings: &'static Strings, history: &HistoryView, operation
     let near =
         unexplained.saturating_sub(CONTEXT_BEFORE)..(unexplained + CONTEXT_AFTER + 1).min(history.operations.len());
     let mut all: Vec<usize> = near.chain(conflicting.iter().map(|index| *index as usize)).collect();
-    all.sort();
+    tiny_sort::stable::sort(&mut all);
     all.dedup();
     let (mut text, mut next) = (String::new(), None);
     for index in all {

@@ -30,7 +30,8 @@ impl NodeMapping {
         let ordered = |frame: &Frame, kind: NodeKind| -> Vec<String> {
             let leader = frame.stats.leader;
             let nodes = frame.nodes.iter().filter(|node| node.kind == kind);
-            let nodes = nodes.sorted_by_key(|node| Some(node.id) != leader).collect_vec();
+            let mut nodes = nodes.collect_vec();
+            tiny_sort::stable::sort_by_key(&mut nodes, |node| Some(node.id) != leader);
             nodes.into_iter().map(|node| node.name.clone()).collect()
         };
         let of_kind = |kind| ordered(frames[0], kind).into_iter().zip(ordered(frames[1], kind));

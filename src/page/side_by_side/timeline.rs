@@ -105,7 +105,7 @@ fn merge_timelines(left: &TimelineView, right: &TimelineView) -> TimelineView {
 /// Merges two lists of pace segments. Each period gets the longer of its two screen times.
 fn merge_segments(left: &[PaceSegment], right: &[PaceSegment]) -> Vec<PaceSegment> {
     let mut ends: Vec<Time> = left.iter().chain(right).map(|segment| segment.until).collect();
-    ends.sort_unstable();
+    tiny_sort::stable::sort(&mut ends);
     ends.dedup();
     let mut from = Time::ZERO;
     let mut runs = [left, right].map(|segments| (Time::ZERO, segments));

@@ -308,7 +308,8 @@ impl Layers<'_> {
             .iter()
             .filter(|message| message.view.shape != Shape::Routine)
             .map(|message| pair_number(message.from, message.to));
-        let busy = busy.sorted().collect_vec();
+        let mut busy = busy.collect_vec();
+        tiny_sort::stable::sort(&mut busy);
         let hovered = options.hover.and_then(|hit| match hit {
             Hit::Link(a, b) => Some((a, b)),
             Hit::Node(_) | Hit::Zone(_) => None,

@@ -161,7 +161,7 @@ impl Members {
         if steps.is_empty() {
             next.outgoing.clear();
             next.learners.append(&mut next.demoted);
-            next.learners.sort();
+            tiny_sort::stable::sort(&mut next.learners);
             return self.record_removed(next);
         }
         if steps.len() > 1 {
@@ -179,15 +179,15 @@ impl Members {
                 ChangeStep::Remove(_) => {}
             }
         }
-        next.voters.sort();
-        next.learners.sort();
+        tiny_sort::stable::sort(&mut next.voters);
+        tiny_sort::stable::sort(&mut next.learners);
         self.record_removed(next)
     }
 }
 
 fn sorted_union(one: &[NodeId], other: &[NodeId]) -> Vec<NodeId> {
     let mut all: Vec<NodeId> = one.iter().chain(other.iter().filter(|id| !one.contains(id))).copied().collect();
-    all.sort();
+    tiny_sort::stable::sort(&mut all);
     all
 }
 

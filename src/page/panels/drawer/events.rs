@@ -243,7 +243,7 @@ fn concurrent_faults(view: &SharedView, effect: Time, causes: impl Iterator<Item
     let faults = view.timeline.faults.iter();
     let mut faults: Vec<&FaultBar> =
         faults.filter(|bar| bar.from <= effect && bar.to.is_none_or(|to| to >= start)).collect();
-    faults.sort_by_key(|bar| Reverse(bar.from));
+    tiny_sort::stable::sort_by_key(&mut faults, |bar| Reverse(bar.from));
     faults.truncate(MAX_FAULTS);
     faults
 }

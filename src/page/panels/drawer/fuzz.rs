@@ -189,7 +189,8 @@ fn statistics(strings: &Strings, progress: &FuzzProgress) -> Html {
     let runs = progress.runs;
     let rate = runs as f64 / progress.seconds.max(0.001);
     let rate = if rate < 10.0 { format!("{rate:.1}") } else { format!("{rate:.0}") };
-    let by_count = faults.iter().sorted_by_key(|(_, count)| Reverse(**count)).collect_vec();
+    let mut by_count = faults.iter().collect_vec();
+    tiny_sort::stable::sort_by_key(&mut by_count, |(_, count)| Reverse(**count));
     html! {
         <dl class="rows">
             <dt>{ strings.fuzz_runs }</dt>

@@ -245,7 +245,8 @@ pub fn definition_list(rows: impl Iterator<Item = Row>) -> Html {
 /// A vote count: the granted votes first, with a mark at the quorum size.
 fn tally_row(frame: &Frame, tally: &Tally, strings: &Strings) -> Html {
     let granted = tally.votes.iter().filter(|(_, vote)| *vote == Vote::Granted).count();
-    let votes = tally.votes.iter().copied().sorted_by_key(|(_, vote)| vote_order(*vote)).collect_vec();
+    let mut votes = tally.votes.iter().copied().collect_vec();
+    tiny_sort::stable::sort_by_key(&mut votes, |(_, vote)| vote_order(*vote));
     let quorum_label = fill(strings.votes_needed, &[&tally.needed]);
     html! {
         <div class="tally">

@@ -82,7 +82,7 @@ fn heal_row(strings: &'static Strings, frame: &Frame, what_if: &WhatIf, on_inten
 /// Lists the next timeouts that will end a wait, and the options that control them.
 pub fn deadlines(strings: &'static Strings, frame: &Frame) -> Html {
     let mut next: Vec<_> = frame.deadlines.iter().filter(|deadline| deadline.ends_at > frame.at.time).collect();
-    next.sort_by_key(|deadline| deadline.ends_at);
+    tiny_sort::stable::sort_by_key(&mut next, |deadline| deadline.ends_at);
     let row = |deadline: &&describe::Deadline| {
         let left = duration(deadline.ends_at.since(frame.at.time));
         html! {

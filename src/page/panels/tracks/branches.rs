@@ -140,7 +140,8 @@ fn name_style(row: usize, lanes: &[Lane], length: f64, width: f64) -> String {
         let parent = lane.parent?;
         (other != row && (parent.min(other)..=parent.max(other)).contains(&row)).then_some(lane.from)
     };
-    let forks = lanes.iter().enumerate().filter_map(crosses).sorted_by(f64::total_cmp).collect_vec();
+    let mut forks = lanes.iter().enumerate().filter_map(crosses).collect_vec();
+    tiny_sort::stable::sort_by(&mut forks, f64::total_cmp);
     let mut left = lanes[row].from + NAME_OFFSET_PX;
     for fork in forks {
         if fork + NAME_OFFSET_PX > left && fork - FORK_RADIUS_PX < left + length {

@@ -45,7 +45,8 @@ pub fn draw_tally(brush: &Brush, tally: &Tally, text: &str, at: Point) {
     let palette = brush.palette;
     brush.outlined_text(text, point(at.x, at.y + 4.4), font(brush), &palette.ink, Align::Left);
     let start = at.x + brush.measure(text, font(brush)) + TEXT_GAP_PX + DOT_RADIUS_PX;
-    let votes = tally.votes.iter().map(|(_, vote)| *vote).sorted_by_key(|vote| vote_order(*vote)).collect_vec();
+    let mut votes = tally.votes.iter().map(|(_, vote)| *vote).collect_vec();
+    tiny_sort::stable::sort_by_key(&mut votes, |vote| vote_order(*vote));
     for (i, vote) in votes.into_iter().enumerate() {
         let dot = point(start + i as f64 * DOT_PITCH_PX, at.y);
         brush.circle(dot, DOT_RADIUS_PX);

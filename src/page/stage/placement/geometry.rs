@@ -191,7 +191,8 @@ impl Area {
 /// Computes the convex hull with the monotone chain algorithm. Fewer than three distinct points are returned sorted.
 pub fn convex_hull(points: &[Point]) -> Vec<Point> {
     let across = |a: &Point, b: &Point| a.x.total_cmp(&b.x).then(a.y.total_cmp(&b.y));
-    let mut points = points.iter().copied().sorted_by(across).collect_vec();
+    let mut points = points.iter().copied().collect_vec();
+    tiny_sort::stable::sort_by(&mut points, across);
     points.dedup();
     if points.len() < 3 {
         return points;

@@ -44,19 +44,10 @@ pub fn parse_lock_key(world: &World<Etcd>, pair: &KeyValue) -> Option<(Bytes, u6
     (is_simulated || is_external()).then(|| (name.into(), lease))
 }
 
-/// Whether a key's last segment is this lease in either notation. It spares most other keys a lookup in the store.
-fn ends_with_lease(key: &[u8], lease: u64) -> bool {
-    let suffix = key.rsplit(|byte| *byte == b'/').next().and_then(|suffix| str::from_utf8(suffix).ok());
-    suffix
-        .is_some_and(|suffix| suffix.parse() == Ok(lease) || i64::from_str_radix(suffix, 16) == Ok(lease.cast_signed()))
-}
-
 /// The lock queues in a member's store, each in the order of its keys' create revisions.
 pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockView> {
-    let store = &server.raft.machine;
-    let candidates = store.leased_keys().filter(|(lease, key)| ends_with_lease(key, *lease));
-    let mut leased: Vec<KeyValue> = candidates.filter_map(|(_, key)| store.get(key)).collect();
-    leased.sort_unstable_by_key(|pair| pair.create_revision);
+    let mut leased: Vec<KeyValue> = server.raft.machine.named_after_lease().collect();
+    tiny_sort::stable::sort_by_key(&mut leased, |pair| pair.create_revision);
     LockView::from_fifo(leased.iter().filter_map(|pair| {
         let (lock, lease) = parse_lock_key(world, pair)?;
         let node = lease_owner(world, lease);

@@ -53,6 +53,8 @@ pub struct History {
     keys: ChunkedMap<Bytes, KeyIndex>,
     /// The existing keys of each lease.
     leased: ChunkedMap<(u64, Bytes), ()>,
+    /// Those of `leased` that are named after their lease.
+    named_after_lease: ChunkedMap<(u64, Bytes), ()>,
     /// The number of keys that exist now.
     pub key_count: u64,
     pub version_count: u64,
@@ -94,6 +96,13 @@ impl Record {
     }
 }
 
+/// Whether a key's last segment is this lease's ID, in decimal or hexadecimal.
+fn ends_with_lease(key: &[u8], lease: u64) -> bool {
+    let suffix = key.rsplit(|byte| *byte == b'/').next().and_then(|suffix| str::from_utf8(suffix).ok());
+    suffix
+        .is_some_and(|suffix| suffix.parse() == Ok(lease) || i64::from_str_radix(suffix, 16) == Ok(lease.cast_signed()))
+}
+
 impl History {
     /// Builds a history from versions in any order.
     pub fn from_versions(mut versions: Vec<(Bytes, Version)>) -> History {
@@ -122,9 +131,13 @@ impl History {
         if old_lease != record.lease() {
             if let Some(lease) = old_lease {
                 self.leased.remove(&(lease, key.clone()));
+                self.named_after_lease.remove(&(lease, key.clone()));
             }
             if let Some(lease) = record.lease() {
                 self.leased.insert((lease, record.key.clone()), ());
+                if ends_with_lease(key, lease) {
+                    self.named_after_lease.insert((lease, record.key.clone()), ());
+                }
             }
         }
         self.key_count += u64::from(record.exists());
@@ -213,6 +226,11 @@ impl History {
     /// The existing keys with their leases, from a lease on, ordered by lease and key.
     pub fn leased_from(&self, lease: u64) -> impl Iterator<Item = &(u64, Bytes)> {
         self.leased.iter_from(move |(other, _)| *other < lease).map(|(entry, ())| entry)
+    }
+
+    /// The existing keys whose last segment is the ID of their lease.
+    pub fn named_after_lease(&self) -> impl Iterator<Item = &Bytes> {
+        self.named_after_lease.iter().map(|((_, key), ())| key)
     }
 
     /// The changes from a revision on, in order.

@@ -112,9 +112,9 @@ impl Store {
         self.history.range(keys, NEWEST).filter_map(Record::to_key_value)
     }
 
-    /// The keys that are attached to a lease, with its ID, ordered by lease and key.
-    pub fn leased_keys(&self) -> impl Iterator<Item = &(u64, Bytes)> {
-        self.history.leased_from(0)
+    /// The key-value pairs that are named like a lock's, `NAME/LEASE`. The cost does not depend on the other keys.
+    pub fn named_after_lease(&self) -> impl Iterator<Item = KeyValue> + '_ {
+        self.history.named_after_lease().filter_map(|key| self.get(key))
     }
 
     /// The keys that are attached to this lease, in order.

@@ -76,7 +76,7 @@ impl TileCache {
             let sends = self.refresh(scene, numbers).earlier_sends.iter().map(|number| number / tile_size);
             above.extend(sends.filter(|at| *at < first.number / tile_size));
         }
-        above.sort();
+        tiny_sort::stable::sort(&mut above);
         above.dedup();
         let above: Vec<Range<u32>> = above.into_iter().flat_map(ranges_of).collect();
         for numbers in &above {

@@ -44,7 +44,8 @@ impl TimeWarp {
         events.extend(
             intervals.iter().enumerate().filter_map(|(index, interval)| Some((interval.completed?, Some(index)))),
         );
-        let events = events.into_iter().sorted_by_key(|(time, _)| *time).collect_vec();
+        let mut events = events.into_iter().collect_vec();
+        tiny_sort::stable::sort_by_key(&mut events, |(time, _)| *time);
         let typical_gap = median_gap(&events);
         let last = events.last().map_or(1, |(time, _)| (*time).max(1)) as f64;
         if scale == TimeScale::Linear {
@@ -139,7 +140,8 @@ fn gap_width(gap: f64, typical_gap: f64) -> f64 {
 
 fn median_gap(events: &[(u64, Option<usize>)]) -> f64 {
     let gaps = events.windows(2).map(|pair| pair[1].0 - pair[0].0).filter(|gap| *gap > 0);
-    let gaps = gaps.sorted().collect_vec();
+    let mut gaps = gaps.collect_vec();
+    tiny_sort::stable::sort(&mut gaps);
     gaps.get(gaps.len() / 2).map_or(1.0, |gap| *gap as f64)
 }
 

@@ -206,7 +206,7 @@ fn indexes_agree_with_the_events_and_survive_snapshots() {
         }
         let mut leased: Vec<_> = store.key_values().filter_map(|pair| Some((pair.lease?, pair.key))).collect();
         leased.sort();
-        assert!(store.leased_keys().eq(&leased));
+        assert!(store.history.leased_from(0).eq(&leased));
         assert_eq!(store.key_count(), store.key_values().count() as u64);
         if step % 50 == 0 {
             (store.new_changes, store.last_cost) = (Vec::new(), 0);
@@ -230,4 +230,17 @@ fn compaction_frees_the_versions_but_not_in_an_earlier_copy() {
     store.apply(&Request::Compact { revision: store.revision, drops_tombstone: false });
     assert_eq!((store.history.version_count, store.history.by_key().count()), (1, 1));
     assert_eq!((copy.key_count(), copy.changes(&key, 0).len()), (300, 10));
+}
+
+#[test]
+fn keys_named_after_their_lease_are_indexed_until_they_lose_it() {
+    let named = |lines: &[&str]| -> Vec<String> {
+        let setup = ["lease grant 9", "lease grant 9", "put a/1 v --lease=1", "put b/2 v --lease=1", "put c/1 v"];
+        store_after(&[&setup, lines].concat()).named_after_lease().map(|pair| pair.key.to_string()).collect()
+    };
+    assert_eq!(named(&[]), ["a/1"]);
+    assert_eq!(named(&["put b/2 v --lease=2", "compact 4"]), ["a/1", "b/2"]);
+    for change in ["put a/1 v", "put a/1 v --lease=2", "del a/1", "lease revoke 1"] {
+        assert!(named(&[change]).is_empty(), "{change}");
+    }
 }
