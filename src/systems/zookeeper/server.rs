@@ -202,7 +202,7 @@ impl Server {
                     self.on_revalidated(client, timeout, ctx);
                 }
             }
-            // The answer is for an earlier connection: the current one has not asked to resume a session.
+            // The answer goes only to the connection that asked (`Learner.pendingRevalidations`), which has closed.
             Message::Revalidated { client, .. }
                 if self.zab.sessions.contains_key(&client) && !self.clients.contains_key(&client) => {}
             Message::Revalidated { client, timeout } => self.on_revalidated(client, timeout, ctx),
