@@ -16,7 +16,7 @@ const DETERMINISM_LINTS: &str = "#![deny(clippy::disallowed_macros, clippy::disa
 const BROWSER_CRATES: [&str; 6] = ["yew", "gloo", "web-sys", "js-sys", "wasm-bindgen", "wasm-bindgen-futures"];
 
 /// The only external crates that simulated code may use: none reads a clock, the environment or a random source.
-const DETERMINISTIC_CRATES: [&str; 5] = ["itertools", "litemap", "postcard", "serde", "thiserror"];
+const DETERMINISTIC_CRATES: [&str; 6] = ["itertools", "litemap", "postcard", "serde", "thiserror", "tiny_sort"];
 
 const VAGUE_NAMES: [&str; 8] = ["util", "utils", "common", "helper", "helpers", "manager", "managers", "misc"];
 
