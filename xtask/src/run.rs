@@ -1,7 +1,6 @@
 //! Runs other programs. Errors name the command.
 
 use std::{
-    env,
     path::Path,
     process::{Child, Command, Stdio},
 };
@@ -17,10 +16,6 @@ pub fn run(command: &mut Command) -> TaskResult {
 }
 
 pub fn spawn(command: &mut Command) -> TaskResult<Child> {
-    // CI builds once, so incremental compilation only costs time.
-    if env::var_os("CI").is_some() {
-        command.env("CARGO_INCREMENTAL", "0");
-    }
     command.spawn().with_context(|| format!("could not start `{}`", command_line(command)))
 }
 
