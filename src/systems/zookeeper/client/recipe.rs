@@ -91,6 +91,13 @@ fn delete_request(path: Word) -> Request {
     Request::Delete { path, version: None }
 }
 
+/// The path that a call deletes, if it is a delete.
+fn deleted_path(call: &Call<DataTree>) -> Option<&Word> {
+    let Call::Op(txn) = call else { return None };
+    let Request::Delete { path, .. } = &*txn.request else { return None };
+    Some(path)
+}
+
 impl Client {
     pub(super) fn recipe_mut(&mut self, id: u64) -> Option<&mut Recipe> {
         self.recipes.iter_mut().find(|recipe| recipe.id == id)
@@ -192,11 +199,14 @@ impl Client {
         let Some(recipe) = self.recipe_mut(id) else { return };
         recipe.retries = 0;
         let base_path = recipe.base_path();
-        let was_delete = matches!(call, Call::Op(txn) if matches!(*txn.request, Request::Delete { .. }));
+        let deleted = deleted_path(call);
+        let is_other_znode = |(own, _): &(Word, Zxid)| deleted.is_some_and(|path| path != own);
         match (recipe.phase.clone(), response) {
+            // The release began while a duplicate was being deleted, so the recipe's own znode is still there.
+            (Phase::Deleting, _) if recipe.znode.as_ref().is_some_and(is_other_znode) => self.delete_znode(id, ctx),
             // That znode expired with an earlier session, but the recipe may have another one.
             (Phase::Deleting, Response::Refused(ErrorCode::NoNode))
-                if was_delete && recipe.kind != RecipeKind::Group =>
+                if deleted.is_some() && recipe.kind != RecipeKind::Group =>
             {
                 self.on_delete_reply(id, Response::Done, ctx);
             }

@@ -62,3 +62,9 @@ fn a_background_delete_continues_after_no_node() {
 fn a_late_revalidation_does_not_reach_a_new_connection() {
     play(SYSTEM, include_str!("late_revalidation.txt"));
 }
+
+/// Found by the fuzzer: c1 releases its lock while it is deleting the znode of its expired session.
+#[test]
+fn a_release_deletes_its_znode_after_a_duplicate() {
+    play(SYSTEM, include_str!("release_during_cleanup.txt"));
+}
