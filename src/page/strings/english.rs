@@ -454,7 +454,7 @@ pub static EN: Strings = Strings {
     fuzz_crashed: "The fuzzer crashed. Start it again or reload the page.",
     fuzz_runs: "Runs",
     fuzz_rate: "{} per second",
-    fuzz_effective_runs: "Effective runs",
+    fuzz_effective_runs: "Non-trivial runs",
     fuzz_effective_runs_note: "an operation succeeded before a fault, and another after healing",
     fuzz_faults: "Faults injected",
     fuzz_messages: "Message types covered",
