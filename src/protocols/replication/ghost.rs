@@ -128,10 +128,15 @@ impl Ghost {
 
     fn on_became_primary(&mut self, primary: NodeId, promotion: u64, runs: &[EpochRun]) {
         if let Some(known) = self.epoch(promotion) {
-            if known.primary != primary && self.two_primaries.is_none() {
-                self.two_primaries = Some((promotion, known.primary, primary));
+            if known.primary != primary {
+                self.two_primaries = self.two_primaries.or(Some((promotion, known.primary, primary)));
+                return;
             }
-            return;
+            if runs.iter().filter(|run| run.promotion < promotion).eq(&known.inherited) {
+                return;
+            }
+            // The primary crashed before its inherited log was durable, so it starts the epoch again with another one.
+            self.epochs.retain(|epoch| epoch.promotion != promotion);
         }
         // Earlier writes stay guaranteed only as far as the new primary has them.
         for record in self.epochs.iter_mut().filter(|record| record.promotion < promotion) {

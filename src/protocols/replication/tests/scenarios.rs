@@ -2,7 +2,7 @@
 
 use engine::MilestoneCounts;
 use engine::script::Condition;
-use lab::testing::{Engine, continue_with, fuzz_with_commands};
+use lab::testing::{Engine, continue_with, fuzz_with_commands, play};
 
 lab::system_tests!(replication::Replication);
 
@@ -42,4 +42,10 @@ fn the_cluster_serves_requests_again_after_faults() {
         assert!(satisfies(engine, "c1 ok last"), "seed {seed}: the last write cannot be read");
     });
     assert!(committed > 1_000, "only {committed} writes were committed");
+}
+
+/// Found by the fuzzer: n1 crashes after its promotion is durable, but before the truncation of its log is.
+#[test]
+fn a_primary_may_restart_its_epoch_with_a_longer_log() {
+    play(SYSTEM, include_str!("undone_truncation.txt"));
 }
