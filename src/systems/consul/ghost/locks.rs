@@ -14,8 +14,8 @@ pub struct LockChecker {
     /// The newest change of each key.
     changes: LiteMap<Word, LockChange>,
     delays: Vec<LockDelay>,
-    /// The highest acquisition index among the holders whose writes the resource accepted.
-    latest_writer: u64,
+    /// The resource, and the highest acquisition index among the holders whose writes it has accepted since it started.
+    latest_writer: Option<(NodeId, u64)>,
 }
 
 /// A lock-delay that a leader must enforce.
@@ -31,6 +31,11 @@ impl LockChecker {
     /// Clears the recorded changes, because a recovery has rewound the log.
     pub fn clear_changes(&mut self) {
         self.changes.clear();
+    }
+
+    /// The resource has no disk, so a crash loses its highest token.
+    pub fn on_crashed(&mut self, node: NodeId) {
+        self.latest_writer.take_if(|(resource, _)| *resource == node);
     }
 
     /// Checks a change against the key's previous one, when the first server applies it.
@@ -86,12 +91,12 @@ impl LockChecker {
 
     /// Checks the resource's decision on a write of the holder that acquired the lock at index `since`.
     pub fn check_write(&mut self, resource: NodeId, since: u64, is_accepted: bool, checks: &mut PropertyChecks) {
-        let latest = self.latest_writer;
+        let latest = self.latest_writer.map_or(0, |(_, since)| since);
         if is_accepted {
             checks.check(Invariant::WriteAccepted as u8, since >= latest, &[resource], || {
                 text!("accepted a write from the holder that locked at index {since} after one from the holder that locked at index {latest}")
             });
-            self.latest_writer = latest.max(since);
+            self.latest_writer = Some((resource, latest.max(since)));
         } else {
             checks.check(Invariant::WriteRejected as u8, since < latest, &[resource], || {
                 text!("rejected a write from the holder that locked at index {since}, although the latest writer locked at index {latest}")

@@ -1,6 +1,6 @@
 //! Fuzzing with commands and options that the standard workloads do not reach.
 
-use lab::testing::{fuzz_with, fuzz_with_commands};
+use lab::testing::{fuzz_with, fuzz_with_commands, play};
 
 use super::SYSTEM;
 
@@ -28,4 +28,9 @@ fn properties_hold_with_locks_watches_and_health_checks_together() {
 #[test]
 fn properties_hold_with_instances_and_callers() {
     fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..21);
+}
+
+#[test]
+fn a_restarted_resource_may_accept_a_lower_token() {
+    play(SYSTEM, include_str!("restarted_resource.txt"));
 }
