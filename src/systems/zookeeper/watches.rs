@@ -41,9 +41,10 @@ impl WatchMode {
         }
     }
 
-    /// Returns the event that a watch on `node` has missed after `last_zxid_seen` (`DataTree.setWatches`).
-    pub fn missed_event(self, node: Option<&Znode>, last_zxid_seen: Zxid) -> Option<EventType> {
-        let is_new = |zxid| zxid > last_zxid_seen.to_u64();
+    /// Returns the event that a watch on `node` has missed after `last_zxid_seen` (`DataTree.setWatches`). Without a zxid,
+    /// every znode counts as changed.
+    pub fn missed_event(self, node: Option<&Znode>, last_zxid_seen: Option<Zxid>) -> Option<EventType> {
+        let is_new = |zxid| last_zxid_seen.is_none_or(|seen| zxid > seen.to_u64());
         match (self, node) {
             (WatchMode::Persistent | WatchMode::Recursive, _) | (WatchMode::Exist, None) => None,
             (WatchMode::Exist, Some(_)) => Some(EventType::NodeCreated),

@@ -68,3 +68,9 @@ fn a_late_revalidation_does_not_reach_a_new_connection() {
 fn a_release_deletes_its_znode_after_a_duplicate() {
     play(SYSTEM, include_str!("release_during_cleanup.txt"));
 }
+
+/// Found by the fuzzer: c2 moves from a read-only server that has changed the root to one that has not.
+#[test]
+fn a_watch_on_the_root_fires_after_leaving_a_read_only_server() {
+    play(SYSTEM, include_str!("older_read_only_server.txt"));
+}

@@ -73,7 +73,8 @@ impl DataTree {
             ),
             Request::MultiRead(reads) => Response::Multi(reads.iter().map(|read| self.query(session, read)).collect()),
             Request::SetWatches { last_zxid_seen, watches } => {
-                let missed = |(path, mode): &(Word, WatchMode)| mode.missed_event(self.get(path), *last_zxid_seen);
+                let missed =
+                    |(path, mode): &(Word, WatchMode)| mode.missed_event(self.get(path), Some(*last_zxid_seen));
                 Response::MissedEvents(watches.iter().map(missed).collect())
             }
             _ => Response::Done,
