@@ -203,13 +203,17 @@ impl Server {
     /// sent, so a primary that loses power cannot reuse a position that others know.
     pub fn replicate_to(&mut self, peer: NodeId, ctx: &mut Ctx<'_>) {
         loop {
-            let durable = self.journal.durable_index();
+            let (durable, compacted) = (self.journal.durable_index(), self.journal.log().compacted_index());
             let Some(peer_state) = self.peer_state_mut(peer) else { return };
             if !peer_state.is_replicating()
                 || peer_state.sent >= durable
                 || peer_state.sent >= peer_state.flushed + MAX_INFLIGHT_ENTRIES
             {
                 return;
+            }
+            // The next entries were compacted while the window was full. After a new handshake it gets a snapshot.
+            if peer_state.sent < compacted {
+                return self.send_lead(peer, ctx);
             }
             self.send_append(peer, ctx);
         }

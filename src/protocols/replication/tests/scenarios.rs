@@ -49,3 +49,11 @@ fn the_cluster_serves_requests_again_after_faults() {
 fn a_primary_may_restart_its_epoch_with_a_longer_log() {
     play(SYSTEM, include_str!("undone_truncation.txt"));
 }
+
+/// n2's acknowledgements are held until its flow control window is full and the primary has compacted the next entries.
+#[test]
+fn a_backup_behind_the_compacted_log_gets_a_snapshot_without_reconnecting() {
+    let played = play(SYSTEM, include_str!("compacted_behind_window.txt"));
+    assert_eq!(played.engine.milestone_counts().count("snapshot installed"), 1);
+    assert_eq!(played.engine.milestone_counts().count("backup lost"), 0);
+}
