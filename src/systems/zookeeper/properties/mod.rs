@@ -115,7 +115,7 @@ fn session_digest(world: &World<ZooKeeper>, id: NodeId) -> u64 {
             fold(&[server.zab.machine.session_change_count(), u64::from(led_epoch), tracked])
         }
         Some(Node::Client(client)) if client.recipes.iter().any(|recipe| matches!(recipe.phase, Phase::Waiting(_))) => {
-            hash_of(&(client.session.id, &client.recipes))
+            hash_of(&(client.session.id, client.last_zxid_seen.epoch, &client.recipes))
         }
         _ => 0,
     }
@@ -182,7 +182,9 @@ fn leader_tracks_every_session(world: &World<ZooKeeper>) -> PropertyResult {
 fn no_client_waits_for_itself(world: &World<ZooKeeper>) -> PropertyResult {
     let Some((_, leader)) = leader(world) else { return PropertyResult::Vacuous };
     let mut result = PropertyResult::Vacuous;
-    for (id, client) in clients(world) {
+    // A deposed leader's tree may still have znodes that the client has deleted since.
+    let epoch = leader.zab.journal.current_epoch();
+    for (id, client) in clients(world).filter(|(_, client)| client.last_zxid_seen.epoch <= epoch) {
         for recipe in &client.recipes {
             let (Phase::Waiting(_), Some((own_path, _))) = (&recipe.phase, &recipe.znode) else { continue };
             result = PropertyResult::Holds;

@@ -74,3 +74,9 @@ fn a_release_deletes_its_znode_after_a_duplicate() {
 fn a_watch_on_the_root_fires_after_leaving_a_read_only_server() {
     play(SYSTEM, include_str!("older_read_only_server.txt"));
 }
+
+/// Found by the fuzzer: the only remaining leader is paused, and still has the znode that c2 has deleted.
+#[test]
+fn a_deposed_leaders_znode_blocks_no_client() {
+    play(SYSTEM, include_str!("deposed_leader.txt"));
+}
