@@ -354,6 +354,7 @@ fn messages_of_the_selected_operation_play_slowly() {
     };
     let operation = "operation put x 9 of c1, pending";
     page.find("button", operation);
+    page.wait_until("the speed is shown", |page| slower(page) > 0.0);
     let usual = slower(&page);
     page.click_at(centre(&page, operation));
     page.wait_until("playback slows down", |page| slower(page) > usual * 4.0);
