@@ -166,7 +166,8 @@ impl Server {
             }
             Message::Resume { session, last_zxid_seen } => self.on_resume(from, session, last_zxid_seen, ctx),
             Message::SetWatches { last_zxid_seen, watches } => {
-                // A client that has left a read-only server has no zxid. Even the initial root may differ from what it read.
+                // A client resets its zxid when it leaves a read-only server. All its data and child watches must then
+                // fire, also on an unmodified root, whose zxid is 0 as well.
                 let last_zxid_seen = Some(last_zxid_seen).filter(|zxid| *zxid != Zxid::ZERO);
                 for (path, mode) in watches {
                     let missed = mode.missed_event(self.zab.machine.get(&path), last_zxid_seen);
