@@ -8,7 +8,6 @@
 //! a hint; a violation is a result, not an error.
 
 pub mod parallel_fuzz;
-pub mod site_server;
 
 use std::ops::Range;
 use std::time::{Duration, Instant};

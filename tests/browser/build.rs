@@ -3,7 +3,7 @@
 use std::{env, fmt::Write as _, fs, path::Path};
 
 fn main() {
-    let src = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo sets this variable")).join("../../src");
+    let src = Path::new(&env::var("CARGO_MANIFEST_DIR").expect("cargo sets this variable")).join("../../src/models");
     println!("cargo:rerun-if-changed={}", src.display());
     let mut list = String::from("&[");
     let mut folders = vec![src];

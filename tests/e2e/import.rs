@@ -2,8 +2,8 @@
 
 use crate::page::{Device, Page};
 
-const MANIFEST: &str = include_str!("../../src/configurations/samples/kubeadm-etcd.yaml");
-const AGENT: &str = include_str!("../../src/configurations/samples/consul.hcl");
+const MANIFEST: &str = include_str!("../../src/tools/configurations/samples/kubeadm-etcd.yaml");
+const AGENT: &str = include_str!("../../src/tools/configurations/samples/consul.hcl");
 
 fn drop_file(page: &Page, name: &str, text: &str) {
     page.run_js(&format!(

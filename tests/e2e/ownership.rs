@@ -16,9 +16,9 @@ pub fn link(script: &str, micros: u64) -> String {
     format!("#{}", share::pack(&text))
 }
 
-pub const PAUSED: &str = include_str!("../../src/protocols/lock_queue/scenarios/paused_holder.txt");
-const BLOCKED: &str = include_str!("../../src/protocols/two_phase_commit/scenarios/blocked.txt");
-const MAJORITY: &str = include_str!("../../src/protocols/two_phase_commit/scenarios/majority.txt");
+pub const PAUSED: &str = include_str!("../../src/models/protocols/lock_queue/scenarios/paused_holder.txt");
+const BLOCKED: &str = include_str!("../../src/models/protocols/two_phase_commit/scenarios/blocked.txt");
+const MAJORITY: &str = include_str!("../../src/models/protocols/two_phase_commit/scenarios/majority.txt");
 
 fn open_at_time(view: Device, script: &str, micros: u64) -> Page {
     let page = Page::open_at(view, &link(script, micros)).with_timeout_secs(40);

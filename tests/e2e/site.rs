@@ -40,7 +40,7 @@ impl Site {
 
     /// Serves any folder until the process ends.
     pub fn serve(folder: &Path) -> Site {
-        let mut site = netsplit::site_server::Site::from_folder(folder).expect("the site's folder can be read");
+        let mut site = site_server::Site::from_folder(folder).expect("the site's folder can be read");
         site.add(GIVEN_FILE.0.to_owned(), GIVEN_FILE.1).expect("the file can be added");
         let listener = TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
         let port = listener.local_addr().expect("a bound socket has an address").port();

@@ -9,7 +9,8 @@ use syn::visit::{self, Visit};
 use crate::sources::{Source, sources, src};
 
 /// The folders of `src` whose code runs inside a simulation, and so must be deterministic.
-const SIMULATED: [&str; 5] = ["sim/", "machines/", "services/", "protocols/", "systems/"];
+const SIMULATED: [&str; 5] =
+    ["kernel/sim/", "kernel/machines/", "models/services/", "models/protocols/", "models/systems/"];
 
 const DETERMINISM_LINTS: &str = "#![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]";
 
@@ -47,7 +48,8 @@ fn packages() -> BTreeMap<String, Package> {
 
 /// The names of all protocols and systems.
 fn algorithms() -> Vec<String> {
-    let is_algorithm = |package: &Package| ["protocols/", "systems/"].iter().any(|at| package.folder.starts_with(at));
+    let is_algorithm =
+        |package: &Package| ["models/protocols/", "models/systems/"].iter().any(|at| package.folder.starts_with(at));
     packages().into_iter().filter(|(_, package)| is_algorithm(package)).map(|(name, _)| name).collect()
 }
 
@@ -144,7 +146,7 @@ fn violations(source: &Source, algorithms: &[String]) -> Vec<String> {
     if source.path.trim_end_matches(".rs").split('/').any(|part| VAGUE_NAMES.contains(&part)) {
         rules.found.push((1, "vague module name".to_owned()));
     }
-    if source.path.starts_with("page/") {
+    if source.path.starts_with("web/page/") {
         // Comments may name a system; they reach the token stream as attributes, so they are blanked first.
         let code = source.text.lines().map(|line| if line.trim_start().starts_with("//") { "" } else { line });
         let tokens = code.collect::<Vec<_>>().join("\n").parse().expect("it parsed as a file");
@@ -233,25 +235,29 @@ fn snake_case(text: &str) -> String {
 #[test]
 fn each_rule_catches_its_violation_and_nothing_else() {
     for (path, text, expected) in [
-        ("protocols/zab/node.rs", "struct N {\n  votes: Map<Id, (u8, usize)>,\n}", Some("node.rs:2: pointer-sized")),
-        ("sim/id.rs", "pub struct Index(usize);", Some("pointer-sized")),
-        ("sim/log.rs", "enum Place<T> { Here(T), There { at: usize } }", Some("pointer-sized")),
-        ("sim/log.rs", "struct Log { len: u64 } fn len(log: &Log) -> usize { log.len as usize }", None),
-        ("lab/charts.rs", "struct Chart { width: usize } const HALF: f64 = 0.5;", None),
-        ("protocols/zab/node.rs", "fn f() { let half = 0.5; }", Some("floating-point")),
-        ("sim/clock.rs", "const BIG: T = 1e6;", Some("floating-point")),
-        ("sim/clock.rs", "fn f() { let x = (1..2, pair.0.1, 1.max(2), 0x9e37_79b9_f64); }", None),
-        ("systems/etcd/lib.rs", "async fn step() {}", Some("async")),
-        ("systems/etcd/lib.rs", "fn step() { async {}; }", Some("async")),
-        ("page/panels.rs", "const TITLE: &str = \"How Zab elects\";", Some("the page names zab")),
-        ("page/panels.rs", "struct ZabPanel;", Some("the page names zab")),
-        ("page/panels.rs", "fn lock_queue_rows() {}", Some("the page names lock_queue")),
-        ("page/panels.rs", "html! { <p>{r#\"a lock queue\"#}</p> }", Some("the page names lock_queue")),
-        ("page/panels.rs", "/// Zab\nstruct Lock; const QUEUE: &str = \"bazaar\"; // zab", None),
-        ("lab/lib.rs", "pub mod utils;", Some("vague")),
-        ("page/common.rs", "", Some("vague")),
-        ("sim/helpers/mod.rs", "", Some("vague")),
-        ("lab/lib.rs", "pub mod utility_meter;", None),
+        (
+            "models/protocols/zab/node.rs",
+            "struct N {\n  votes: Map<Id, (u8, usize)>,\n}",
+            Some("node.rs:2: pointer-sized"),
+        ),
+        ("kernel/sim/id.rs", "pub struct Index(usize);", Some("pointer-sized")),
+        ("kernel/sim/log.rs", "enum Place<T> { Here(T), There { at: usize } }", Some("pointer-sized")),
+        ("kernel/sim/log.rs", "struct Log { len: u64 } fn len(log: &Log) -> usize { log.len as usize }", None),
+        ("tools/lab/charts.rs", "struct Chart { width: usize } const HALF: f64 = 0.5;", None),
+        ("models/protocols/zab/node.rs", "fn f() { let half = 0.5; }", Some("floating-point")),
+        ("kernel/sim/clock.rs", "const BIG: T = 1e6;", Some("floating-point")),
+        ("kernel/sim/clock.rs", "fn f() { let x = (1..2, pair.0.1, 1.max(2), 0x9e37_79b9_f64); }", None),
+        ("models/systems/etcd/lib.rs", "async fn step() {}", Some("async")),
+        ("models/systems/etcd/lib.rs", "fn step() { async {}; }", Some("async")),
+        ("web/page/panels.rs", "const TITLE: &str = \"How Zab elects\";", Some("the page names zab")),
+        ("web/page/panels.rs", "struct ZabPanel;", Some("the page names zab")),
+        ("web/page/panels.rs", "fn lock_queue_rows() {}", Some("the page names lock_queue")),
+        ("web/page/panels.rs", "html! { <p>{r#\"a lock queue\"#}</p> }", Some("the page names lock_queue")),
+        ("web/page/panels.rs", "/// Zab\nstruct Lock; const QUEUE: &str = \"bazaar\"; // zab", None),
+        ("tools/lab/lib.rs", "pub mod utils;", Some("vague")),
+        ("web/page/common.rs", "", Some("vague")),
+        ("kernel/sim/helpers/mod.rs", "", Some("vague")),
+        ("tools/lab/lib.rs", "pub mod utility_meter;", None),
     ] {
         let source = Source { path: path.to_owned(), text: text.to_owned() };
         let found = violations(&source, &["zab".to_owned(), "lock_queue".to_owned()]);

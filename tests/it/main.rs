@@ -3,6 +3,7 @@
 mod assess;
 mod bad_input;
 mod boards;
+mod checkers;
 mod chinese;
 mod command_line;
 mod compare;
@@ -10,25 +11,25 @@ mod conformance;
 mod container;
 mod conventions;
 mod course;
-mod model_check;
 mod faults;
 mod following;
+mod fuzz;
+mod fuzz_worker;
 mod generated;
 mod history_view;
-mod fuzz;
 mod incremental;
-mod fuzz_worker;
-mod checkers;
-mod labels;
 mod kernel;
+mod labels;
 mod layout;
 mod lessons;
 mod library;
 mod live;
 mod manual;
+mod model_check;
 mod open;
 mod outages;
 mod ownership;
+mod pacing;
 mod real_clients;
 mod released;
 #[path = "../../examples/rust/failover.rs"]
@@ -40,12 +41,11 @@ mod search;
 mod session;
 mod sources;
 mod systems;
-mod pacing;
 mod timeline;
 mod why;
+mod zones;
 
 /// The size of a search: `long` under `cargo xtask test --all`, which sets the variable, and `short` otherwise.
 fn search_size(short: u64, long: u64) -> u64 {
     if std::env::var_os("NETSPLIT_LONG_FUZZING").is_some() { long } else { short }
 }
-mod zones;

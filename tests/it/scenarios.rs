@@ -84,7 +84,7 @@ fn a_headless_run_has_the_same_trace_and_state() {
     }
 }
 
-/// The stage fits two columns of legend lines of this length (see src/page/stage/legend.rs).
+/// The stage fits two columns of legend lines of this length (see src/web/page/stage/legend.rs).
 const MAX_LEGEND_CHARS: usize = 23;
 
 #[test]

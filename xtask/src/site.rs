@@ -23,7 +23,7 @@ const OPTIMISE: [&str; 5] =
     ["-Os", "--skip-pass=inlining-optimizing", "--skip-pass=local-cse", "--low-memory-unused", "--debuginfo"];
 /// Functions with similar names have similar code, and compress better next to each other.
 const SORT_AND_STRIP: [&str; 3] = ["--reorder-functions-by-name", "--strip-debug", "--strip-producers"];
-/// The one binary in `src/worker/published` that is native and not a worker.
+/// The one binary in `src/web/worker/published` that is native and not a worker.
 const EXPORT_FILES: &str = "export_files";
 
 pub fn build(mut args: Args) -> TaskResult {
@@ -102,7 +102,7 @@ fn trunk_build(tools: &Tools, into: &Path) -> TaskResult<Command> {
 
 /// The names of the workers that the published site has besides the full one.
 fn small_workers() -> TaskResult<Vec<String>> {
-    let sources = list_dir(&root().join("src/worker/published"))?;
+    let sources = list_dir(&root().join("src/web/worker/published"))?;
     let names = sources.iter().filter_map(|source| source.file_stem()?.to_str());
     Ok(names.filter(|name| *name != EXPORT_FILES).map(str::to_owned).collect())
 }

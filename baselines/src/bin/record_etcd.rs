@@ -1,4 +1,4 @@
-//! Sends random requests to a real etcd and records its responses for the differential test in `src/systems/etcd`.
+//! Sends random requests to a real etcd and records its responses for the differential test in `src/models/systems/etcd`.
 //! Needs `etcd` on the PATH. The server listens on loopback and is stopped at the end.
 //!
 //! The requests go to the JSON gateway, since `etcdctl` has no syntax for nested transactions or revision filters.
@@ -37,7 +37,7 @@ const LAST_REQUESTS: &[&str] = &[
     "put a 1",
     "lease grant 1",
 ];
-const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/systems/etcd/tests/recorded.txt");
+const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/models/systems/etcd/tests/recorded.txt");
 
 struct Server {
     process: Child,

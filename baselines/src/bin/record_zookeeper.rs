@@ -1,5 +1,5 @@
 //! Sends random requests to a real ZooKeeper and records its responses for the differential test in
-//! `src/systems/zookeeper`. Needs Java and Debian's ZooKeeper package. The server listens on loopback and is stopped at the end.
+//! `src/models/systems/zookeeper`. Needs Java and Debian's ZooKeeper package. The server listens on loopback and is stopped at the end.
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -16,7 +16,7 @@ use zookeeper_client::{Acls, AddWatchMode, Client, CreateMode, Error as ZooError
 const SEED: u64 = 1;
 const REQUESTS: u64 = 700;
 const CLASSES: &str = "/usr/share/java/*";
-const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/systems/zookeeper/tests/recorded.txt");
+const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../src/models/systems/zookeeper/tests/recorded.txt");
 
 struct Server {
     process: Child,

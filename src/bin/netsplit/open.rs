@@ -6,8 +6,8 @@ use std::process::ExitCode;
 
 use clap::Args;
 use engine::system;
-use netsplit::site_server::Site;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use site_server::Site;
 use worker_api::{recording_link, share};
 
 use crate::error::BadInput;

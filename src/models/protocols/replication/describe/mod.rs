@@ -1,0 +1,280 @@
+//! Views, scenarios and the consistency guarantee.
+
+mod availability;
+mod board;
+mod lag;
+mod messages;
+mod nodes;
+
+use checker_types::ModelKind;
+use describe::board::Section;
+use describe::key_value_operation;
+use describe::{
+    AckedWrite, AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline,
+    Epoch, EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction,
+    NodeGroup, NodeView, Panels, Requirement, StoreGuarantee, StoreMode, Translation, WaitsFor, deadlines, scenarios,
+};
+use machines::key_value::{Op, Response};
+use sim::{NodeId, World};
+use text::{Text, text};
+
+use super::node::{Node, Server, ServerRole};
+use super::properties::{is_durable_on, servers};
+use super::{Message, Mode, ReadRouting, Replication};
+
+/// The number of most recent acknowledged writes that a frame lists individually.
+const MAX_LEDGER_ENTRIES: u64 = 400;
+
+impl ClusterView for Replication {
+    const ROLES: &'static [&'static str] = &["primary", "backup", "client"];
+    const ELECTION_RULE: &'static str = "the operator promotes a backup; there is no election";
+
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
+        nodes::view(world, id)
+    }
+
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
+        messages::message_view(body)
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        messages::legend()
+    }
+
+    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        let newest = world.ghost().newest_epoch()?;
+        let is_current_primary = server(world, newest.primary)
+            .is_some_and(|server| server.promotion.number == newest.promotion && is_primary(server));
+        is_current_primary.then(|| (newest.primary, Some(epoch(newest.promotion))))
+    }
+
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
+        availability::node_groups(world)
+    }
+}
+
+impl Panels for Replication {
+    const NOTES_COVER_OPERATIONS: bool = false;
+
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::sections(world)
+    }
+
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
+        let ghost = world.ghost();
+        let first = ghost.acknowledged.next_index().saturating_sub(MAX_LEDGER_ENTRIES);
+        let mut lost = ghost.writes_lost_in_failover;
+        let mut entries = Vec::new();
+        for (_, write) in ghost.acknowledged.iter_from(first) {
+            let replicas = servers(world).filter(|server| is_durable_on(world, *server, write.position)).count() as u32;
+            let is_lost_in_failover = !ghost.was_inherited(write.position);
+            lost += u64::from(replicas == 0 && !is_lost_in_failover);
+            entries.push(AckedWrite {
+                label: write.position.index.to_string(),
+                epoch: Some(epoch(write.position.promotion)),
+                at: write.at,
+                replicas,
+                is_lost: is_lost_in_failover || replicas == 0,
+            });
+        }
+        let kept = ghost.acknowledged.len().saturating_sub(lost);
+        AckedWrites { entries, kept: kept as u32, lost: lost as u32, voters: u32::from(world.config().server_count()) }
+    }
+
+    fn response_text(response: &Response) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Replication {
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        availability::waits(world)
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        availability::requirements(world)
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, availability::timer_purpose)
+    }
+}
+
+impl Controls for Replication {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "asynchronous_loses_on_failover",
+        "lag",
+        "stale_read",
+        "session_waits",
+        "semi_synchronous_survives_failover",
+        "available_under_partition",
+        "consistent_under_partition",
+        "two_primaries",
+        "semi_synchronous_wrong_backup",
+        "semi_synchronous_falls_back",
+        "synchronous_refuses_under_partition",
+        "restarted_primary",
+        "slow_disk",
+        "cancelled_wait",
+        "shown_before_confirmed",
+        "planned_handover",
+        "join_by_log",
+        "join_by_snapshot",
+        "half_a_snapshot",
+        "ack_before_sync",
+        "apply_out_of_order",
+        "torn_snapshot_accepted"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS];
+    const GLOSSARY: &'static [(&'static str, &'static str)] = &[
+        ("primary", "The server that orders and acknowledges writes"),
+        ("backup", "A server that replicates the primary's log; also called replica or standby"),
+        ("epoch", "The number of a promotion; the higher epoch wins. Also called term or timeline"),
+        ("flushed", "Written to disk with fsync"),
+        ("promotion", "The operator makes a backup the primary, in a new epoch such as p2"),
+        ("superseded", "An old primary that has not yet learned of a newer promotion"),
+        ("committed", "Ready to apply: replicated as the mode requires, or no longer waiting for backups"),
+        ("semi-sync", "Whether writes currently wait for backups; turns off after a timeout"),
+        ("applied", "Executed by the server's key-value state machine"),
+        ("durable", "Flushed to disk, so it survives a crash"),
+        ("position", "Epoch and index of a log entry: 2:7 is entry 7, written in epoch 2"),
+        ("asynchronous", "A write is acknowledged once the primary has flushed it"),
+        ("semi-synchronous", "A write is acknowledged once the primary and some backups have flushed it"),
+        ("synchronous", "A write is acknowledged once every server has flushed it"),
+        ("join", "A backup reports its log and receives the missing entries or a snapshot"),
+        ("snapshot", "The full state at one log position; it replaces the earlier entries"),
+        ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
+    ];
+    const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
+    const STORES: &'static [StoreMode] = &[
+        store(
+            "asynchronous",
+            StoreGuarantee::LossyFailover,
+            &[("mode", "asynchronous"), ("backups", "4"), ("clients", "4")],
+        ),
+        store(
+            "semi-synchronous",
+            StoreGuarantee::LossyFailover,
+            &[("mode", "semi_synchronous"), ("acknowledgements", "2"), ("backups", "4"), ("clients", "4")],
+        ),
+        store(
+            "synchronous",
+            StoreGuarantee::Linearizable,
+            &[("mode", "synchronous"), ("backups", "4"), ("clients", "4")],
+        ),
+    ];
+
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
+        let servers = world.roster().ids().filter_map(|id| match world.node(id) {
+            Some(Node::Server(server)) => Some(server.machine.digest()),
+            _ => None,
+        });
+        servers.collect()
+    }
+
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        match world.node(id) {
+            Some(Node::Server(server)) => server_actions(world, server),
+            Some(Node::Client(client)) => {
+                let idle = client.pending.is_none().then(|| text!("no request is pending"));
+                [("Put", "put x 1", None), ("Get", "get x", None), ("Cancel", "cancel", idle)]
+                    .into_iter()
+                    .map(|(label, input, disabled_reason)| NodeAction {
+                        label,
+                        input: input.to_owned(),
+                        disabled_reason,
+                    })
+                    .collect()
+            }
+            None => Vec::new(),
+        }
+    }
+}
+
+impl Translation for Replication {
+    const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
+}
+
+impl FuzzHints for Replication {}
+
+impl ModelCheckHints for Replication {}
+
+impl HistoryChecking for Replication {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::KeyValue);
+
+    /// The guarantee ends at the first failover that can lose writes that clients have seen.
+    fn guarantee(world: &World<Self>) -> Option<Guarantee> {
+        let config = world.config();
+        let consistency = match config.reads {
+            ReadRouting::Primary => ConsistencyModel::Linearizable,
+            ReadRouting::Anywhere if config.sessions => ConsistencyModel::SequentiallyConsistent,
+            ReadRouting::Anywhere => return None,
+        };
+        (!may_have_lost_writes(world)).then_some(Guarantee {
+            model: ModelKind::KeyValue,
+            consistency,
+            assumptions: Assumptions::default(),
+        })
+    }
+
+    fn guarantee_voided(world: &World<Self>) -> Option<&'static str> {
+        may_have_lost_writes(world).then_some("the promoted backup may be missing acknowledged writes")
+    }
+
+    fn checker_op(op: &Op, response: Option<&Response>) -> Option<CheckerOp> {
+        let (function, value) = key_value_operation(op, response);
+        Some(CheckerOp { function, value })
+    }
+}
+
+const fn store(
+    description: &'static str,
+    guarantee: StoreGuarantee,
+    options: &'static [(&'static str, &'static str)],
+) -> StoreMode {
+    StoreMode { description, options, write: "put KEY VALUE", read: "get KEY", failover: "promote", guarantee }
+}
+
+/// Whether a failover has promoted a backup that may lack writes that clients have seen.
+fn may_have_lost_writes(world: &World<Replication>) -> bool {
+    let ghost = world.ghost();
+    ghost.epochs.len() > 1 && (world.config().mode != Mode::Synchronous || ghost.exposed_unconfirmed_write)
+}
+
+fn server_actions(world: &World<Replication>, server: &Server) -> Vec<NodeAction> {
+    let name = world.roster().name(server.me);
+    let (promote, demote) = match &server.role {
+        ServerRole::Primary(_) => (Some(text!("{name} is already the primary")), None),
+        ServerRole::Backup(backup) if backup.was_promoted => {
+            let reason = Some(text!("{name} is being promoted"));
+            (reason.clone(), reason)
+        }
+        ServerRole::Backup(_) if server.is_installing() => {
+            (Some(text!("{name} is installing a snapshot")), Some(text!("{name} is not the primary")))
+        }
+        ServerRole::Backup(_) => (None, Some(text!("{name} is not the primary"))),
+    };
+    let has_pending_writes = matches!(&server.role, ServerRole::Primary(primary) if !primary.pending_writes.is_empty());
+    let cancel = (!has_pending_writes).then(|| text!("no write is pending on {name}"));
+    vec![
+        NodeAction { label: "Promote", input: "promote".to_owned(), disabled_reason: promote },
+        NodeAction { label: "Demote", input: "demote".to_owned(), disabled_reason: demote },
+        NodeAction { label: "Cancel", input: "cancel".to_owned(), disabled_reason: cancel },
+    ]
+}
+
+fn server(world: &World<Replication>, id: NodeId) -> Option<&Server> {
+    match world.node(id) {
+        Some(Node::Server(server)) => Some(server),
+        _ => None,
+    }
+}
+
+fn is_primary(server: &Server) -> bool {
+    matches!(server.role, ServerRole::Primary(_))
+}
+
+fn epoch(promotion: u64) -> Epoch {
+    Epoch { kind: EpochKind::Promotion, number: promotion }
+}

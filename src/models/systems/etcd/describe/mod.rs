@@ -1,0 +1,324 @@
+//! The system's views, scenarios and glossary, for the page and the command line.
+
+mod board;
+mod history;
+mod locks;
+mod messages;
+mod nodes;
+mod revisions;
+
+use describe::board::Section;
+use describe::{
+    AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
+    HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Requirement,
+    Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, lock_tracks,
+    scenarios,
+};
+use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
+use raft::embedding::{is_leader, leader, replica_digests, servers};
+use sim::{NodeId, Settings, World, concat_slices};
+use text::{Text, text};
+
+use super::client::Client;
+use super::client::lock::Phase;
+use super::server::Server;
+use super::{Etcd, Message, Node, Operation, Outcome, Timer, input, relay};
+
+const OWN_GLOSSARY: &[(&str, &str)] = &[
+    (
+        "fencing token",
+        "A number that grows with each lock holder, here the lock key's create revision; the resource rejects older ones",
+    ),
+    ("revision", "The store's version number; each change or transaction increments it by one"),
+    (
+        "lease",
+        "A TTL for keys: they are deleted unless the lease is renewed. Only the leader tracks the remaining time",
+    ),
+    ("session", "A lease that a client keeps alive; its locks and registrations are attached to it"),
+    ("watch", "A stream of all changes to a key or prefix, starting at a revision"),
+    ("compaction", "Discards the history before a revision; watchers that still need it must list again"),
+    ("quota", "The maximum DB size; reaching it raises the NOSPACE alarm, and puts are rejected"),
+    ("external client", "A real application that is connected to this cluster through `netsplit serve`"),
+    ("leader", "The member that appends entries and replicates them during its term"),
+    ("follower", "A member that replicates the leader's log"),
+    ("learner", "A non-voting member that replicates the log, so it can catch up before it is promoted"),
+    ("majority", "More than half of the voting members"),
+    ("term", "A numbered period (t4) that starts with an election and has at most one leader"),
+    (
+        "PreVote",
+        "A trial election before the term is incremented, so a member that cannot win does not disrupt the leader",
+    ),
+    ("election timeout", "How long a follower waits for the leader before it starts an election; randomized"),
+    ("heartbeat", "A periodic message from the leader that resets the followers' election timers"),
+];
+
+impl ClusterView for Etcd {
+    const ROLES: &'static [&'static str] = &[
+        "leader",
+        "follower",
+        "candidate",
+        "learner",
+        "spare",
+        "old",
+        "holder",
+        "waiter",
+        "client",
+        "resource",
+        "instance",
+        "database",
+        "caller",
+        "scaler",
+        "external",
+    ];
+    const ELECTION_RULE: &'static str = raft::describe::ELECTION_RULE;
+
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
+        nodes::node_view(world, id)
+    }
+
+    fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
+        messages::message_view(body)
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        let mut lines = raft_messages::legend();
+        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "event or response"));
+        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "error or cancellation"));
+        lines
+    }
+
+    fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
+        is_leader(world, id)
+    }
+
+    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        cluster::quorum_leader(world)
+    }
+
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
+        cluster::node_groups(world)
+    }
+}
+
+impl Panels for Etcd {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::board(world)
+    }
+
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        lock_tracks(&locks::queues(world))
+    }
+
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
+        cluster::acked_writes(world)
+    }
+
+    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
+        services::describe::time_series(world)
+    }
+
+    fn tables(world: &World<Self>) -> Vec<Table> {
+        services::describe::tables(world)
+    }
+
+    fn response_text(response: &Outcome) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for Etcd {
+    const TTL_OPTION: &'static str = "ttl";
+
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        let mut waits = Vec::new();
+        for (id, client) in clients(world) {
+            if let Some(rpc) = client.rpcs.first() {
+                let target = text!("a response to `{call}`", call = Text::verbatim(&rpc.call));
+                waits.push(match rpc.member() {
+                    Some(member) => WaitsFor::new(id, target, [member]),
+                    None => WaitsFor::new(id, target, client.balancer.members()).requiring(1),
+                });
+            }
+            for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
+                let holder = locks::blocker(world, &lock.name, id);
+                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
+            }
+        }
+        for id in world.roster().ids() {
+            let Some(Node::Relay(relay)) = world.node(id) else { continue };
+            waits.extend(relay.rpcs.values().find_map(|rpc| {
+                let relay::RpcKind::Call { call, .. } = &rpc.kind else { return None };
+                let call = Text::verbatim(Operation::Call(call.clone()));
+                Some(WaitsFor::new(id, text!("a response to `{call}`"), [rpc.member]))
+            }));
+        }
+        waits.extend(cluster::server_waits(world));
+        waits
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        cluster::requirements(world)
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, |timer| match timer {
+            Timer::Raft(timer) => cluster::timer_purpose(timer),
+            Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
+            Timer::Retry(_) => Some(TimerPurpose::fixed("the client retries")),
+            Timer::Shutdown => Some(TimerPurpose::fixed("the member stops waiting and continues its shutdown")),
+            _ => None,
+        })
+    }
+}
+
+impl Controls for Etcd {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "lock_in_line",
+        "leader_crash",
+        "registry",
+        "old_read",
+        "watch_compacted",
+        "two_bosses",
+        "two_members",
+        "paused_holder",
+        "long_pause",
+        "lease_lives_on",
+        "client_hangs",
+        "client_turns",
+        "zone_lost",
+        "two_regions",
+        "one_link_cut",
+        "watch_in_silence",
+        "watch_requires_leader",
+        "slow_disk",
+        "slow_disk_patient",
+        "deposed_by_a_guest",
+        "guest_asks_first",
+        "instance_dies",
+        "one_instance",
+        "hot_key",
+        "graceful_shutdown",
+        "added_as_learner",
+        "added_too_early",
+        "unhealthy_cluster",
+        "no_space",
+        "force_new_cluster",
+        "wiped_member",
+        "two_clusters",
+        "restored_behind",
+        "restored_raised",
+        "rolling_restart",
+        "slow_start",
+        "retry_budget",
+        "modulo",
+        "consistent",
+        "bottleneck_moves",
+        "scaled_by_load",
+        "scaled_in_haste",
+        "paused_holder_no_fencing",
+        "lock_after_the_lease",
+        "members_differ",
+        "tombstone_lost",
+        "watch_resumes_from_now",
+        "keepalive_not_retried",
+        "stale_leader_expires",
+        "retry_storm",
+        "cold_instance",
+        "rolling_restart_loses",
+        "two_lists",
+        "known_for_ever"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
+        &[input::COMMANDS, services::COMMANDS, relay::COMMANDS];
+    const START_FLAGS: &'static [(&'static str, &'static str)] =
+        &[("restart n1 --force-new-cluster", "Start a member as a one-member cluster that keeps its data")];
+    const GLOSSARY: &'static [(&'static str, &'static str)] =
+        concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const LEGACY_SPELLINGS: &'static [&'static str] =
+        &[include_str!("../released.txt"), raft::Raft::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];
+    const STORES: &'static [StoreMode] = history::STORES;
+
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
+        replica_digests(world)
+    }
+
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        let service_actions = services::describe::node_actions(world, id);
+        match world.node(id) {
+            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
+                ("Put", "put x 1"),
+                ("Get", "get x"),
+                ("Watch", "watch x"),
+                ("Lock", "lock printer"),
+                ("Write to resource", "write printer page"),
+                ("Unlock", "unlock printer"),
+            ]),
+            _ => service_actions,
+        }
+    }
+
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
+        match world.node(id) {
+            Some(Node::Client(_)) => {
+                &[FailpointPreset { label: "Pause before next write", command: "pause", before: "Write" }]
+            }
+            _ => &[],
+        }
+    }
+}
+
+impl Translation for Etcd {
+    const CHINESE: &'static [&'static str] =
+        &[include_str!("../chinese.txt"), raft::Raft::CHINESE[0], services::describe::CHINESE];
+}
+
+impl FuzzHints for Etcd {
+    /// The liveness properties do not hold with a NOSPACE alarm or with two separate clusters.
+    fn is_fuzzable(settings: &Settings) -> bool {
+        let is_one_cluster = settings.is("initial_cluster_state", "existing");
+        is_one_cluster
+            && settings.number("quota") > 100_000
+            && settings.number("clients") > 0
+            && settings.number(sim::EXTERNAL_CLIENTS) == 0
+            && has_enough_bandwidth(settings)
+    }
+}
+
+impl ModelCheckHints for Etcd {}
+
+impl HistoryChecking for Etcd {
+    const CHECKER_MODEL: Option<checker_types::ModelKind> = Some(checker_types::ModelKind::Mvcc);
+
+    fn guarantee(world: &World<Self>) -> Option<describe::Guarantee> {
+        revisions::guarantee(world)
+    }
+
+    fn guarantee_voided(world: &World<Self>) -> Option<&'static str> {
+        revisions::guarantee_voided(world)
+    }
+
+    fn external_checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        revisions::checker_op(operation, response)
+    }
+
+    fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        history::checker_op(operation, response)
+    }
+}
+
+fn clients(world: &World<Etcd>) -> impl Iterator<Item = (NodeId, &Client)> {
+    world.roster().ids().filter_map(|id| match world.node(id) {
+        Some(Node::Client(client)) => Some((id, &**client)),
+        _ => None,
+    })
+}
+
+/// The member whose store is shown: the leader, or else the one that has applied the most.
+fn newest_member(world: &World<Etcd>) -> Option<&Server> {
+    let raft = leader(world).or_else(|| servers(world).min_by_key(|raft| std::cmp::Reverse(raft.applied)))?;
+    match world.node(raft.me) {
+        Some(Node::Server(server)) => Some(server),
+        _ => None,
+    }
+}

@@ -1,0 +1,341 @@
+//! The system's views, scenarios and glossary, for the page and the command line.
+
+mod board;
+mod history;
+mod locks;
+mod messages;
+mod nodes;
+mod zxids;
+
+use checker_types::ModelKind;
+use describe::board::Section;
+use describe::{
+    AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
+    Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines,
+    lock_tracks, scenarios,
+};
+use machines::Machine;
+use sim::{NodeId, Settings, World, concat_slices};
+use text::{Text, text};
+use zab::describe::{acked_writes, cluster, epoch, requirements};
+
+use super::client::recipe::{Phase, RecipeKind};
+use super::properties::{clients, leader, relays};
+use super::server::Server;
+use super::{Message, Node, Operation, Outcome, Timer, ZooKeeper, input};
+
+const OWN_GLOSSARY: &[(&str, &str)] = &[
+    ("znode", "A node in ZooKeeper's data tree: it has a path, a small value and a version"),
+    (
+        "fencing token",
+        "A number that grows with each lock holder, here the zxid that created its znode. The \
+         resource rejects lower ones",
+    ),
+    (
+        "session",
+        "A client's identity across the ensemble. It survives reconnects, and expires when no heartbeat \
+         arrives within its timeout",
+    ),
+    ("ephemeral", "A znode that is deleted when the session that created it ends"),
+    ("sequential", "A znode whose name ends in a counter that its parent increments"),
+    ("watch", "A one-time notification of the next change to a znode. Persistent watches (addWatch) fire repeatedly"),
+    (
+        "suspended",
+        "The client is disconnected and does not know whether its session is still alive (Curator's SUSPENDED)",
+    ),
+    ("zxid", "Transaction id, shown as epoch:counter. 4:3 is the third transaction of epoch 4"),
+    ("quorum", "More than half of the voting servers"),
+    ("epoch", "A leader's term of office, shown as e4. Each new leader gets a higher epoch"),
+];
+
+impl ClusterView for ZooKeeper {
+    const ROLES: &'static [&'static str] = &[
+        "leader", "follower", "looking", "old", "server", "holder", "waiter", "client", "resource", "instance",
+        "database", "caller", "scaler",
+    ];
+    const ELECTION_RULE: &'static str = zab::describe::ELECTION_RULE;
+
+    fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
+        nodes::node_view(world, id)
+    }
+
+    fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
+        messages::message_view(world, body)
+    }
+
+    fn legend() -> Vec<LegendLine> {
+        let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
+        vec![
+            LegendLine::new(Shape::Election, Fill::Request, "vote or new epoch"),
+            LegendLine::new(Shape::Proposal, Fill::Request, "request or proposal"),
+            LegendLine::new(Shape::Proposal, yes, "ACK"),
+            LegendLine::new(Shape::Decision, Fill::Committed, "commit or reply"),
+            LegendLine::new(Shape::Decision, yes, "watch event"),
+            LegendLine::new(Shape::Decision, no, "request rejected"),
+            LegendLine::new(Shape::Bulk, Fill::Request, "snapshot"),
+            LegendLine::new(Shape::Routine, Fill::Request, "ping"),
+        ]
+    }
+
+    fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
+        world.node(id).and_then(Node::zab).is_some_and(|zab| zab.known_leader() == Some(id))
+    }
+
+    fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
+        let (id, server) = leader(world)?;
+        let follows = |id, leader| world.node(id).and_then(Node::zab).is_some_and(|zab| zab.follows(leader));
+        let number = server.zab.journal.current_epoch();
+        cluster::has_reachable_quorum(world, id, follows).then(|| (id, Some(epoch(number))))
+    }
+
+    fn node_groups(world: &World<Self>) -> Vec<NodeGroup> {
+        cluster::node_groups(world, &|client| home_server(world, client))
+    }
+}
+
+impl Panels for ZooKeeper {
+    fn board(world: &World<Self>) -> Vec<Section> {
+        board::board(world)
+    }
+
+    fn tracks(world: &World<Self>) -> Vec<TrackValue> {
+        lock_tracks(&locks::queues(world))
+    }
+
+    fn acked_writes(world: &World<Self>) -> AckedWrites {
+        acked_writes::acked_writes(world, &world.ghost().acknowledged)
+    }
+
+    fn time_series(world: &World<Self>) -> Vec<TimeSeries> {
+        services::describe::time_series(world)
+    }
+
+    fn tables(world: &World<Self>) -> Vec<Table> {
+        services::describe::tables(world)
+    }
+
+    fn response_text(response: &Outcome) -> Text {
+        response.text()
+    }
+}
+
+impl Availability for ZooKeeper {
+    const TTL_OPTION: &'static str = "session_timeout";
+
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        let mut waits = Vec::new();
+        for (id, client) in clients(world) {
+            let server = client.connection.server;
+            let is_sent = client.queue.first().map_or(client.session.is_connected(), |packet| packet.is_sent);
+            let has_pending_recipe = client.recipes.iter().any(|recipe| recipe.operation.is_some());
+            match client.queue.first() {
+                Some(packet) if is_sent => {
+                    let target = text!("a reply to `{request}`", request = Text::verbatim(&packet.call));
+                    waits.push(WaitsFor::new(id, target, [server]));
+                }
+                packet if !is_sent && (packet.is_some() || has_pending_recipe) => {
+                    waits.push(WaitsFor::new(id, text!("a connection to the ensemble"), [server]));
+                }
+                _ => {}
+            }
+            for recipe in &client.recipes {
+                let Phase::Waiting(path) = &recipe.phase else { continue };
+                let name = &recipe.name;
+                let target = match recipe.kind {
+                    RecipeKind::LeaderLatch => text!("leader latch {name}"),
+                    RecipeKind::Barrier(_) => text!("barrier {name}"),
+                    RecipeKind::Queue => text!("an item in queue {name}"),
+                    RecipeKind::Lock | RecipeKind::ReadLock | RecipeKind::Group => text!("lock {name}"),
+                };
+                waits.push(WaitsFor::new(id, target, locks::blocker(world, path, id)));
+            }
+        }
+        for (id, relay) in relays(world) {
+            if let Some((pending, handshake)) = relay.pending.front().zip(relay.handshake) {
+                let target = text!("a reply to `{request}`", request = Text::verbatim(&pending.call));
+                waits.push(WaitsFor::new(id, target, [handshake.server]));
+            }
+        }
+        let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
+        waits.extend(cluster::server_waits(world, &|client| home_server(world, client), servers));
+        waits
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        requirements::leader_quorum(world, Self::leader(world).is_some())
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, |timer| match timer {
+            Timer::Zab(timer) => requirements::timer_purpose(timer),
+            Timer::Read => Some(TimerPurpose::new("the client read timeout expires", "session_timeout")),
+            Timer::Retry => Some(TimerPurpose::fixed("the next server is tried")),
+            Timer::Write(_) => Some(TimerPurpose::fixed("the write to the resource times out")),
+            Timer::ReadOnly => Some(TimerPurpose::fixed("read-only mode starts")),
+            Timer::Cleanup => Some(TimerPurpose::fixed("pending requests fail with ConnectionLoss")),
+            Timer::SessionLost => Some(TimerPurpose::new("Curator gives up the session", "session_timeout")),
+            Timer::Recipe(_) => Some(TimerPurpose::fixed("Curator tries the request")),
+            Timer::SessionCheck | Timer::Ping | Timer::Isro | Timer::Service(_) => None,
+        })
+    }
+}
+
+impl Controls for ZooKeeper {
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
+        "opening",
+        "registry",
+        "configuration",
+        "watch_fires_once",
+        "persistent_watch",
+        "ephemeral_stays",
+        "leader_latch",
+        "old_value",
+        "lost_connection",
+        "no_quorum",
+        "expired_session",
+        "paused_holder",
+        "long_pause",
+        "two_leaders",
+        "two_leaders_stop",
+        "orphan_lock",
+        "node_exists",
+        "node_replaced",
+        "late_server",
+        "slow_disks",
+        "retries_exhausted",
+        "read_only",
+        "instance_dies",
+        "third_cut_off",
+        "two_sites",
+        "orderly_shutdown",
+        "rolling_restart",
+        "scaled_out",
+        "moved_house",
+        "second_ensemble",
+        "empty_member",
+        "seen_too_much",
+        "init_limit",
+        "init_limit_longer",
+        "not_serving",
+        "idle_connection_dropped",
+        "tcp_keep_alive",
+        "paused_holder_no_fencing",
+        "orphan_lock_no_id",
+        "ephemeral_for_ever",
+        "sessions_forgotten",
+        "number_given_twice",
+        "half_a_multi",
+        "missed_while_away",
+        "closed_quietly",
+        "second_event_lost",
+        "no_failover",
+        "request_hangs",
+        "pings_overtake",
+        "retry_storm",
+        "cold_instance",
+        "rolling_restart_loses",
+        "two_lists",
+        "known_for_ever"
+    ];
+    const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
+        &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
+    const GLOSSARY: &'static [(&'static str, &'static str)] =
+        concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const LEGACY_SPELLINGS: &'static [&'static str] =
+        &[include_str!("../released.txt"), zab::Zab::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];
+    const STORES: &'static [StoreMode] = history::STORES;
+    const STEADY_WORKLOADS: &'static [&'static str] = &["puts"];
+
+    fn replica_hashes(world: &World<Self>) -> Vec<u64> {
+        let servers = world.roster().ids().filter_map(|id| match world.node(id) {
+            Some(Node::Server(server)) => Some(server.zab.machine.digest()),
+            _ => None,
+        });
+        servers.collect()
+    }
+
+    fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
+        let service_actions = services::describe::node_actions(world, id);
+        match world.node(id) {
+            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
+                ("Create", "create /x 1"),
+                ("Get and watch", "get -w /x"),
+                ("Set", "put x 2"),
+                ("Lock", "lock printer"),
+                ("Write to the resource", "write printer page"),
+                ("Unlock", "unlock printer"),
+                ("Close the session", "close"),
+            ]),
+            _ => service_actions,
+        }
+    }
+
+    fn failpoints(world: &World<Self>, id: NodeId) -> &'static [FailpointPreset] {
+        match world.node(id) {
+            Some(Node::Client(_)) => {
+                &[FailpointPreset { label: "Pause before its next write", command: "pause", before: "WRITE" }]
+            }
+            _ => &[],
+        }
+    }
+}
+
+impl Translation for ZooKeeper {
+    const CHINESE: &'static [&'static str] =
+        &[include_str!("../chinese.txt"), zab::Zab::CHINESE[0], services::describe::CHINESE];
+}
+
+impl FuzzHints for ZooKeeper {
+    const FUZZ_STOP: bool = true;
+    const FUZZ_FORGET: bool = true;
+
+    /// Fuzzing needs at least one client.
+    fn is_fuzzable(settings: &Settings) -> bool {
+        settings.number("clients") > 0
+    }
+}
+
+impl ModelCheckHints for ZooKeeper {}
+
+impl HistoryChecking for ZooKeeper {
+    const CHECKER_MODEL: Option<ModelKind> = Some(ModelKind::Mvcc);
+
+    fn guarantee(world: &World<Self>) -> Option<Guarantee> {
+        zxids::guarantee(world.config())
+    }
+
+    fn external_checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        zxids::checker_op(operation, response)
+    }
+
+    fn checker_op(operation: &Operation, response: Option<&Outcome>) -> Option<CheckerOp> {
+        history::checker_op(operation, response)
+    }
+}
+
+/// The server on whose side of a partition a client is drawn.
+fn home_server(world: &World<ZooKeeper>, client: NodeId) -> Option<NodeId> {
+    match world.node(client) {
+        Some(Node::Client(state)) => cluster::reachable_server(world, client, state.connection.server),
+        Some(Node::Relay(relay)) => cluster::reachable_server(world, client, relay.handshake?.server),
+        _ => None,
+    }
+}
+
+/// Cuts off a text of an external client after `max_chars` characters.
+fn shorten(text: String, max_chars: usize) -> String {
+    match text.char_indices().nth(max_chars) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text,
+    }
+}
+
+/// The server whose tree is shown: the leader, or else the one that has applied the most.
+fn newest_server(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
+    let servers = world.roster().ids().filter_map(|id| match world.node(id) {
+        Some(Node::Server(server)) => Some((id, &**server)),
+        _ => None,
+    });
+    leader(world).or_else(|| servers.min_by_key(|(_, server)| std::cmp::Reverse(server.zab.applied.zxid)))
+}

@@ -1,0 +1,72 @@
+//! etcd's v3 API, over gRPC and the JSON gateway, for a live cluster.
+//!
+//! `transport` turns HTTP requests into messages, `services` turns messages into a relay's inputs, and `link` carries
+//! those to the simulated member and routes its responses back. Everything that depends on the cluster's state is
+//! decided by the model.
+
+mod errors;
+mod json;
+mod link;
+mod members;
+mod proto;
+mod services;
+mod subscription;
+#[cfg(test)]
+mod tests;
+mod transport;
+
+use std::sync::Arc;
+
+use live::{Cluster, FrontEnd, Listener, OutputHandler, Relays};
+use tokio::sync::mpsc;
+
+use link::Link;
+use members::PeerUrls;
+
+/// The release whose behaviour the model follows. Clients such as kube-apiserver choose features by it.
+const VERSION: &str = "3.6.0";
+
+/// The largest request that is read: `--max-request-bytes` plus the 512 KiB that etcd allows for gRPC's overhead.
+const MAX_MESSAGE_BYTES: usize = etcd::store::MAX_REQUEST_BYTES as usize + 512 * 1024;
+
+/// The front end of `netsplit serve etcd`.
+pub struct EtcdApi;
+
+impl FrontEnd for EtcdApi {
+    fn system(&self) -> &'static str {
+        "etcd"
+    }
+
+    fn default_port(&self) -> u16 {
+        2379
+    }
+
+    fn relays(&self) -> Relays {
+        Relays::PerApplication
+    }
+
+    fn default_options(&self) -> &'static [(&'static str, &'static str)] {
+        &[("clients", "0")]
+    }
+
+    fn start(&self, cluster: Cluster, listeners: Vec<Listener>) -> OutputHandler {
+        let peer_urls = Arc::new(PeerUrls::default());
+        let mut links = Vec::new();
+        for listener in listeners {
+            let Some(link) = Link::new(cluster.clone(), listener.endpoint(), peer_urls.clone()) else { continue };
+            links.push(link.clone());
+            tokio::spawn(transport::listen(listener, link));
+        }
+        // One channel for all outputs, so that the engine's thread wakes the runtime once per batch.
+        let (sender, outputs) = mpsc::unbounded_channel();
+        tokio::spawn(link::route_outputs(outputs, links));
+        Box::new(move |relay, output| {
+            if let Ok(output) = output.downcast::<etcd::Output>()
+                && let etcd::Output::External(output) = *output
+            {
+                // This fails only while the runtime shuts down.
+                let _ = sender.send((relay, output));
+            }
+        })
+    }
+}

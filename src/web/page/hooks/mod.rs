@@ -1,0 +1,15 @@
+//! Yew hooks for element sizes, media queries, keys, focus, dropped files and virtual lists.
+
+mod file_drop;
+mod focus;
+mod keys;
+mod media;
+mod size;
+mod virtual_list;
+
+pub use file_drop::{use_file_drop, use_file_input};
+pub use focus::{focused_element, use_focus_restore};
+pub use keys::use_keys;
+pub use media::use_media_query;
+pub use size::use_size;
+pub use virtual_list::{ROW_HEIGHT_PX, row_after_key, use_virtual_list};
