@@ -27,10 +27,10 @@ pub fn connected_components(nodes: &[NodeId], is_adjacent: &dyn Fn(NodeId, NodeI
             }
             !is_adjacent
         });
-        tiny_sort::stable::sort(&mut component);
+        component.sort();
         groups.push(component);
     }
-    tiny_sort::stable::sort(&mut groups);
+    groups.sort();
     groups
 }
 

@@ -348,7 +348,7 @@ impl ClientHistory {
         let mut view = HistoryView { event_count: self.event_count(), ..HistoryView::default() };
         let mut open: BTreeMap<OperationId, (usize, u32)> = BTreeMap::new();
         let mut rows: Vec<(NodeId, Option<&str>)> = self.events.iter().map(|(_, event)| event.row_key()).collect();
-        tiny_sort::stable::sort(&mut rows);
+        rows.sort();
         rows.dedup();
         for (_, event) in self.events.iter() {
             let outcome = match &event.kind {

@@ -16,7 +16,7 @@ pub fn search<'c>(systems: &'c [SystemInfo], query: &str) -> Vec<(&'c SystemInfo
         return all.collect();
     }
     let mut found: Vec<_> = all.filter_map(|hit| Some((rank(hit.0, hit.1, &query)?, hit))).collect();
-    tiny_sort::stable::sort_by_key(&mut found, |(rank, _)| *rank);
+    found.sort_by_key(|(rank, _)| *rank);
     found.into_iter().map(|(_, hit)| hit).collect()
 }
 

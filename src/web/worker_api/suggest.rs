@@ -29,7 +29,7 @@ fn suggest(name: &str, known: Vec<&str>) -> Text {
         None => {
             let similarity = |known: &&str| strsim::sorensen_dice(name, known);
             let mut by_similarity = known;
-            tiny_sort::stable::sort_by(&mut by_similarity, |a, b| similarity(b).total_cmp(&similarity(a)));
+            by_similarity.sort_by(|a, b| similarity(b).total_cmp(&similarity(a)));
             text!("available: {names}, …", names = list(&by_similarity[..SIMILAR_NAMES]))
         }
     }

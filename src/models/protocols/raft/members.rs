@@ -161,7 +161,7 @@ impl Members {
         if steps.is_empty() {
             next.outgoing.clear();
             next.learners.append(&mut next.demoted);
-            tiny_sort::stable::sort(&mut next.learners);
+            next.learners.sort();
             return self.record_removed(next);
         }
         if steps.len() > 1 {
@@ -179,15 +179,15 @@ impl Members {
                 ChangeStep::Remove(_) => {}
             }
         }
-        tiny_sort::stable::sort(&mut next.voters);
-        tiny_sort::stable::sort(&mut next.learners);
+        next.voters.sort();
+        next.learners.sort();
         self.record_removed(next)
     }
 }
 
 fn sorted_union(one: &[NodeId], other: &[NodeId]) -> Vec<NodeId> {
     let mut all: Vec<NodeId> = one.iter().chain(other.iter().filter(|id| !one.contains(id))).copied().collect();
-    tiny_sort::stable::sort(&mut all);
+    all.sort();
     all
 }
 

@@ -85,10 +85,6 @@ impl<M: Machine> DiskWriter<M> {
         self.first_unwritten_index = self.first_unwritten_index.min(index + 1);
         self.durable_index = self.durable_index.min(index);
     }
-
-    pub fn is_writing(&self) -> bool {
-        self.batch.is_some()
-    }
 }
 
 impl<M: Machine> Server<M> {

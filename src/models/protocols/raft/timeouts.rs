@@ -22,8 +22,6 @@ pub(crate) struct ElectionTimer {
     next_check: Time,
     /// One minimum election timeout after the last contact with a leader.
     lease_end: Time,
-    /// hashicorp/raft's `lastContact`.
-    last_contact: Option<Time>,
 }
 
 impl ElectionTimer {
@@ -53,21 +51,15 @@ impl<M: Machine> Server<M> {
         } else {
             timer.next_check = ctx.monotonic() + random_timeout(config, ctx);
         }
-        self.arm_election_timer(ctx);
+        self.reset_election_timer(ctx);
     }
 
     /// Postpones the election after contact with the leader or a granted vote.
-    pub(crate) fn reset_election_timer(&mut self, ctx: &mut Ctx<'_, M>) {
-        if self.config.rules != Rules::Etcd {
-            self.election_timer.last_contact = Some(ctx.monotonic());
-        }
-        self.arm_election_timer(ctx);
-    }
-
+    ///
     /// etcd counts ticks since the last contact (`tickElection`). The other two never reset their timer: at each expiry
     /// they start an election if the last contact is a full timeout ago (`runFollower`, `handleElectionTimeout`).
     /// Expiries that would do nothing are skipped here, so [`Timer::Election`] always starts an election.
-    fn arm_election_timer(&mut self, ctx: &mut Ctx<'_, M>) {
+    pub(crate) fn reset_election_timer(&mut self, ctx: &mut Ctx<'_, M>) {
         let (config, timer, now) = (&self.config, &mut self.election_timer, ctx.monotonic());
         if config.rules == Rules::Etcd {
             let since_tick = (now.0 + tick(config).0 - timer.tick_phase.0) % tick(config).0;
@@ -90,7 +82,7 @@ impl<M: Machine> Server<M> {
             Rules::Etcd if !self.is_promotable() => {
                 ctx.set_timer(Timer::Election, self.election_timer.randomized_timeout);
             }
-            Rules::Etcd => self.arm_election_timer(ctx),
+            Rules::Etcd => self.reset_election_timer(ctx),
             Rules::Hashicorp | Rules::Jraft => self.restart_election_timer(ctx),
         }
     }
@@ -98,12 +90,6 @@ impl<M: Machine> Server<M> {
     /// Whether this server is the leader, or heard from it within the minimum election timeout (dissertation, §4.2.3).
     pub(crate) fn has_live_leader(&self, now: Time) -> bool {
         self.is_leader() || (self.lead.is_some() && now < self.election_timer.lease_end)
-    }
-
-    /// When this process last heard from a leader, granted a vote or stepped down (hashicorp/raft's `LastContact`).
-    /// Always `None` under [`Rules::Etcd`].
-    pub fn leader_contact(&self) -> Option<Time> {
-        self.election_timer.last_contact
     }
 
     /// The time until the leader's lease runs out: zero if a quorum has not responded within `config.lease`.

@@ -21,7 +21,7 @@ impl Ring {
             (0..VIRTUAL_NODES).map(move |point| (fold(&[id, point]), index))
         };
         let mut points: Vec<(u64, u32)> = endpoints.iter().zip(0..).flat_map(virtual_nodes).collect();
-        tiny_sort::stable::sort_by_key(&mut points, |point| *point);
+        points.sort_unstable();
         Ring { points }
     }
 

@@ -26,19 +26,7 @@ pub(super) const MAX_PARTIAL_ORDERS: usize = 4;
 /// The widths of successive beam searches.
 const BEAM_WIDTHS: [usize; 4] = [8, 64, 512, 2048];
 
-/// Checks every partition. The history is linearizable exactly if each partition is.
-pub fn check(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
-    check_with(case, run_fallbacks, keep_going)
-}
-
-/// Like [`check`], without the fallbacks: the same verdicts from less code, but slower on hard histories.
-pub fn check_by_search(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
-    check_with(case, |_, _, _, _| SweepOutcome::Declined, keep_going)
-}
-
-/// An algorithm for a partition that the first pass did not decide.
-type Fallback = fn(&dyn InternedCase, usize, &mut u64, KeepGoing) -> SweepOutcome;
-
+/// Tries other algorithms on a partition that the first pass did not decide.
 fn run_fallbacks(case: &dyn InternedCase, partition: usize, explored: &mut u64, keep_going: KeepGoing) -> SweepOutcome {
     match deduce(case, partition, &mut || keep_going(*explored))
         .unwrap_or_else(|| sweep(case, partition, explored, keep_going))
@@ -50,7 +38,8 @@ fn run_fallbacks(case: &dyn InternedCase, partition: usize, explored: &mut u64, 
     }
 }
 
-fn check_with(case: &dyn InternedCase, fallback: Fallback, keep_going: KeepGoing) -> CheckReport {
+/// Checks every partition. The history is linearizable exactly if each partition is.
+pub fn check(case: &dyn InternedCase, keep_going: KeepGoing) -> CheckReport {
     let mut report = CheckReport { verdict: Verdict::Holds, explored: 0, orders: Vec::new(), violation: None };
     let mut earliest: Option<(usize, u32)> = None;
     let mut remaining: Vec<usize> = (0..case.partition_count()).collect();
@@ -70,15 +59,17 @@ fn check_with(case: &dyn InternedCase, fallback: Fallback, keep_going: KeepGoing
                     is_shortest &= is_shortest_here;
                 }
                 SearchOutcome::Stopped => report.verdict = Verdict::Unknown,
-                SearchOutcome::BudgetExhausted => match fallback(case, partition, &mut report.explored, keep_going) {
-                    SweepOutcome::Order(order) => report.orders[partition] = order,
-                    SweepOutcome::Violation(other) => {
-                        is_shortest &= other.is_shortest;
-                        violation = violation.filter(|least| least.prefix <= other.prefix).or(Some(other));
+                SearchOutcome::BudgetExhausted => {
+                    match run_fallbacks(case, partition, &mut report.explored, keep_going) {
+                        SweepOutcome::Order(order) => report.orders[partition] = order,
+                        SweepOutcome::Violation(other) => {
+                            is_shortest &= other.is_shortest;
+                            violation = violation.filter(|least| least.prefix <= other.prefix).or(Some(other));
+                        }
+                        SweepOutcome::Stopped => report.verdict = Verdict::Unknown,
+                        SweepOutcome::Declined => unfinished.push(partition),
                     }
-                    SweepOutcome::Stopped => report.verdict = Verdict::Unknown,
-                    SweepOutcome::Declined => unfinished.push(partition),
-                },
+                }
             }
         }
         remaining = unfinished;

@@ -570,7 +570,7 @@ impl LongestOrders {
         let mut orders = self.overall;
         orders.reverse();
         let mut per_pending_op: Vec<Vec<u32>> = self.per_pending_op.into_iter().map(|(_, order)| order).collect();
-        tiny_sort::stable::sort_by_key(&mut per_pending_op, |order| std::cmp::Reverse(order.len()));
+        per_pending_op.sort_by_key(|order| std::cmp::Reverse(order.len()));
         for order in per_pending_op {
             if !order.is_empty() && !orders.contains(&order) {
                 orders.push(order);

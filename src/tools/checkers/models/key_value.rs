@@ -84,7 +84,7 @@ impl Model for KeyValueModel {
             .iter()
             .filter_map(|timed_op| Some((timed_op.ret?, timed_op.operation, timed_op.op.output.as_ref()?)))
             .collect();
-        tiny_sort::stable::sort(&mut reads);
+        reads.sort();
         if let Some(position) = append_order.first_contradiction(reads.iter().map(|(_, _, output)| *output)) {
             return Some(Deduction::Violation(reads[position].1, reads[position].0, None));
         }

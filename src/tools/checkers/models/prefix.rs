@@ -15,7 +15,7 @@ pub(super) fn completions(history: &History) -> Vec<(EventNumber, u32)> {
         _ => None,
     });
     let mut completions: Vec<(EventNumber, u32)> = returned.collect();
-    tiny_sort::stable::sort(&mut completions);
+    completions.sort();
     completions
 }
 

@@ -89,7 +89,7 @@ impl HistoryIndex {
             events.push((timed_op.call, Event { timed_op: op_index, is_return: false }));
             events.extend(timed_op.ret.map(|ret| (ret, Event { timed_op: op_index, is_return: true })));
         }
-        tiny_sort::stable::sort_by_key(&mut events, |(at, _)| *at);
+        events.sort_by_key(|(at, _)| *at);
         let events: Vec<Event> = events.into_iter().map(|(_, event)| event).collect();
         let mut return_position = vec![usize::MAX; timed_ops.len()];
         let mut next_return = vec![usize::MAX; events.len() + 1];

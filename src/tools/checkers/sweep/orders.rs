@@ -52,7 +52,7 @@ impl Sweep {
     pub(super) fn violation(&self, slot: usize, visited: &Frontier) -> HistoryViolation {
         let masks = &self.masks;
         let mut all: Vec<&Configuration> = visited.all().collect();
-        tiny_sort::stable::sort_by_key(&mut all, |config| std::cmp::Reverse(config.length(masks)));
+        all.sort_by_key(|config| std::cmp::Reverse(config.length(masks)));
         let longest = all[0].length(masks);
         let mut chosen: Vec<Option<StepId>> = Vec::new();
         for config in all.iter().take_while(|config| config.length(masks) == longest).take(MAX_PARTIAL_ORDERS) {

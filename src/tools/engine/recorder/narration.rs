@@ -93,7 +93,7 @@ impl Notes {
             };
             all.push((line.map_or((note.mark_index, 0), |(line, _)| (line, 2)), SentenceGroup::Notes(vec![note])));
         }
-        tiny_sort::stable::sort_by_key(&mut all, |(index, _)| *index);
+        all.sort_by_key(|(index, _)| *index);
         let mut groups: Vec<SentenceGroup> = Vec::new();
         for (_, next) in all {
             match (next, groups.last_mut()) {

@@ -89,7 +89,7 @@ impl OperationLog {
     pub fn frames(&self) -> Vec<OperationFrame> {
         let completed = self.recent.values().flatten();
         let mut frames: Vec<OperationFrame> = completed.chain(&self.pending).cloned().collect();
-        tiny_sort::stable::sort_by_key(&mut frames, |frame| frame.id.client);
+        frames.sort_by_key(|frame| frame.id.client);
         frames
     }
 }

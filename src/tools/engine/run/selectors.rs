@@ -126,7 +126,7 @@ impl<P: Describe> Run<P> {
         let control = network.control_packets(from, to).filter(|(_, name)| name.eq_ignore_ascii_case(wanted));
         let mut numbers: Vec<u32> =
             named.map(|packet| packet.id.number).chain(control.map(|(id, _)| id.number)).collect();
-        tiny_sort::stable::sort(&mut numbers);
+        numbers.sort();
         numbers
     }
 

@@ -147,14 +147,14 @@ impl OpenRun {
         for bar in &mut faults {
             self.locate_entries(bar);
         }
-        tiny_sort::stable::sort_by_key(&mut faults, |bar| bar.from);
+        faults.sort_by_key(|bar| bar.from);
         let mut marks = data.marks[newest(data.marks.len())..].to_vec();
         marks
             .iter_mut()
             .filter(|mark| mark.kind == MarkKind::Fault)
             .for_each(|mark| mark.text = describe_line(&mark.text, &branch.settings.topology));
         let mut intervals = data.intervals[newest(data.intervals.len())..].to_vec();
-        tiny_sort::stable::sort_by_key(&mut intervals, |bar| bar.from);
+        intervals.sort_by_key(|bar| bar.from);
         TimelineView {
             end: branch.end.max(branch.visited_until.time),
             marks,

@@ -47,7 +47,7 @@ pub fn parse_lock_key(world: &World<Etcd>, pair: &KeyValue) -> Option<(Bytes, u6
 /// The lock queues in a member's store, each in the order of its keys' create revisions.
 pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockView> {
     let mut leased: Vec<KeyValue> = server.raft.machine.named_after_lease().collect();
-    tiny_sort::stable::sort_by_key(&mut leased, |pair| pair.create_revision);
+    leased.sort_by_key(|pair| pair.create_revision);
     LockView::from_fifo(leased.iter().filter_map(|pair| {
         let (lock, lease) = parse_lock_key(world, pair)?;
         let node = lease_owner(world, lease);

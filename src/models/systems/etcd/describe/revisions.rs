@@ -200,7 +200,7 @@ impl Steps<'_> {
     fn add_range(&mut self, range: &Range, result: &RangeResult) {
         let revision = range.revision.or(self.current());
         let mut pairs: Vec<&KeyValue> = result.pairs.iter().collect();
-        tiny_sort::stable::sort_by_key(&mut pairs, |pair| &pair.key);
+        pairs.sort_unstable_by_key(|pair| &pair.key);
         let values = pairs.iter().map(|pair| pair_value(pair, !range.keys_only));
         let is_unfiltered = range.pick == Selection::All && !range.is_filtered();
         let is_in_key_order = range.sort_by == SortTarget::Key && range.order != Some(SortOrder::Descend);

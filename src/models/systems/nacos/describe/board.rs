@@ -57,10 +57,8 @@ fn row_by_server(world: &World<Nacos>, [first, last]: [Cell; 2], cell: impl Fn(&
 fn registry(world: &World<Nacos>) -> Section {
     let lists = servers(world).flat_map(|(_, server)| &server.registry.services);
     let instances = lists.flat_map(|(service, list)| list.iter().map(move |instance| (service, &instance.address)));
-    let mut instances = instances.collect_vec();
-    tiny_sort::stable::sort(&mut instances);
     let mut rows = Vec::new();
-    for (service, instances) in &instances.into_iter().dedup().chunk_by(|(service, _)| *service) {
+    for (service, instances) in &instances.sorted().dedup().chunk_by(|(service, _)| *service) {
         let is_persistent =
             servers(world).any(|(_, server)| server.raft.machine.instances.keys().any(|(name, _)| name == service));
         let kind = if is_persistent { text!("persistent (Raft, CP)") } else { text!("ephemeral (Distro, AP)") };
@@ -118,9 +116,8 @@ fn configurations(world: &World<Nacos>) -> Option<Section> {
             server.configurations.get(key).map_or_else(|| Cell::status(Status::Absent, Text::default()), Cell::code)
         })
     };
-    let mut names = servers(world).flat_map(|(_, server)| server.configurations.keys()).collect_vec();
-    tiny_sort::stable::sort(&mut names);
-    let rows = names.into_iter().dedup().map(row).collect_vec();
+    let names = servers(world).flat_map(|(_, server)| server.configurations.keys());
+    let rows = names.sorted().dedup().map(row).collect_vec();
     let columns = [Text::verbatim("dataId"), text!("listeners")];
     (!rows.is_empty()).then(|| table_by_server(world, text!("Configurations"), columns, rows).truncated(MAX_ROWS))
 }
