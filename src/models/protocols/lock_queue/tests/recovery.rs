@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use lab::testing::{Engine, FuzzStats, System, continue_with, fuzz_with_commands};
-use lock_queue::config::{HELD, LEASE_EXPIRED, OFFERED, STALE_WRITE_REFUSED};
+use lock_queue::config::{GAVE_UP, HELD, LEASE_EXPIRED, OFFER_EXPIRED, OFFERED, STALE_WRITE_REFUSED};
 
 const CLIENTS: [&str; 3] = ["c1", "c2", "c3"];
 
@@ -32,8 +32,10 @@ pub fn fuzz_and_recover(system: &'static dyn System, options: &[(&str, &str)], s
     let stats = fuzz_with_commands(system, &options, &commands, seeds, |seed, engine| {
         offers += engine.milestone_counts().count(OFFERED);
         release_all(engine);
+        let mut holder = None;
         for client in CLIENTS {
-            assert!(can_lock(engine, client), "seed {seed}: {client} does not get the lock after healing");
+            assert!(gets_lock(engine, client, holder), "seed {seed}: {client} does not get the lock after healing");
+            holder = Some(client);
         }
     });
     assert!(offers > 100, "only {offers} offers");
@@ -49,14 +51,26 @@ fn release_all(engine: &mut dyn Engine) {
     continue_with(engine, &format!("run 5s\n{}", round.concat()).repeat(20));
 }
 
-/// Locks repeatedly, because a single attempt can fail legitimately: `heal` does not end the `loss` option, and if the
-/// ACCEPT is lost, the offer expires and the server ends the request.
-fn can_lock(engine: &mut dyn Engine, client: &str) -> bool {
-    let before = engine.milestone_counts().count(HELD);
-    let is_held = (0..60).any(|_| {
-        continue_with(engine, &format!("{client} lock printer wait forever lease 10s\nrun 2s"));
-        engine.milestone_counts().count(HELD) > before
-    });
-    continue_with(engine, &format!("{client} unlock printer\nrun 10s"));
-    is_held
+/// Whether a client that queues behind `holder` gets the lock within two minutes of its release.
+///
+/// The client sends one request, so a forgotten waiter never gets the lock. It sends another only if it got the offer
+/// and then lost it: `heal` does not end the `loss` option, and an offer expires if its ACCEPT is delayed.
+fn gets_lock(engine: &mut dyn Engine, client: &str, holder: Option<&str>) -> bool {
+    let request = format!("{client} lock printer wait forever lease 10s\n");
+    let release = holder.map(|holder| format!("{holder} unlock printer\n")).unwrap_or_default();
+    let start = engine.milestone_counts();
+    let mut give_ups = start.count(GAVE_UP);
+    continue_with(engine, &format!("{request}run 1s\n{release}"));
+    for _ in 0..120 {
+        continue_with(engine, "run 1s");
+        let now = engine.milestone_counts();
+        if now.count(HELD) > start.count(HELD) {
+            return true;
+        }
+        if now.count(OFFER_EXPIRED) > start.count(OFFER_EXPIRED) && now.count(GAVE_UP) > give_ups {
+            give_ups = now.count(GAVE_UP);
+            continue_with(engine, &request);
+        }
+    }
+    false
 }
