@@ -33,7 +33,7 @@ pub const CHECK_TIME_LIMIT: Duration = Duration::from_secs(60);
 ///     system zab
 ///     until synced x4
 ///     c1 put x 1
-///     until c1 done
+///     until c1 ok
 ///     crash leader
 ///     until established
 ///     expect lost 0

@@ -148,7 +148,7 @@ fn io_errors_and_invalid_limits_exit_2() {
 }
 
 #[test]
-fn a_trace_names_causes_that_came_before() {
+fn a_cause_precedes_its_effect_in_the_trace() {
     let (list, _) = json(&["list", "--json"]);
     let (system, scenario) =
         (list[0]["system"].as_str().expect("a name"), list[0]["scenarios"][0]["name"].as_str().expect("a name"));
@@ -211,6 +211,7 @@ fn a_counterexample_is_the_shortest_and_plays() {
     // Two vote yes, the coordinator receives both votes and commits, the third votes no, and one commits. With the
     // initial state that makes eight states.
     assert_eq!(found["depth"], 8, "{found}");
+    assert_eq!(found["property_name"], "atomicity");
     let text = found["script"].as_str().expect("a script");
     let (played, code) = json(&["play", &write_script("majority", text), "--json"]);
     assert_eq!((code, &played["ok"]), (Some(0), &Value::Bool(true)), "{played}\n{text}");
@@ -331,7 +332,7 @@ fn import_prints_a_script_that_plays_like_the_file() {
 }
 
 #[test]
-fn an_error_in_a_configuration_has_its_place_but_not_its_line() {
+fn a_configuration_error_has_its_position_but_does_not_quote_the_line() {
     for (name, text, expected) in [
         ("flags.sh", "etcd --discovery-token=SECRET --election-timeout=300", "flags.sh.txt:1:31: "),
         ("other.ini", "password=SECRET\n", "supported: etcd (YAML"),

@@ -123,16 +123,16 @@ fn a_workload_resumes_after_a_hold() {
 }
 
 #[test]
-fn a_correct_suspicion_is_no_violation_if_the_accuser_crashes_in_that_step() {
+fn a_correct_suspicion_is_no_violation_if_the_prober_crashes_in_that_step() {
     let text = "system swim\nseed 71583\noption agents 4\nrun 1s\nn3 leave\ncrash n1 power before Ping #3\nisolate n4\nrun 10s\n";
     let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert_eq!(played.engine.first_violated(), None);
 }
 
 #[test]
-fn a_member_that_left_and_cannot_rejoin_need_not_be_known() {
+fn a_member_that_left_and_cannot_rejoin_need_not_be_seen_alive() {
     let text = "system swim\noption agents 4\nn1 leave\ncrash n3 torn before Ping\nn2 leave\nn3 leave\nrun 30s\nrestart n3\nrun 363s\n\
-                expect n4 has left 3\nexpect the_living_are_known holds\n";
+                expect n4 has left 3\nexpect live_members_are_seen_alive holds\n";
     assert!(netsplit(&["play", &write_script("no seed", text)]).status.success());
 }
 

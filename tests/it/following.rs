@@ -158,7 +158,7 @@ fn commands_are_only_checked_and_edits_are_refused() {
 }
 
 #[test]
-fn an_ended_run_is_an_ordinary_one() {
+fn an_ended_live_run_is_editable() {
     let mut session = open_live();
     catch_up(&mut session, &BATCHES.concat());
     let ended = view(&mut session, Request::EndLive);

@@ -25,7 +25,7 @@ fn first_failure(fuzzer: &Fuzzer, mut seeds: Range<u64>) -> Option<Failure> {
 }
 
 #[test]
-fn a_seed_is_the_same_run_every_time() {
+fn a_seed_determines_the_run() {
     for system in SYSTEMS {
         let fuzzer = fuzzer(*system, None);
         assert_eq!(fuzzer.plan(1), fuzzer.plan(1));
@@ -253,7 +253,7 @@ fn a_file_keeps_its_options_and_zones_through_shrinking() {
 }
 
 #[test]
-fn merged_shards_report_what_one_run_does() {
+fn merged_shards_equal_an_unsharded_run() {
     let shard = |args: &[&str], shard: &str| {
         let (report, _) = json(&[&["fuzz"], args, &["--shard", shard, "--json"]].concat());
         format!("{report}\n")

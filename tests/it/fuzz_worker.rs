@@ -131,7 +131,7 @@ fn a_counterexample_is_shrunk_and_opens_shortly_before_the_violation() {
             .engine
             .properties()
             .into_iter()
-            .find_map(|property| property.violation.filter(|_| property.name == counterexample.property));
+            .find_map(|property| property.violation.filter(|_| property.name == counterexample.property_name));
         let (before, at) = (script.playhead.expect("the script has a playhead"), at.expect("it is violated").at);
         assert!(before < at && at.time.since(before.time).0 < 10_000_000, "{before:?} {at:?}");
     }

@@ -1,15 +1,41 @@
 //! Incremental checking gives the same result after every event as checking each property from scratch.
 
 use catalogue::SYSTEMS;
-use engine::play::play_with;
+use engine::play::{Playback, play_with};
 use engine::script::Script;
-use engine::system::{self, RecordOptions, Settings};
+use engine::system::{self, RecordOptions, Settings, System, SystemAdapter};
 use lab::fuzz::Fuzzer;
 
 use super::search_size;
+use crate::kernel::daemon::Daemon;
 
-/// The end of the message with which `Settings::audits_inputs` reports a different result.
-const STALE_RESULT: &str = "but its input digests did not";
+const DAEMON: &dyn System = &SystemAdapter::<Daemon>::new();
+
+/// Plays a script, with or without the audit.
+fn play(system: &'static dyn System, source: &str, audits_inputs: bool) -> Playback {
+    let script = Script::parse(source).expect("a valid script");
+    let (_, mut settings) = system::settings(&[system], &script).expect("valid settings");
+    settings.audits_inputs = audits_inputs;
+    let options = RecordOptions { headless: true, ..RecordOptions::default() };
+    play_with(&script, system, settings, options).expect("a valid script")
+}
+
+#[test]
+fn the_audit_finds_a_wrong_digest_and_fails_the_script() {
+    let script = "system daemon\nrun 1s\ncrash n1\nrun 1s\n";
+    for (audits_inputs, stale) in [(true, Some("wrong_digest")), (false, None)] {
+        let playback = play(DAEMON, script, audits_inputs);
+        assert_eq!((playback.engine.first_stale(), playback.ok()), (stale, stale.is_none()));
+    }
+}
+
+#[test]
+fn the_audit_finds_a_wrong_digest_in_fuzzed_runs() {
+    let mut settings = Settings::defaults(DAEMON.options());
+    settings.audits_inputs = true;
+    let fuzzer = Fuzzer { system: DAEMON, settings, fixed_options: Vec::new() };
+    assert_eq!((1..50).find_map(|seed| fuzzer.run(seed).first_stale), Some("wrong_digest"));
+}
 
 #[test]
 fn incremental_checks_agree_with_their_definitions_in_fuzzed_runs() {
@@ -21,11 +47,9 @@ fn incremental_checks_agree_with_their_definitions_in_fuzzed_runs() {
                 settings.set_bug(bug, true);
             }
             let fuzzer = Fuzzer { system, settings, fixed_options: Vec::new() };
-            assert!(fuzzer.plan(1).settings.audits_inputs);
             let seeds = if bug.is_some() { search_size(1, 10) } else { search_size(3, 200) };
             for seed in 1..=seeds {
-                let result = format!("{:?}", fuzzer.run(seed).violation);
-                assert!(!result.contains(STALE_RESULT), "{} with {bug:?}, seed {seed}: {result}", system.name());
+                assert_eq!(fuzzer.run(seed).first_stale, None, "{} with {bug:?}, seed {seed}", system.name());
             }
         }
     }
@@ -37,12 +61,7 @@ fn incremental_checks_agree_with_their_definitions_in_the_scenarios_of_seeded_bu
     for &system in SYSTEMS {
         for bug in system.seeded_bugs() {
             let source = system::scenario(system, bug.scenario).expect("the bug's scenario");
-            let script = Script::parse(source).expect("a valid script");
-            let (_, mut settings) = system::settings(SYSTEMS, &script).expect("valid settings");
-            settings.audits_inputs = true;
-            let options = RecordOptions { headless: true, ..RecordOptions::default() };
-            let playback = play_with(&script, system, settings, options).expect("a valid script");
-            assert!(!playback.transcript.contains(STALE_RESULT), "{}: {}", bug.name, playback.transcript);
+            assert_eq!(play(system, source, true).engine.first_stale(), None, "{}: {}", system.name(), bug.name);
         }
     }
 }

@@ -30,6 +30,7 @@ mod open;
 mod outages;
 mod ownership;
 mod pacing;
+mod property_names;
 mod real_clients;
 mod released;
 #[path = "../../examples/rust/failover.rs"]

@@ -224,7 +224,7 @@ fn holders(frame: &Frame, lock: &str) -> Vec<NodeId> {
 }
 
 #[test]
-fn in_fuzzed_runs_nothing_stuck_ends_by_itself_and_every_forecast_comes_true() {
+fn in_fuzzed_runs_stuck_outages_persist_and_forecasts_are_correct() {
     let (mut failures, mut audit) = (Vec::new(), Audit::default());
     for system in SYSTEMS {
         for seed in 1..=search_size(8, 120) {
@@ -307,7 +307,7 @@ fn waiting_for_a_paused_lock_holder_is_not_stuck_if_its_lease_expires() {
 }
 
 #[test]
-fn the_repair_that_matters_comes_first_among_many_harmless_faults() {
+fn the_effective_repair_comes_first_among_many_irrelevant_faults() {
     let slow: String = (1..=5).flat_map(|a| (a + 1..=5).map(move |b| format!("slow n{a} n{b} 5ms\n"))).collect();
     let mut run = Run::new(&format!("system zab\nuntil synced x4\n{slow}partition n1 n2 | n3 n4 | n5\nrun 30s\n"));
     let what_ifs = run.what_ifs();

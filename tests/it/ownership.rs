@@ -39,7 +39,7 @@ fn mark_position(view: &View, text: &str) -> Position {
 }
 
 #[test]
-fn a_paused_holder_believes_while_the_next_one_holds() {
+fn a_paused_holder_overlaps_with_the_next_holder() {
     let (mut session, view) = play_to_end("lock_queue", "paused_holder");
     let bars = |view: TrackKind, row: &str, run_view: &View| -> Vec<(Text, Certainty)> {
         let bars = run_view.timeline.intervals.iter().map(|bar| &bar.value);
@@ -213,7 +213,7 @@ fn rows_are_bounded_however_long_a_run() {
 }
 
 #[test]
-fn belief_outlives_a_change_of_leader() {
+fn a_stale_holder_is_still_shown_after_a_leader_change() {
     let (_, view) = play_to_end("lock_service", "two_believe");
     assert_eq!(node(&view, "n2").view.queues[0].holders[0].name, "c2");
     assert!(node(&view, "n1").view.queues.is_empty(), "only the leader grants locks");
@@ -231,4 +231,15 @@ fn a_thread_presumed_dead_still_believes_it_holds_the_lock() {
     let uncertain = |row: &str| believed.iter().any(|bar| bar.track == row && bar.certainty == Certainty::Uncertain);
     assert!(uncertain("n2's t1") && !uncertain("t1"), "{believed:?}");
     assert_eq!(*metric(&view, "Lost updates"), MetricValue::Count(1));
+}
+
+#[test]
+fn a_waiter_sees_when_the_holders_lease_expires() {
+    for system in ["lock_queue", "lock_service", "etcd", "consul", "zookeeper", "nacos"] {
+        let script = format!("system {system}\nrun 30s\nc1 lock printer\nuntil c1 ok\nc2 lock printer\nrun 1s\n");
+        let frame = netsplit::play(&script).expect("valid").engine.frame();
+        let wait = frame.waits.iter().find(|wait| wait.lock.as_deref() == Some("printer")).expect(system);
+        let frees_lock = frame.deadlines.iter().any(|deadline| deadline.releases.as_ref() == Some(&wait.description));
+        assert!(frees_lock, "{system}: {:?}", frame.deadlines);
+    }
 }

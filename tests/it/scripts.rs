@@ -43,7 +43,7 @@ fn a_violation_is_reported_despite_other_failures() {
 }
 
 #[test]
-fn the_opening_is_in_the_catalogue() {
+fn the_opening_scenario_is_in_the_catalogue() {
     let (system, name) = catalogue::OPENING;
     assert!(scenario(catalogue::find(system).expect("a known system"), name).is_ok());
 }
@@ -179,7 +179,7 @@ fn released_scripts_with_quote_characters_still_play() {
 }
 
 #[test]
-fn answers_match_in_current_and_released_wording() {
+fn responses_match_in_current_and_released_wording() {
     transcript(&format!(
         "{READY}c1 get x\nuntil c1 ok\nexpect c1 ok not found\nexpect c1 done nothing\n\
          c1 put x 1\nuntil c1 ok\nc1 cas x 2 3\nuntil c1 ok\nexpect c1 ok mismatch, found 1\nexpect c1 done no, it is 1\n\

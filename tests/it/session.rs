@@ -67,7 +67,7 @@ fn link_fragment(reply: Reply) -> String {
 
 /// Screen time is computed from the run's pace, so the test does not depend on the wall clock.
 #[test]
-fn the_opening_elects_within_twelve_seconds_of_screen_time() {
+fn the_opening_scenario_elects_a_leader_within_twelve_seconds_of_screen_time() {
     let (mut page, _) = Page::open();
     let (system, name) = OPENING;
     let mut view =
@@ -266,7 +266,7 @@ fn an_exported_script_is_the_same_run() {
 }
 
 #[test]
-fn bad_requests_leave_the_run_as_it_was() {
+fn invalid_requests_do_not_change_the_run() {
     let (mut page, _) = Page::open();
     let here = page.play_to(Time::ZERO + Span::seconds(2));
     for line in ["crsh n1", "crash n99", "c1 fly to the moon", "deliver n1 -> n2 Nothing", "say hello", ""] {
@@ -334,7 +334,7 @@ fn undo_names_the_last_command() {
 }
 
 #[test]
-fn a_note_in_the_past_changes_nothing_of_the_run() {
+fn a_caption_in_the_past_does_not_change_the_run() {
     let (mut page, opened) = Page::open_scenario("zab", "leader_crash_under_load");
     let end = opened.timeline.end;
     let last = page.view(Request::Seek { to: Position { time: end, seq: u32::MAX } }).frame;
@@ -499,7 +499,7 @@ fn until_stops_when_the_condition_holds() {
 }
 
 #[test]
-fn a_hundred_seeds_make_a_distribution() {
+fn a_hundred_seeds_give_a_distribution_of_outcomes() {
     let (mut page, _) = Page::open_scenario("zab", "opening");
     let until = Time::ZERO + Span::seconds(2);
     let mut slices = 0;

@@ -138,7 +138,7 @@ fn a_command_that_only_changes_the_timing_is_not_a_cause() {
 }
 
 #[test]
-fn options_that_decide_only_together_are_reported_together() {
+fn jointly_decisive_options_are_reported_together() {
     let script = "system zookeeper\noption tick_time 500ms\noption sync_limit 2\nuntil established\nrun 2s\n\
                   slow-disk n1 4s\nslow-disk n2 4s\nc1 create /x 1\nrun 30s\n";
     let decisive = reruns_where(&report("joint", script, &[]), "decides");

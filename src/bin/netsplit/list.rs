@@ -83,6 +83,7 @@ fn as_json(systems: &[&dyn System]) -> String {
         .iter()
         .map(|system| {
             let Vocabulary { actions, milestones, properties, commands, .. } = system.vocabulary();
+            let released = |property: &str| system.released_property_name(property);
             json!({
                 "system": system.name(),
                 "title": system.title(),
@@ -90,13 +91,16 @@ fn as_json(systems: &[&dyn System]) -> String {
                 "options": system.options().iter().map(option).collect::<Vec<_>>(),
                 "shared_options": NETWORK_OPTIONS.iter().map(option).collect::<Vec<_>>(),
                 "asks": pairs(actions),
-            "commands": pairs(commands),
+                "commands": pairs(commands),
                 "milestones": pairs(milestones),
-                "expects": pairs(properties),
-                "flaws": system.seeded_bugs().iter().map(|bug| json!({
-                    "name": bug.name, "title": bug.title, "violates": bug.violates,
+                "expects": properties.iter().map(|(name, means)| json!({
+                    "word": released(name), "property_name": name, "means": means,
                 })).collect::<Vec<_>>(),
-                "claims": system.property_names(),
+                "flaws": system.seeded_bugs().iter().map(|bug| json!({
+                    "name": bug.name, "title": bug.title,
+                    "violates": released(bug.violates), "property_name": bug.violates,
+                })).collect::<Vec<_>>(),
+                "claims": system.property_names().into_iter().map(released).collect::<Vec<_>>(),
                 "scenarios": system.scenarios().iter().map(|(name, text)| json!({
                     "name": name, "title": system::title(text, name),
                 })).collect::<Vec<_>>(),

@@ -105,7 +105,8 @@ pub fn model_check(args: &ModelCheckArgs) -> Result<ExitCode, BadInput> {
             .iter()
             .map(|counterexample| {
                 json!({
-                    "property": counterexample.property, "depth": counterexample.depth,
+                    "property": system.released_property_name(&counterexample.property),
+                    "property_name": counterexample.property, "depth": counterexample.depth,
                     "says": counterexample.message, "script": counterexample.script,
                 })
             })

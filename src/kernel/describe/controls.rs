@@ -18,7 +18,7 @@ pub trait Controls: Protocol {
     /// Terms and their one-sentence definitions.
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[];
     /// Tables of released spellings that scripts can still use, as pairs of lines: the current message name, label,
-    /// response, failure reason, milestone name or timer name, then the released one.
+    /// response, failure reason, or the name of a milestone, timer or property, then the released one.
     const LEGACY_SPELLINGS: &'static [&'static str] = &[];
     /// The configurations in which the system can be compared with others as a key-value store.
     const STORES: &'static [StoreMode] = &[];

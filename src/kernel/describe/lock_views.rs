@@ -81,7 +81,7 @@ mod tests {
     use crate::board::SectionBody;
 
     #[test]
-    fn only_a_belief_that_the_lock_service_contradicts_gets_a_row() {
+    fn only_a_stale_holder_gets_an_extra_row() {
         let holder = Holder {
             name: "c2".into(),
             node: Some(NodeId(2)),

@@ -11,6 +11,8 @@ pub struct WaitsFor {
     pub waiter: Party,
     /// The awaited thing, such as a response or a lock.
     pub description: Text,
+    /// The awaited lock, as in [`LockView::resource`](crate::LockView::resource).
+    pub lock: Option<String>,
     pub from: Vec<Party>,
     pub required: u32,
     /// If no message in flight can end the wait, the reason as a clause.
@@ -43,10 +45,16 @@ impl WaitsFor {
         WaitsFor {
             waiter: Party::node(waiter),
             description: description.into(),
+            lock: None,
             from: from.into_iter().map(Party::node).collect(),
             required: 1,
             blocked_reason: None,
         }
+    }
+
+    /// Marks this as a wait for the lock on `resource`.
+    pub fn for_lock(self, resource: impl ToString) -> WaitsFor {
+        WaitsFor { lock: Some(resource.to_string()), ..self }
     }
 
     /// Sets how many of the parties are required.

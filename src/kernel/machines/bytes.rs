@@ -210,7 +210,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ordinary_text_is_spelled_as_it_is_and_the_rest_is_quoted() {
+    fn only_special_text_is_quoted() {
         for (bytes, word, in_list) in [
             (&b"app/1"[..], "app/1", "app/1"),
             (br"C:\new#1", r"C:\new#1", r"C:\new#1"),

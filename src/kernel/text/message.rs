@@ -139,6 +139,20 @@ impl Text {
         }
     }
 
+    /// The untranslated arguments of the text, such as names and numbers, in the order of their placeholders.
+    pub fn values(&self) -> Vec<&str> {
+        match &self.0 {
+            Repr::Data(value) | Repr::Verbatim(value) => vec![value],
+            Repr::Key(_) | Repr::StaticKey(_) => Vec::new(),
+            Repr::Composed(composed) => match &composed.0 {
+                Composed::Template(_, texts) | Composed::Joined(_, texts) => {
+                    texts.iter().flat_map(Text::values).collect()
+                }
+                Composed::Capitalized(text) | Composed::Lowercased(text) => text.values(),
+            },
+        }
+    }
+
     /// Calls `visitor` with every key and every piece of data in the text.
     pub fn visit(&self, visitor: &mut dyn FnMut(TextPart)) {
         match &self.0 {

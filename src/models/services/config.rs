@@ -51,31 +51,31 @@ pub const SEEDED_BUGS: [SeededBug; 5] = [
     SeededBug {
         name: "registers_for_good",
         title: "Instances register without a lease, so dead instances stay registered",
-        violates: "only_the_living_are_known",
+        violates: "instance_lists_converge",
         scenario: "known_for_ever",
     },
     SeededBug {
         name: "balancer_remembers",
         title: "The load balancer caches the instance list and refreshes it every 30 seconds (Ribbon's default)",
-        violates: "nobody_calls_who_has_left",
+        violates: "no_requests_to_removed_instances",
         scenario: "two_lists",
     },
     SeededBug {
         name: "stops_at_once",
         title: "No graceful shutdown: a draining instance stops with requests in flight",
-        violates: "the_drained_finish",
+        violates: "draining_completes_requests",
         scenario: "rolling_restart_loses",
     },
     SeededBug {
         name: "no_retry_budget",
         title: "No retry budget: callers retry every failed request",
-        violates: "retries_are_few",
+        violates: "retries_within_budget",
         scenario: "retry_storm",
     },
     SeededBug {
         name: "no_slow_start",
         title: "No slow start: a new instance gets its full share of traffic at once",
-        violates: "newcomers_are_spared",
+        violates: "slow_start_limits_traffic",
         scenario: "cold_instance",
     },
 ];

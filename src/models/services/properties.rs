@@ -12,33 +12,33 @@ pub const PROPERTY_COUNT: usize = 5;
 pub const fn properties<P: ServiceSystem>() -> [Property<P>; PROPERTY_COUNT] {
     [
         Property::always(
-            "nobody_calls_who_has_left",
+            "no_requests_to_removed_instances",
             "A caller sends no requests to an instance after learning that it was removed",
             |world| ghost_result(world, Invariant::NoCallAfterRemoval),
         )
         .with_inputs(digest_of_checks::<P>),
         Property::always(
-            "the_drained_finish",
+            "draining_completes_requests",
             "A draining instance completes every request that it accepted",
             |world| ghost_result(world, Invariant::GracefulDrain),
         )
         .with_inputs(digest_of_checks::<P>),
         Property::always(
-            "retries_are_few",
+            "retries_within_budget",
             "Retries stay within the budget: 20% of requests plus a small burst",
             |world| ghost_result(world, Invariant::RetryBudget),
         )
         .with_inputs(digest_of_checks::<P>),
         Property::always(
-            "newcomers_are_spared",
+            "slow_start_limits_traffic",
             "A newly started instance gets less traffic than the others",
             |world| ghost_result(world, Invariant::SlowStart),
         )
         .with_inputs(digest_of_checks::<P>),
         Property::eventually(
-            "only_the_living_are_known",
+            "instance_lists_converge",
             "After faults heal, every caller lists exactly the live instances",
-            only_the_living_are_known,
+            instance_lists_converge,
         ),
     ]
 }
@@ -51,7 +51,7 @@ fn ghost_result<P: ServiceSystem>(world: &World<P>, invariant: Invariant) -> Pro
     P::service_ghost(world.ghost()).checks.result(invariant as u8, world.roster())
 }
 
-fn only_the_living_are_known<P: ServiceSystem>(world: &World<P>) -> PropertyResult {
+fn instance_lists_converge<P: ServiceSystem>(world: &World<P>) -> PropertyResult {
     let serving = instances(world).filter(|(_, instance)| instance.phase == Phase::Serving && !instance.is_database());
     let serving: Vec<Address> = serving.map(|(_, instance)| instance.address).collect();
     let mut result = PropertyResult::Vacuous;

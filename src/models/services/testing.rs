@@ -79,5 +79,5 @@ pub fn assert_abrupt_stop_is_detected<P: ServiceSystem>() {
     }
     run.input(instance_node(&run, 0), "drain");
     let violated: Vec<&str> = run.violations.iter().map(|violation| violation.property).collect();
-    assert_eq!(violated, ["the_drained_finish"], "{run}");
+    assert_eq!(violated, ["draining_completes_requests"], "{run}");
 }

@@ -52,19 +52,18 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
         let holders = node.view.queues.iter().flat_map(|queue| queue.holders.iter().map(move |holder| (queue, holder)));
         deadlines.extend(holders.filter_map(|(queue, holder)| {
             let gauge = holder.gauge.as_ref()?;
-            let frees = waits.iter().map(|wait| &wait.description).find(|missing| {
-                missing.rsplit(' ').next().map(|last| last.trim_matches(['"', '`'])) == Some(&queue.resource)
-            });
+            let wait = waits.iter().find(|wait| wait.lock.as_ref() == Some(&queue.resource))?;
             Some(Deadline {
                 node: node.id,
-                action: if gauge.label.contains(&holder.name) {
+                // A holder without a node is the lease or the delay itself.
+                action: if holder.node.is_none() {
                     text!("{timer} expires", timer = gauge.label)
                 } else {
                     text!("{holder}'s {timer} expires", holder = holder.name, timer = gauge.label)
                 },
                 ends_at: gauge.ends_at,
                 option: Some(P::TTL_OPTION.to_owned()).filter(|option| !option.is_empty()),
-                releases: Some(frees?.clone()),
+                releases: Some(wait.description.clone()),
             })
         }));
     }

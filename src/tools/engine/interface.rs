@@ -89,11 +89,16 @@ pub trait PropertyChecking {
     fn properties(&self) -> Vec<PropertyReport>;
     /// The name of the first invariant that was violated. Does not check the client history.
     fn first_violated(&self) -> Option<&'static str>;
+    /// The first property whose incremental result differed from a check from scratch. Always `None` without
+    /// [`Settings::audits_inputs`](sim::Settings::audits_inputs).
+    fn first_stale(&self) -> Option<&'static str>;
     /// The first liveness property that does not hold now, with its message. Does not check the client history.
     fn violated_liveness(&self) -> Option<(&'static str, Text)>;
     /// Stops checking invariants after each event, for a run that is only measured. The run itself is unchanged.
     fn skip_invariants(&mut self);
-    /// A property's status in the current state, including liveness properties. Returns `None` for an unknown name.
+    /// The current name of the property that a script or a user calls `written`, which may be its released name.
+    fn property_name(&self, written: &str) -> Option<&'static str>;
+    /// The status now of a property of any kind, by its current or released name. Returns `None` for an unknown name.
     fn property_status(&self, name: &str) -> Option<PropertyStatus>;
     /// Checks the client history against the system's guarantee, and returns a violation with the property's name. This
     /// can be slow.

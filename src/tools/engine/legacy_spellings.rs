@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use text::template::literals;
 use text::{Catalog, Text};
 
-/// The released wording of answers and failure reasons that all systems share.
+/// The released wording of answers, failure reasons and properties that all systems share.
 const COMMON: &str = include_str!("released.txt");
 
 /// A system's released spellings. The tables are parsed on first use, and clones share the result.
@@ -43,6 +43,11 @@ impl LegacySpellings {
         let is_written = |name: &str| name.eq_ignore_ascii_case(written);
         let current = names.clone().find(|name| is_written(name));
         current.or_else(|| names.find(|name| self.catalog().get(name).is_some_and(is_written)))
+    }
+
+    /// The released spelling of a name, which is the name itself unless it was replaced.
+    pub fn released_name<'a>(&'a self, name: &'a str) -> &'a str {
+        self.catalog().get(name).unwrap_or(name)
     }
 
     /// Whether the timer that is now called `name` was called `written`. Timer names are plain strings, so the fixed

@@ -152,7 +152,7 @@ pub fn validate_statements(engine: &dyn Engine, script: &Script) -> Result<(), D
         };
         checked.map_err(|error| {
             let raw = source_line(script, *line);
-            let column = quoted_column(raw, &error.message).unwrap_or_else(|| column(script, *line));
+            let column = argument_column(raw, &error.message).unwrap_or_else(|| column(script, *line));
             hint_one_command_per_line(raw, error).at(*line, column)
         })?;
     }
@@ -168,11 +168,11 @@ struct Player {
     /// The milestone counts at the end of the last statement that advanced time.
     milestone_baseline: MilestoneCounts,
     shows_times: bool,
-    expected_violations: Vec<String>,
+    expected_violations: Vec<&'static str>,
     liveness_violations: Vec<(String, Violation)>,
-    expected_to_hold: Vec<(u32, String)>,
+    expected_to_hold: Vec<(u32, &'static str)>,
     /// Properties whose violation is already reported as a failure.
-    reported: Vec<String>,
+    reported: Vec<&'static str>,
     first_unmet: Option<UnmetCondition>,
 }
 
@@ -306,12 +306,14 @@ impl Player {
     }
 
     fn expect(&mut self, line: u32, condition: &Condition) {
-        if let Condition::Property { name, holds } = condition {
-            if *holds {
-                self.expected_to_hold.push((line, name.clone()));
-            } else {
-                self.expected_violations.push(name.clone());
-            }
+        let property = match condition {
+            Condition::Property { name, holds } => self.engine.property_name(name).map(|name| (name, *holds)),
+            _ => None,
+        };
+        match property {
+            Some((name, true)) => self.expected_to_hold.push((line, name)),
+            Some((name, false)) => self.expected_violations.push(name),
+            None => {}
         }
         let time = self.engine.position().time;
         let is_satisfied = self.engine.satisfies(condition, &MilestoneCounts::default());
@@ -319,15 +321,16 @@ impl Player {
         if is_satisfied {
             self.write(time, &format!("expect {text}: ok"));
         } else {
-            if let Condition::Property { name, holds: true } = condition {
-                self.reported.push(name.clone());
+            if let Some((name, true)) = property {
+                self.reported.push(name);
             }
             let reason = self.engine.explain(condition);
             self.record_unmet(condition, None, self.engine.position());
             self.write(time, &format!("expect {text}: FAILED, {reason}"));
             self.failures.push((line, text!("expected `{words}`: {reason}", words = Text::verbatim(text))));
         }
-        if let (Condition::Property { name, holds: false }, true) = (condition, is_satisfied)
+        if is_satisfied
+            && let Some((name, false)) = property
             && let Some(PropertyStatus::Violated(message)) = self.engine.property_status(name)
         {
             self.write(time, &format!("  {message}"));
@@ -335,7 +338,7 @@ impl Player {
                 |property: &PropertyReport| property.name == name && property.expectation == Expectation::Eventually;
             if self.engine.properties().iter().any(is_liveness) {
                 let violation = Violation { at: self.engine.position(), message, nodes: Vec::new() };
-                self.liveness_violations.push((name.clone(), violation));
+                self.liveness_violations.push((name.to_owned(), violation));
             }
         }
     }
@@ -362,10 +365,8 @@ impl Player {
         for PropertyReport { name, expectation, times_exercised, violation, unchecked_reason, .. } in
             self.engine.properties()
         {
-            let expected = self.expected_violations.iter().any(|other| other == name);
-            if let Some(violation) =
-                violation.filter(|_| !expected && !self.reported.iter().any(|reported| reported == name))
-            {
+            let expected = self.expected_violations.contains(&name);
+            if let Some(violation) = violation.filter(|_| !expected && !self.reported.contains(&name)) {
                 self.fail(
                     0,
                     text!(
@@ -378,7 +379,7 @@ impl Player {
             }
             if times_exercised == 0 && unchecked_reason.is_none() && expectation != Expectation::Eventually {
                 let expected_to_hold =
-                    self.expected_to_hold.iter().find(|(_, other)| other == name).map(|(line, _)| *line);
+                    self.expected_to_hold.iter().find(|(_, other)| *other == name).map(|(line, _)| *line);
                 if let Some(line) = expected_to_hold {
                     self.fail(line, text!("{name} was never exercised in this run", name = Text::verbatim(name)));
                 }
@@ -425,9 +426,10 @@ fn column(script: &Script, line: u32) -> u32 {
     (raw.len() - raw.trim_start().len()) as u32 + 1
 }
 
-/// The column of the words that an error message quotes in backticks, if they are among the line's arguments.
-fn quoted_column(line: &str, message: &str) -> Option<u32> {
-    let quoted = message.split('`').nth(1)?.to_ascii_lowercase();
-    let at = line.to_ascii_lowercase().find(&format!(" {quoted}"))?;
+/// The column of the first value of an error message that is among the line's arguments.
+fn argument_column(line: &str, message: &Text) -> Option<u32> {
+    let lowercase = line.to_ascii_lowercase();
+    let mut values = message.values().into_iter().filter(|value| !value.is_empty());
+    let at = values.find_map(|value| lowercase.find(&format!(" {}", value.to_ascii_lowercase())))?;
     Some(line[..at].chars().count() as u32 + 2)
 }

@@ -97,7 +97,8 @@ pub fn counterexample(fuzzer: &Fuzzer, failing: &FailingRun) -> Counterexample {
     }
     Counterexample {
         seed: failing.seed,
-        property: property.to_owned(),
+        property: fuzzer.system.released_property_name(property),
+        property_name: property.to_owned(),
         description: fuzzer.system.property_description(property).unwrap_or(property).into(),
         message: failing.violation.message.clone(),
         command_count: failing.command_count() as u32,

@@ -37,8 +37,10 @@ pub struct BatchResult {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Counterexample {
     pub seed: u64,
-    /// The property's name. `description` states the property, and `message` says how it was violated.
+    /// The name under which the property was first released. It never changes, so programs can match on it.
     pub property: String,
+    /// The property's current name. `description` states the property, and `message` says how it was violated.
+    pub property_name: String,
     pub description: Text,
     pub message: Text,
     /// A playable script whose playhead is shortly before the violation.

@@ -14,7 +14,7 @@ fn check(generator: &HistoryGenerator, entries: Vec<HistoryEntry>) -> CheckRepor
     };
     let history = History::from_entries(entries).expect("well formed");
     let assumptions = Assumptions { initial, ..Assumptions::default() };
-    let limit = if std::env::var("FAR").is_ok() { 4_000_000 } else { u64::MAX };
+    let limit = if std::env::var("NETSPLIT_HISTORY").is_ok() { 4_000_000 } else { u64::MAX };
     models::check(&history, generator.kind, &assumptions, ConsistencyModel::Linearizable, &mut |explored| {
         explored < limit
     })
@@ -38,7 +38,7 @@ fn assert_within_budget(generator: &HistoryGenerator, seeds: std::ops::Range<u64
                 report.verdict,
                 report.explored
             );
-            if std::env::var("FAR").is_ok() {
+            if std::env::var("NETSPLIT_HISTORY").is_ok() {
                 println!("{summary}, {:?}", start.elapsed());
                 continue;
             }
@@ -235,7 +235,7 @@ fn contended_registers() {
 
 /// Growing states must share their memory.
 #[test]
-fn tens_of_thousands_in_a_row() {
+fn tens_of_thousands_of_sequential_operations() {
     let operation = |function: &str, input: Value, output: Value| {
         [entry(0, Phase::Invoke, function, input), entry(0, Phase::Ok, function, output)]
     };
@@ -263,11 +263,12 @@ fn a_cancelled_check_is_unknown() {
     assert_eq!(report.expect("the model supports all operations").verdict, Verdict::Unknown);
 }
 
-/// A manual benchmark: `FAR="register 20 2000 3 10" cargo test --release --test it checkers::hard::far -- --nocapture`. The
-/// arguments are the model, clients, operations, percentage of timeouts, and size.
+/// A manual benchmark:
+/// `NETSPLIT_HISTORY="register 20 2000 3 10" cargo test --release --test it benchmark_generated -- --nocapture`.
+/// The arguments are the model, clients, operations, percentage of timeouts, and size.
 #[test]
-fn far() {
-    let Ok(settings) = std::env::var("FAR") else { return };
+fn benchmark_generated_histories() {
+    let Ok(settings) = std::env::var("NETSPLIT_HISTORY") else { return };
     for setting in settings.split(',') {
         let mut words = setting.split_whitespace();
         let kind = words.next().and_then(ModelKind::from_name).expect("a model");

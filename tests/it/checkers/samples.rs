@@ -32,7 +32,7 @@ fn etcd_under_jepsen() {
 }
 
 #[test]
-fn a_store_by_its_keys() {
+fn a_key_value_store() {
     for (name, verdict) in [
         ("c01-ok", Verdict::Holds),
         ("c01-bad", Verdict::Violated),
@@ -45,7 +45,7 @@ fn a_store_by_its_keys() {
 }
 
 #[test]
-fn registers_of_knossos() {
+fn knossos_registers() {
     for (name, verdict) in [
         ("good-cas-register-bug", Verdict::Holds),
         ("good-memstress3-0", Verdict::Holds),
@@ -67,7 +67,7 @@ fn registers_of_knossos() {
 }
 
 #[test]
-fn a_lock_of_etcd() {
+fn an_etcd_lock() {
     assert_verdict("knossos/mutex-bad-etcd.edn", ModelKind::Mutex, Format::JepsenEdn, Verdict::Violated, 2_000);
 }
 

@@ -5,8 +5,8 @@ use describe::{
     ModelCheckHints, NodeView, Panels, Shape, Translation,
 };
 use sim::{
-    BootInfo, Context, Event, InvalidSetting, NodeId, NodeKind, OptionSpec, Protocol, ProtocolTypes, Roster, Route,
-    Settings, Span, World,
+    BootInfo, Context, Event, InvalidSetting, NodeId, NodeKind, OptionSpec, Property, PropertyResult, Protocol,
+    ProtocolTypes, Roster, Route, Settings, Span, World,
 };
 use text::Text;
 
@@ -54,6 +54,13 @@ impl Protocol for Daemon {
     const OPTIONS: &'static [OptionSpec] =
         &[OptionSpec::span("heartbeat", "100ms", "Heartbeat"), OptionSpec::span("timeout", "200ms", "Timeout")];
 
+    /// Two copies of one invariant. The second has a wrong input digest, for the audit to find.
+    const PROPERTIES: &'static [Property<Daemon>] = &[
+        Property::always("right_digest", "Never violated", holds_while_n1_is_up)
+            .with_inputs(|world| holds_while_n1_is_up(world).digest()),
+        Property::always("wrong_digest", "Never violated", holds_while_n1_is_up).with_inputs(|_| 0),
+    ];
+
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         if settings.span("timeout") > settings.span("heartbeat") {
             return Ok(());
@@ -98,6 +105,10 @@ impl Protocol for Daemon {
     fn stop_input() -> Option<String> {
         Some("SIGTERM".to_owned())
     }
+}
+
+fn holds_while_n1_is_up(world: &World<Daemon>) -> PropertyResult {
+    if world.host(NodeId(0)).is_up() { PropertyResult::Holds } else { PropertyResult::Vacuous }
 }
 
 impl ClusterView for Daemon {

@@ -65,7 +65,7 @@ fn neither_fin_nor_reset_passes_on_a_blackholed_connection() {
 }
 
 #[test]
-fn keepalive_reports_a_dead_connection_that_long_after_its_last_traffic() {
+fn keepalive_reports_a_dead_connection_one_timeout_after_its_last_traffic() {
     let faults = [
         Fault::Blackhole { a: n(1), b: n(2) },
         Fault::Cut { from: n(1), to: n(2) },

@@ -2,7 +2,7 @@
 
 mod clocks;
 mod connections;
-mod daemon;
+pub mod daemon;
 mod datagrams;
 mod disks;
 mod dropped_connections;

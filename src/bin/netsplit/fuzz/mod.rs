@@ -99,9 +99,10 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     let seconds = seconds();
     let counterexample = outcome.failure.map(|failure| failure.shrink(fuzzer.system));
     let violation = counterexample.as_ref().map(|counterexample| {
+        let property = counterexample.violation.property;
         json!({
-            "property": counterexample.violation.property, "seed": counterexample.seed,
-            "says": counterexample.violation.message,
+            "property": fuzzer.system.released_property_name(property), "property_name": property,
+            "seed": counterexample.seed, "says": counterexample.violation.message,
             "script": counterexample.script(&fuzzer), "entries": counterexample.command_count(),
         })
     });
@@ -148,7 +149,8 @@ fn print_report(report: &Value, is_json: bool) {
         return print(&format!("{report}\n"));
     }
     let violation = &report["violation"];
-    let verdict = match violation["property"].as_str() {
+    // The report of a shard from an earlier release has only `property`.
+    let verdict = match violation["property_name"].as_str().or(violation["property"].as_str()) {
         Some(property) => styled(BAD, format!("seed {} violates {property}", violation["seed"])),
         None => styled(GOOD, "no property violated"),
     };

@@ -53,7 +53,12 @@ pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, Ba
             .into_iter()
             .filter_map(|property| {
                 property.violation.map(|violation| {
-                    json!({"property": property.name, "at_ms": millis(violation.at.time.0), "says": violation.message})
+                    json!({
+                        "property": playback.system.released_property_name(property.name),
+                        "property_name": property.name,
+                        "at_ms": millis(violation.at.time.0),
+                        "says": violation.message,
+                    })
                 })
             })
             .collect();

@@ -29,7 +29,7 @@ pub const SEEDED_BUGS: [SeededBug; 3] = [
     SeededBug {
         name: "snapshot_over_own",
         title: "Loading a snapshot overwrites the server's own clients (Nacos #15857)",
-        violates: "only_its_server_changes_a_client",
+        violates: "single_writer_per_client",
         scenario: "whole_cluster_restarts",
     },
     SeededBug {
@@ -41,7 +41,7 @@ pub const SEEDED_BUGS: [SeededBug; 3] = [
     SeededBug {
         name: "no_expiry",
         title: "A replicated client that no server verifies never expires",
-        violates: "the_gone_are_forgotten",
+        violates: "orphaned_clients_expire",
         scenario: "ghost_instance",
     },
 ];

@@ -16,15 +16,15 @@ pub const fn properties<P: DistroSystem>() -> [Property<P>; PROPERTY_COUNT] {
             servers_agree_on_clients,
         ),
         Property::<P>::always(
-            "only_its_server_changes_a_client",
+            "single_writer_per_client",
             "A client's data is changed only by its responsible server, at the client's request",
             |world| P::distro_ghost(world.ghost()).checks.result(Invariant::SingleWriter as u8, world.roster()),
         )
         .with_inputs(|world| P::distro_ghost(world.ghost()).checks.version()),
         Property::eventually(
-            "the_gone_are_forgotten",
+            "orphaned_clients_expire",
             "After faults heal, no server keeps a client that has no responsible server",
-            the_gone_are_forgotten,
+            orphaned_clients_expire,
         ),
     ]
 }
@@ -51,7 +51,7 @@ fn servers_agree_on_clients<P: DistroSystem>(world: &World<P>) -> PropertyResult
     result
 }
 
-fn the_gone_are_forgotten<P: DistroSystem>(world: &World<P>) -> PropertyResult {
+fn orphaned_clients_expire<P: DistroSystem>(world: &World<P>) -> PropertyResult {
     let mut result = PropertyResult::Vacuous;
     for server in replicas(world) {
         for id in server.clients.keys() {

@@ -81,19 +81,19 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "volatile_tokens",
         title: "The fencing token counter is not persisted and resets on restart",
-        violates: "tokens_only_grow",
+        violates: "fencing_tokens_increase",
         scenario: "volatile_tokens",
     },
     SeededBug {
         name: "release_unchecked",
         title: "Release does not check the lock's owner",
-        violates: "stale_releases_change_nothing",
+        violates: "stale_releases_are_ignored",
         scenario: "late_release_unchecked",
     },
     SeededBug {
         name: "grant_unacknowledged",
         title: "Offers never time out, so a dead client at the head of the queue blocks all waiters",
-        violates: "offers_are_passed_on",
+        violates: "unacknowledged_offers_expire",
         scenario: "dead_head_blocks_all",
     },
     SeededBug {
@@ -105,7 +105,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "timed_out_is_granted",
         title: "A request that timed out stays in the wait queue",
-        violates: "timed_out_is_never_granted",
+        violates: "no_grant_after_timeout",
         scenario: "timed_out_is_granted",
     },
     SeededBug {
@@ -117,13 +117,13 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "wall_clock_leases",
         title: "Leases expire by the wall clock, which can jump",
-        violates: "leases_last_their_term",
+        violates: "no_early_lease_expiry",
         scenario: "wall_clock_stepped",
     },
     SeededBug {
         name: "lease_ignored",
         title: "A client keeps working without checking whether its lease has expired",
-        violates: "nobody_writes_past_its_lease",
+        violates: "no_write_after_lease_expiry",
         scenario: "lease_ignored",
     },
 ];

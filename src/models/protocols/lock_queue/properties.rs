@@ -9,15 +9,15 @@ use super::shared_properties;
 use super::{LockQueue, Timer};
 
 pub const PROPERTIES: &[Property<LockQueue>] = &shared_properties::all_with(Property::always(
-    "offers_are_passed_on",
+    "unacknowledged_offers_expire",
     "An unacknowledged offer goes to the next waiter after the grant timeout",
-    offers_are_passed_on,
+    unacknowledged_offers_expire,
 ));
 
 /// The tolerance on the grant timeout, for rounding in clock conversions.
 const CLOCK_ROUNDING: Span = Span::millis(1);
 
-fn offers_are_passed_on(world: &World<LockQueue>) -> PropertyResult {
+fn unacknowledged_offers_expire(world: &World<LockQueue>) -> PropertyResult {
     let id = world.config().server();
     let (Some(Node::Server(server)), true) = (world.node(id), world.host(id).is_up()) else {
         return PropertyResult::Vacuous;

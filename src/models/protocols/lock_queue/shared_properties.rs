@@ -52,12 +52,12 @@ pub const fn all_with<S: LeasedLocks>(extra: Property<S>) -> [Property<S>; 12] {
         NO_EARLY_EXPIRY
             .property(|world| if world.is_held() { PropertyResult::Vacuous } else { NO_EARLY_EXPIRY.check(world) }),
         Property::always(
-            "nobody_writes_past_its_lease",
+            "no_write_after_lease_expiry",
             "A client writes only while its lease is valid on its own clock",
             no_write_after_lease_expiry,
         ),
         Property::sometimes(
-            "two_may_believe",
+            "overlapping_holders",
             "Two clients believe they hold the same lock at once; this is expected, and safe if fencing tokens are checked",
             two_clients_believe_they_hold_a_lock,
         ),
@@ -78,14 +78,14 @@ const ONE_GRANT: GhostInvariant = GhostInvariant {
 };
 
 const TOKENS_GROW: GhostInvariant = GhostInvariant {
-    name: "tokens_only_grow",
+    name: "fencing_tokens_increase",
     description: "Fencing tokens increase with every grant of a lock, even across restarts",
     exercised: |ghost| ghost.offers,
     violation: |ghost| ghost.token_regression.as_ref(),
 };
 
 const STALE_RELEASES: GhostInvariant = GhostInvariant {
-    name: "stale_releases_change_nothing",
+    name: "stale_releases_are_ignored",
     description: "Only a release with the holder's token frees a lock",
     exercised: |ghost| ghost.releases,
     violation: |ghost| ghost.stale_release.as_ref(),
@@ -106,14 +106,14 @@ const SERVED_ONCE: GhostInvariant = GhostInvariant {
 };
 
 const ENDED_IS_FINAL: GhostInvariant = GhostInvariant {
-    name: "timed_out_is_never_granted",
+    name: "no_grant_after_timeout",
     description: "A request that timed out or was cancelled is never granted afterwards",
     exercised: |ghost| ghost.ended_requests,
     violation: |ghost| ghost.granted_after_end.as_ref(),
 };
 
 const NO_EARLY_EXPIRY: GhostInvariant = GhostInvariant {
-    name: "leases_last_their_term",
+    name: "no_early_lease_expiry",
     description: "No lease expires early, measured on the server's monotonic clock",
     exercised: |ghost| ghost.expired_leases,
     violation: |ghost| ghost.early_expiry.as_ref(),

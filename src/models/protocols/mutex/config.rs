@@ -99,7 +99,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "test_then_set",
         title: "The lock is tested and set in two instructions instead of atomically",
-        violates: "one_holder",
+        violates: "mutual_exclusion",
         scenario: "test_then_set",
     },
     SeededBug {
@@ -123,7 +123,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "given_up_stays",
         title: "A waiter that timed out or was interrupted stays in the wait queue",
-        violates: "given_up_is_never_granted",
+        violates: "no_grant_after_cancellation",
         scenario: "given_up_stays",
     },
     SeededBug {

@@ -13,7 +13,11 @@ use super::{Mutex, Node};
 
 /// The properties of the mutex.
 pub const PROPERTIES: &[Property<Mutex>] = &[
-    Property::always("one_holder", "Mutual exclusion: at most one thread believes it holds a lock", one_holder),
+    Property::always(
+        "mutual_exclusion",
+        "Mutual exclusion: at most one thread believes it holds a lock",
+        mutual_exclusion,
+    ),
     Property::always("only_the_owner_unlocks", "Only the owner releases a lock", |world| {
         check_ghost(world.ghost().has_released, world.ghost(), |ghost| ghost.foreign_release.as_ref())
     }),
@@ -28,16 +32,16 @@ pub const PROPERTIES: &[Property<Mutex>] = &[
         no_wakeup_is_lost,
     ),
     Property::always(
-        "given_up_is_never_granted",
+        "no_grant_after_cancellation",
         "A waiter that timed out or was interrupted never gets the lock afterwards",
-        given_up_is_never_granted,
+        no_grant_after_cancellation,
     ),
     Property::always(
         "no_update_is_lost",
         "No lost update: no thread overwrites a value that was stored after its own load",
         |world| check_ghost(world.ghost().has_stored, world.ghost(), |ghost| ghost.lost_update.as_ref()),
     ),
-    Property::always("no_circle_of_waits", "No deadlock: threads never wait for each other in a cycle", no_deadlock),
+    Property::always("no_deadlock", "No deadlock: threads never wait for each other in a cycle", no_deadlock),
     Property::eventually(
         "every_waiter_is_served",
         "Eventually, no thread waits for a lock that will never be released",
@@ -72,7 +76,7 @@ fn has_waiters(world: &World<Mutex>) -> bool {
 }
 
 /// A thread's claim to a lock counts only until the lock's machine restarts, since its locks are lost with its memory.
-fn one_holder(world: &World<Mutex>) -> PropertyResult {
+fn mutual_exclusion(world: &World<Mutex>) -> PropertyResult {
     let mut holders: LiteMap<(NodeId, LockName), Vec<ThreadId>> = LiteMap::new();
     for machine in machines(world) {
         let home = if machine.config.shares_locks { FIRST_MACHINE } else { machine.me };
@@ -123,7 +127,7 @@ fn no_wakeup_is_lost(world: &World<Mutex>) -> PropertyResult {
 }
 
 /// The owner of a lock either knows that it holds it, or is about to wake up with it.
-fn given_up_is_never_granted(world: &World<Mutex>) -> PropertyResult {
+fn no_grant_after_cancellation(world: &World<Mutex>) -> PropertyResult {
     let mut verdict = PropertyResult::Vacuous;
     for (machine, name, lock) in locks(world) {
         let Some(owner) = lock.owner.filter(|owner| owner.machine == machine.me.0) else { continue };

@@ -86,7 +86,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "vote_not_persisted",
         title: "The vote is not persisted",
-        violates: "one_vote",
+        violates: "one_vote_per_term",
         scenario: "vote_not_persisted",
     },
     SeededBug {
@@ -98,7 +98,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "vote_reset",
         title: "A server clears its vote when it becomes a follower, even within the same term",
-        violates: "one_vote",
+        violates: "one_vote_per_term",
         scenario: "vote_reset",
     },
     SeededBug {

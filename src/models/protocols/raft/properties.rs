@@ -28,7 +28,7 @@ pub const PROPERTY_COUNT: usize = 13;
 pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
     [
         ghost_checked!(
-            "one_vote",
+            "one_vote_per_term",
             Invariant::OneVote,
             "A server votes for at most one candidate per term, even across restarts"
         ),
@@ -60,9 +60,9 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
         .with_inputs(digest_of_commit)
         .with_node_inputs(digest_of_disk),
         Property::always(
-            "recent_logs_have_all_committed",
+            "up_to_date_logs_are_complete",
             "A log that is at least as up to date as another contains the other's committed entries",
-            recent_logs_have_all_committed,
+            up_to_date_logs_are_complete,
         )
         .with_inputs(digest_of_commit)
         .with_node_inputs(digest_of_logs),
@@ -100,9 +100,9 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
         })
         .with_inputs(digest_of_checks),
         Property::eventually(
-            "everyone_catches_up",
+            "all_servers_catch_up",
             "After faults heal, there is a leader and every member catches up with it",
-            everyone_catches_up,
+            all_servers_catch_up,
         ),
     ]
 }
@@ -179,7 +179,7 @@ fn committed_on_a_quorum<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     )
 }
 
-fn recent_logs_have_all_committed<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+fn up_to_date_logs_are_complete<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     match check_running_servers(world) {
         violation @ PropertyResult::Violated { .. } => violation,
         result => find_recent_disk_without_commit(world).unwrap_or(result),
@@ -228,7 +228,7 @@ pub(crate) fn committed_prefixes_agree<P: RaftSystem>(world: &World<P>) -> bool 
     })
 }
 
-/// Checks `recent_logs_have_all_committed` for the first `limit` pairs of servers to which it applies.
+/// Checks `up_to_date_logs_are_complete` for the first `limit` pairs of servers to which it applies.
 pub(crate) fn check_log_pairs<P: RaftSystem>(world: &World<P>, limit: usize) -> PropertyResult {
     let mut checked = 0;
     for server in comparable_servers(world) {
@@ -313,7 +313,7 @@ fn is_blocked_by_removed_server<P: RaftSystem>(world: &World<P>) -> bool {
     !voters().any(can_win) && servers(world).filter(|server| !server.members.is_voter(server.me)).any(blocks)
 }
 
-fn everyone_catches_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
+fn all_servers_catch_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     let Some(leader) = leader(world) else {
         let is_exempt = is_blocked_by_removed_server(world);
         return if is_exempt { PropertyResult::Vacuous } else { violated(text!("there is no leader"), Vec::new()) };

@@ -25,7 +25,7 @@ pub const PROPERTIES: &[Property<Replication>] = &[
         "Monotonic reads: within a session, a client never sees an older state than before",
         reads_are_monotonic,
     ),
-    Property::always("one_primary_per_promotion", "There is at most one primary per epoch", one_primary_per_promotion),
+    Property::always("one_primary_per_epoch", "There is at most one primary per epoch", one_primary_per_epoch),
     Property::sometimes("a_write_is_acknowledged", "At least one write is acknowledged", a_write_is_acknowledged),
     Property::eventually(
         "backups_catch_up",
@@ -108,7 +108,7 @@ fn reads_are_monotonic(world: &World<Replication>) -> PropertyResult {
     }
 }
 
-fn one_primary_per_promotion(world: &World<Replication>) -> PropertyResult {
+fn one_primary_per_epoch(world: &World<Replication>) -> PropertyResult {
     match world.ghost().two_primaries {
         Some((promotion, one, other)) => {
             let (a, b) = (world.roster().name(one), world.roster().name(other));

@@ -31,49 +31,49 @@ macro_rules! timed_invariant {
 
 pub const PROPERTIES: &[Property<Swim>] = &[
     invariant!(
-        "incarnations_only_grow",
+        "incarnations_never_decrease",
         Invariant::Incarnations,
         "A member's known incarnation never decreases, and only the member itself increments it"
     ),
     invariant!(
-        "word_of_an_incarnation_only_worsens",
+        "member_state_is_monotonic",
         Invariant::Monotonic,
         "Within one incarnation, a member's state only moves from alive to suspect to dead"
     ),
     timed_invariant!(
-        "the_accused_have_time",
+        "minimum_suspicion_timeout",
         Invariant::MinimumTimeout,
         "A member is declared dead only after the minimum suspicion timeout for the cluster's size"
     ),
     timed_invariant!(
-        "the_deaf_doubt_themselves",
+        "local_health_slows_probes",
         Invariant::Awareness,
         "An agent that receives neither acks nor nacks slows down its probes (Lifeguard)"
     ),
     invariant!(
-        "rumours_end",
+        "retransmits_are_limited",
         Invariant::RetransmitLimit,
         "An agent gossips a broadcast no more often than the retransmit limit"
     ),
     Property::always(
-        "one_bad_link_accuses_nobody",
+        "one_bad_link_causes_no_suspicion",
         "One broken link causes no suspicion while the other members can reach both ends",
-        one_bad_link_accuses_nobody,
+        one_bad_link_causes_no_suspicion,
     ),
     Property::eventually(
-        "the_dead_are_known",
+        "failures_are_detected",
         "Every member that crashed or left is eventually marked dead or left by all agents (completeness)",
-        the_dead_are_known,
+        failures_are_detected,
     ),
     Property::eventually(
-        "the_living_are_known",
+        "live_members_are_seen_alive",
         "Running members that have met and can reach each other eventually see each other as alive",
-        the_living_are_known,
+        live_members_are_seen_alive,
     ),
     Property::eventually(
-        "answered_suspicions_end",
+        "refuted_suspicions_are_cleared",
         "A suspicion that was refuted with a higher incarnation is eventually cleared on all agents",
-        answered_suspicions_end,
+        refuted_suspicions_are_cleared,
     ),
 ];
 
@@ -87,7 +87,7 @@ pub fn running_members(world: &World<Swim>) -> impl Iterator<Item = &Agent> {
     up.filter_map(|id| world.node(id)).filter(|agent| agent.lifecycle <= Lifecycle::Member)
 }
 
-fn one_bad_link_accuses_nobody(world: &World<Swim>) -> PropertyResult {
+fn one_bad_link_causes_no_suspicion(world: &World<Swim>) -> PropertyResult {
     let last_suspicion = world.ghost().last_suspicion.filter(|last_suspicion| last_suspicion.at == world.now());
     let no_violation = if world.ghost().has_indirect_ack { PropertyResult::Holds } else { PropertyResult::Vacuous };
     let Some(RaisedSuspicion { by, about, waited, .. }) = last_suspicion else { return no_violation };
@@ -161,7 +161,7 @@ fn is_member(world: &World<Swim>, id: NodeId) -> bool {
     world.host(id).is_up() && world.node(id).is_some_and(|agent| agent.lifecycle <= Lifecycle::Member)
 }
 
-fn the_dead_are_known(world: &World<Swim>) -> PropertyResult {
+fn failures_are_detected(world: &World<Swim>) -> PropertyResult {
     let is_gone = |id| world.node(id).is_none_or(|agent| agent.lifecycle == Lifecycle::Shutdown);
     find_mismatch(world, |agent, id| match agent.peer(id).state.health {
         Health::Alive if is_gone(id) => Some(Mismatch::Alive),
@@ -170,7 +170,7 @@ fn the_dead_are_known(world: &World<Swim>) -> PropertyResult {
     })
 }
 
-fn the_living_are_known(world: &World<Swim>) -> PropertyResult {
+fn live_members_are_seen_alive(world: &World<Swim>) -> PropertyResult {
     let has_met = |agent: &Agent, id: NodeId| {
         let considers_alive = |agent: &Agent, id| agent.peer(id).state.health == Health::Alive;
         // Serf reconnects only to failed members. A member that left rejoins through a seed.
@@ -190,7 +190,7 @@ fn the_living_are_known(world: &World<Swim>) -> PropertyResult {
     })
 }
 
-fn answered_suspicions_end(world: &World<Swim>) -> PropertyResult {
+fn refuted_suspicions_are_cleared(world: &World<Swim>) -> PropertyResult {
     find_mismatch(world, |agent, id| {
         let NodeState { health, incarnation } = agent.peer(id).state;
         let own = world.node(id).filter(|_| is_member(world, id)).map(|other| other.peer(id).state.incarnation);

@@ -37,37 +37,37 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "majority",
         title: "The coordinator commits with only a majority of yes votes",
-        violates: "all_or_nothing",
+        violates: "atomicity",
         scenario: "majority",
     },
     SeededBug {
         name: "decision_not_forced",
         title: "The coordinator sends a commit decision before it is durable",
-        violates: "commit_is_durable_before_it_leaves",
+        violates: "commit_is_durable_before_send",
         scenario: "decision_not_forced",
     },
     SeededBug {
         name: "prepared_not_forced",
         title: "A participant votes yes before its prepare record is durable",
-        violates: "prepared_is_durable_before_yes_leaves",
+        violates: "prepare_is_durable_before_vote",
         scenario: "prepared_not_forced",
     },
     SeededBug {
         name: "timeout_decides",
         title: "An in-doubt participant aborts unilaterally after a timeout",
-        violates: "all_or_nothing",
+        violates: "atomicity",
         scenario: "timeout_decides",
     },
     SeededBug {
         name: "no_overlooked",
         title: "The coordinator counts a no vote as a yes",
-        violates: "a_no_means_abort",
+        violates: "abort_after_a_no_vote",
         scenario: "no_overlooked",
     },
     SeededBug {
         name: "participants_not_logged",
         title: "The commit record omits the list of participants",
-        violates: "all_or_nothing",
+        violates: "atomicity",
         scenario: "participants_not_logged",
     },
     SeededBug {

@@ -17,9 +17,9 @@ type TwoPhaseWorld = World<TwoPhaseCommit>;
 
 pub const PROPERTIES: &[Property<TwoPhaseCommit>] = &[
     Property::always(
-        "all_or_nothing",
+        "atomicity",
         "Atomicity: no participant aborts or loses a transaction that another commits",
-        all_or_nothing,
+        atomicity,
     )
     .with_inputs(digest_of_outcomes)
     .with_node_inputs(digest_of_branches),
@@ -29,41 +29,41 @@ pub const PROPERTIES: &[Property<TwoPhaseCommit>] = &[
         commit_needs_every_yes,
     )
     .with_inputs(digest_of_decisions),
-    Property::always("a_no_means_abort", "A transaction with a no vote is never committed", a_no_means_abort)
+    Property::always("abort_after_a_no_vote", "A transaction with a no vote is never committed", abort_after_a_no_vote)
         .with_inputs(digest_of_decisions_and_votes),
     Property::always("decisions_are_final", "A decision is never reversed, even after a crash", decisions_are_final)
         .with_inputs(digest_of_decisions_and_outcomes),
     Property::always(
-        "commits_are_obeyed",
+        "no_abort_after_commit_decision",
         "No participant aborts a transaction that its coordinator decided to commit",
-        commits_are_obeyed,
+        no_abort_after_commit_decision,
     )
     .with_inputs(digest_of_decisions_and_outcomes),
     Property::always(
-        "all_yes_commits",
+        "commit_after_all_yes_votes",
         "A coordinator does not abort after receiving yes votes from all participants",
-        all_yes_commits,
+        commit_after_all_yes_votes,
     )
     .with_inputs(digest_of_decisions),
     Property::always(
-        "prepared_is_durable_before_yes_leaves",
+        "prepare_is_durable_before_vote",
         "A participant votes yes only after its prepare record is durable",
-        prepared_is_durable_before_yes_leaves,
+        prepare_is_durable_before_vote,
     )
     .with_inputs(digest_of_announcements),
     Property::always(
-        "commit_is_durable_before_it_leaves",
+        "commit_is_durable_before_send",
         "A coordinator sends a commit decision only after it is durable",
-        commit_is_durable_before_it_leaves,
+        commit_is_durable_before_send,
     )
     .with_inputs(digest_of_announcements),
-    Property::always("the_sum_is_kept", "Transfers preserve the total balance", the_sum_is_kept)
+    Property::always("total_balance_is_preserved", "Transfers preserve the total balance", total_balance_is_preserved)
         .with_inputs(digest_of_outcomes)
         .with_node_inputs(digest_of_disk),
     Property::always(
-        "no_half_transfer_is_read",
+        "no_fractured_reads",
         "Isolation: a read sees all of a transaction's writes or none",
-        no_half_transfer_is_read,
+        no_fractured_reads,
     ),
     Property::sometimes("a_transaction_commits", "At least one transaction commits", a_transaction_commits)
         .with_inputs(digest_of_outcomes),
@@ -162,7 +162,7 @@ fn lost(world: &TwoPhaseWorld, tx: TxId, record: &TransactionRecord) -> NodeSet 
     record.yes.iter().filter(has_lost).collect()
 }
 
-fn all_or_nothing(world: &TwoPhaseWorld) -> PropertyResult {
+fn atomicity(world: &TwoPhaseWorld) -> PropertyResult {
     check_transactions(
         world,
         |record| !record.committed.is_empty() || !record.aborted.is_empty(),
@@ -181,7 +181,7 @@ fn all_or_nothing(world: &TwoPhaseWorld) -> PropertyResult {
     )
 }
 
-fn commits_are_obeyed(world: &TwoPhaseWorld) -> PropertyResult {
+fn no_abort_after_commit_decision(world: &TwoPhaseWorld) -> PropertyResult {
     check_transactions(
         world,
         |record| !record.decided_commit.is_empty(),
@@ -205,7 +205,7 @@ fn commit_needs_every_yes(world: &TwoPhaseWorld) -> PropertyResult {
     )
 }
 
-fn a_no_means_abort(world: &TwoPhaseWorld) -> PropertyResult {
+fn abort_after_a_no_vote(world: &TwoPhaseWorld) -> PropertyResult {
     check_transactions(
         world,
         |record| !record.no.is_empty(),
@@ -230,7 +230,7 @@ fn decisions_are_final(world: &TwoPhaseWorld) -> PropertyResult {
     )
 }
 
-fn all_yes_commits(world: &TwoPhaseWorld) -> PropertyResult {
+fn commit_after_all_yes_votes(world: &TwoPhaseWorld) -> PropertyResult {
     check_transactions(
         world,
         |record| !record.decided_commit.is_empty() || record.aborted_despite_all_yes,
@@ -241,7 +241,7 @@ fn all_yes_commits(world: &TwoPhaseWorld) -> PropertyResult {
     )
 }
 
-fn prepared_is_durable_before_yes_leaves(world: &TwoPhaseWorld) -> PropertyResult {
+fn prepare_is_durable_before_vote(world: &TwoPhaseWorld) -> PropertyResult {
     check_transactions(
         world,
         |record| record.sent_yes,
@@ -253,7 +253,7 @@ fn prepared_is_durable_before_yes_leaves(world: &TwoPhaseWorld) -> PropertyResul
     )
 }
 
-fn commit_is_durable_before_it_leaves(world: &TwoPhaseWorld) -> PropertyResult {
+fn commit_is_durable_before_send(world: &TwoPhaseWorld) -> PropertyResult {
     check_transactions(
         world,
         |record| record.sent_commit,
@@ -266,7 +266,7 @@ fn commit_is_durable_before_it_leaves(world: &TwoPhaseWorld) -> PropertyResult {
 }
 
 /// Sums the durable balances as if every decided commit had reached all of its participants.
-fn the_sum_is_kept(world: &TwoPhaseWorld) -> PropertyResult {
+fn total_balance_is_preserved(world: &TwoPhaseWorld) -> PropertyResult {
     let config = world.config();
     let accounts = || (0..26).map(Account);
     let mut committed: BTreeSet<TxId> = BTreeSet::new();
@@ -305,7 +305,7 @@ fn the_sum_is_kept(world: &TwoPhaseWorld) -> PropertyResult {
     }
 }
 
-fn no_half_transfer_is_read(world: &TwoPhaseWorld) -> PropertyResult {
+fn no_fractured_reads(world: &TwoPhaseWorld) -> PropertyResult {
     let ghost = world.ghost();
     match ghost.fractured_read {
         Some((reader, writer)) => PropertyResult::Violated {

@@ -121,7 +121,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "epoch_before_log",
         title: "A follower persists currentEpoch before the synchronized transactions (ZOOKEEPER-4643, up to 3.9.1)",
-        violates: "leaders_have_all_committed",
+        violates: "leader_completeness",
         scenario: "epoch_before_log",
     },
     SeededBug {
@@ -140,7 +140,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "vote_by_id",
         title: "Votes are compared by server id only, ignoring epoch and zxid",
-        violates: "elects_the_most_recent",
+        violates: "elected_leader_is_up_to_date",
         scenario: "vote_by_id",
     },
     SeededBug {

@@ -154,7 +154,7 @@ impl Invariant {
     pub const fn name(self) -> &'static str {
         match self {
             Invariant::OneEstablishedLeaderPerEpoch => "one_established_leader_per_epoch",
-            Invariant::LeadersHaveAllCommitted => "leaders_have_all_committed",
+            Invariant::LeadersHaveAllCommitted => "leader_completeness",
             Invariant::PrefixConsistency => "prefix_consistency",
             Invariant::Integrity => "integrity",
             Invariant::Agreement => "agreement",
@@ -162,7 +162,7 @@ impl Invariant {
             Invariant::LocalPrimaryOrder => "local_primary_order",
             Invariant::GlobalPrimaryOrder => "global_primary_order",
             Invariant::PrimaryIntegrity => "primary_integrity",
-            Invariant::ElectsTheMostRecent => "elects_the_most_recent",
+            Invariant::ElectsTheMostRecent => "elected_leader_is_up_to_date",
             Invariant::WritesLinearizable => "writes_linearizable",
             Invariant::SessionsMonotonic => "sessions_monotonic",
         }

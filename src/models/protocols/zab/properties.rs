@@ -58,9 +58,9 @@ pub const PROPERTIES: &[Property<Zab>] = &[
         "Primary integrity: before it proposes, a leader has delivered every earlier proposal that is ever delivered"
     ),
     Property::always(
-        "epochs_are_kept",
+        "epochs_never_decrease",
         "acceptedEpoch and currentEpoch are durable and never decrease",
-        epochs_are_kept,
+        epochs_never_decrease,
     )
     .with_inputs(ghost_version)
     .with_node_inputs(server_digest),
@@ -88,15 +88,15 @@ pub const PROPERTIES: &[Property<Zab>] = &[
     })
     .with_inputs(ghost_version),
     Property::eventually(
-        "a_quorum_follows",
+        "leader_has_a_quorum",
         "Once faults have healed, a leader is established and a quorum follows it",
-        a_quorum_follows,
+        leader_has_a_quorum,
     ),
     Property::eventually(
-        "everyone_catches_up",
+        "all_servers_catch_up",
         "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is \
                higher than the leader's epoch",
-        everyone_catches_up,
+        all_servers_catch_up,
     ),
 ];
 
@@ -221,7 +221,7 @@ fn committed_on_a_quorum(world: &World<Zab>) -> PropertyResult {
     result
 }
 
-fn epochs_are_kept(world: &World<Zab>) -> PropertyResult {
+fn epochs_never_decrease(world: &World<Zab>) -> PropertyResult {
     let ghost = world.ghost();
     for id in servers(world) {
         let stable = world.host(id).disk.stable();
@@ -304,7 +304,7 @@ fn is_following(world: &World<Zab>, id: NodeId, leader: NodeId) -> bool {
 }
 
 /// Does not apply with an oracle, which may name different leaders to different servers forever.
-fn a_quorum_follows(world: &World<Zab>) -> PropertyResult {
+fn leader_has_a_quorum(world: &World<Zab>) -> PropertyResult {
     if world.config().uses_oracle {
         return PropertyResult::Vacuous;
     }
@@ -324,7 +324,7 @@ fn a_quorum_follows(world: &World<Zab>) -> PropertyResult {
     }
 }
 
-fn everyone_catches_up(world: &World<Zab>) -> PropertyResult {
+fn all_servers_catch_up(world: &World<Zab>) -> PropertyResult {
     if world.config().uses_oracle {
         return PropertyResult::Vacuous;
     }

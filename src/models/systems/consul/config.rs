@@ -122,19 +122,19 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_lock_delay",
         title: "No lock-delay: a key can be acquired as soon as its session is invalidated",
-        violates: "freed_keys_are_left_alone",
+        violates: "lock_delay_is_enforced",
         scenario: "no_lock_delay",
     },
     SeededBug {
         name: "session_without_checks",
         title: "Sessions are created without health checks or a TTL",
-        violates: "no_lock_is_forgotten",
+        violates: "no_lock_is_orphaned",
         scenario: "session_without_checks",
     },
     SeededBug {
         name: "lock_index_anew",
         title: "LockIndex is used as the fencing token, but resets because keys are deleted with their session",
-        violates: "earlier_holders_are_refused",
+        violates: "stale_writes_are_rejected",
         scenario: "lock_index_anew",
     },
     SeededBug {

@@ -183,27 +183,27 @@ fn digest_of_node(world: &World<Consul>, id: NodeId) -> u64 {
 }
 
 const OWN_PROPERTIES: &[Property<Consul>] = &[
-    Property::always("one_session_has_a_key", "A key is held by at most one session at a time", |world| {
+    Property::always("one_session_per_key", "A key is held by at most one session at a time", |world| {
         result(world, Invariant::OneHolder)
     }).with_inputs(digest_of_ghost),
     Property::always("holders_have_sessions", "Every locked key is held by a valid session", holders_have_sessions).with_inputs(digest_of_ghost).with_node_inputs(digest_of_node),
     Property::always(
-        "lock_indexes_only_grow",
+        "lock_index_never_decreases",
         "A key's LockIndex never decreases, unless the key is deleted or overwritten by a plain put",
         |world| result(world, Invariant::LockIndex),
     ).with_inputs(digest_of_ghost),
     Property::always(
-        "freed_keys_are_left_alone",
+        "lock_delay_is_enforced",
         "Under one leader, a key is not acquired during the lock-delay after its session is invalidated",
         |world| result(world, Invariant::LockDelay),
     ).with_inputs(digest_of_ghost),
     Property::always(
-        "earlier_holders_are_refused",
+        "stale_writes_are_rejected",
         "The resource never accepts a write from an earlier lock holder after one from a later holder",
         |world| result(world, Invariant::WriteAccepted),
     ).with_inputs(digest_of_ghost),
     Property::always(
-        "later_holders_are_taken",
+        "only_stale_writes_are_rejected",
         "The resource rejects a write only if a later lock holder has already written",
         |world| result(world, Invariant::WriteRejected),
     ).with_inputs(digest_of_ghost),
@@ -223,7 +223,7 @@ const OWN_PROPERTIES: &[Property<Consul>] = &[
         |world| result(world, Invariant::StaleRead),
     ).with_inputs(digest_of_ghost),
     Property::eventually(
-        "no_lock_is_forgotten",
+        "no_lock_is_orphaned",
         "After faults heal, no key stays locked by an orphaned session",
         no_lock_is_orphaned,
     ),
@@ -233,12 +233,12 @@ const OWN_PROPERTIES: &[Property<Consul>] = &[
         gossip_reaches_the_catalog,
     ),
     Property::eventually(
-        "agents_are_right",
+        "catalog_matches_local_services",
         "After faults heal, the catalog matches each agent's local services",
         catalog_matches_local_services,
     ),
     Property::eventually(
-        "watches_come_right",
+        "watches_converge",
         "After faults heal, every watch has the store's current result",
         watches_converge,
     ),

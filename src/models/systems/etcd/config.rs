@@ -106,7 +106,7 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "tombstone_lost",
         title: "Compaction drops a tombstone at the compaction revision (etcd #18089)",
-        violates: "watchers_miss_nothing",
+        violates: "watches_miss_no_event",
         scenario: "tombstone_lost",
     },
     SeededBug {

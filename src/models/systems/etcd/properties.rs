@@ -54,12 +54,12 @@ fn caches_converge(world: &World<Etcd>) -> PropertyResult {
 
 const OWN_PROPERTIES: &[Property<Etcd>] = &[
     Property::eventually(
-        "caches_come_right",
+        "caches_converge",
         "After faults heal, every list-watch cache matches the store",
         caches_converge,
     ),
     Property::always(
-        "watchers_miss_nothing",
+        "watches_miss_no_event",
         "A watch delivers every event once and in order, or fails with a compaction error",
         |world| ghost_result(world, Invariant::WatchEvents),
     )

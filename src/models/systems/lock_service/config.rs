@@ -58,7 +58,7 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "lease_ignored",
         title: "A client keeps using its lock after the lease has expired",
-        violates: "nobody_writes_past_its_lease",
+        violates: "no_write_after_lease_expiry",
         scenario: "lease_ignored",
     },
 ];

@@ -7,7 +7,7 @@ use super::{LockService, Node};
 
 /// The properties of the lock service.
 pub const PROPERTIES: &[Property<LockService>] = &shared_properties::all_with(Property::always(
-    "copies_agree",
+    "replicas_agree",
     "Replicas that have applied the same operations have the same lock table",
     replicas_agree,
 ));

@@ -90,19 +90,19 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "loads_before_it_serves",
         title: "A server rejects clients until it has loaded a Distro snapshot (an alternative fix for Nacos #15857)",
-        violates: "every_server_answers",
+        violates: "servers_stay_available",
         scenario: "loads_before_it_serves",
     },
     SeededBug {
         name: "index_lost",
         title: "Persistent instances restored from a snapshot are missing from the service index (Nacos #6684)",
-        violates: "registrations_last",
+        violates: "registrations_converge",
         scenario: "gone_after_the_restart",
     },
     SeededBug {
         name: "told_once",
         title: "Servers reload a configuration only on a single notification from the publishing server (Nacos #4906)",
-        violates: "configurations_come_right",
+        violates: "configurations_converge",
         scenario: "configuration_missed",
     },
     SeededBug {
@@ -114,7 +114,7 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "anyone_unlocks",
         title: "Unlock does not check the lock's owner (Nacos 3.0)",
-        violates: "only_the_holder_gives_back",
+        violates: "only_the_holder_releases",
         scenario: "anyone_unlocks",
     },
     SeededBug {

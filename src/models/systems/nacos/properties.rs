@@ -103,22 +103,22 @@ fn digest_of_checks(world: &World<Nacos>) -> u64 {
 
 const OWN_PROPERTIES: &[Property<Nacos>] = &[
     Property::eventually(
-        "registrations_last",
+        "registrations_converge",
         "After faults heal, every server has the registrations of all live clients",
         registrations_are_kept,
     ),
     Property::always(
-        "every_server_answers",
+        "servers_stay_available",
         "Availability: a running server handles requests about ephemeral instances, even when partitioned",
         |world| result(world, Invariant::Availability),
     )
     .with_inputs(digest_of_checks),
     Property::eventually(
-        "configurations_come_right",
+        "configurations_converge",
         "After faults heal, all servers and listeners have the latest configuration",
         configurations_converge,
     ),
-    Property::always("only_the_holder_gives_back", "A lock is released only by its holder or by expiry", |world| {
+    Property::always("only_the_holder_releases", "A lock is released only by its holder or by expiry", |world| {
         result(world, Invariant::LockOwner)
     })
     .with_inputs(digest_of_checks),

@@ -108,7 +108,7 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "no_unique_id",
         title: "Lock znodes have no unique id, so after a connection loss the client creates a second one (Curator #3)",
-        violates: "nobody_waits_for_itself",
+        violates: "no_client_waits_for_itself",
         scenario: "orphan_lock_no_id",
     },
     SeededBug {
@@ -120,40 +120,40 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
     SeededBug {
         name: "sessions_forgotten",
         title: "A new leader tracks only the sessions that it hears from, so the others never expire (ZOOKEEPER-1367)",
-        violates: "every_session_is_timed",
+        violates: "leader_tracks_every_session",
         scenario: "sessions_forgotten",
     },
     SeededBug {
         name: "counts_children",
         title: "Sequence numbers come from the current number of children, not from a counter of all \
                 creations (ZOOKEEPER-1046)",
-        violates: "numbers_are_given_once",
+        violates: "sequence_numbers_are_unique",
         scenario: "number_given_twice",
     },
     SeededBug {
         name: "keeps_halves",
         title: "A failed multi is not rolled back (ZOOKEEPER-1624)",
-        violates: "all_or_nothing",
+        violates: "multi_is_atomic",
         scenario: "half_a_multi",
     },
     SeededBug {
         name: "watches_kept_blindly",
         title: "On reconnect, watches are restored without firing for the changes that the client \
                 missed (ZOOKEEPER-1667)",
-        violates: "no_news_before_its_event",
+        violates: "watch_event_precedes_data",
         scenario: "missed_while_away",
     },
     SeededBug {
         name: "closes_quietly",
         title: "Deleting a session's ephemeral znodes does not update the parent's pzxid, so a reconnecting \
                 watcher misses it (ZOOKEEPER-3145)",
-        violates: "no_news_before_its_event",
+        violates: "watch_event_precedes_data",
         scenario: "closed_quietly",
     },
     SeededBug {
         name: "event_advances_zxid",
         title: "A watch event advances the client's last zxid, so a reconnect loses the other events of that transaction",
-        violates: "watches_miss_nothing",
+        violates: "watches_miss_no_event",
         scenario: "second_event_lost",
     },
     SeededBug {

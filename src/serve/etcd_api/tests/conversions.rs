@@ -10,7 +10,7 @@ use crate::proto::ResponseHeader;
 use crate::services::kv::{range_request, response_op, txn_request};
 
 #[test]
-fn a_txn_of_kubernetes_becomes_the_stores() {
+fn a_kubernetes_txn_converts_to_a_store_request() {
     let request = from_json(
         r#"{"compare":[{"key":"eA==","target":"MOD","mod_revision":4}],
             "success":[{"request_put":{"key":"eA==","value":"MQ==","lease":3}}],

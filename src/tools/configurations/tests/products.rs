@@ -96,7 +96,7 @@ fn nacos_takes_its_servers_from_cluster_conf_first() {
 }
 
 #[test]
-fn what_the_product_refuses_is_an_error_at_its_place() {
+fn a_setting_that_the_product_rejects_is_reported_at_its_position() {
     for (text, line, column, message) in [
         ("name: a\nelection-timeout: 400\n", 2, 1, "at least as 5 times"),
         ("etcd --name a \\\n  --heartbeat-interval 500", 2, 3, "at least as 5 times"),
@@ -124,7 +124,7 @@ fn what_the_product_refuses_is_an_error_at_its_place() {
 }
 
 #[test]
-fn other_files_get_the_list_of_kinds() {
+fn an_unknown_file_gets_the_list_of_formats() {
     for (name, text) in [
         ("nomad.hcl", "datacenter = \"dc1\"\nserver {\n  bootstrap_expect = 3\n}\n"),
         ("api.yaml", "apiVersion: v1\nspec:\n  command: [kube-apiserver, --etcd-servers=https://a:2379]\n"),

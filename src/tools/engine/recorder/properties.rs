@@ -9,7 +9,7 @@ use worker_api::frame::{Position, Violation};
 use super::Recorder;
 
 /// The name of the built-in property that the assertions in a protocol's code hold.
-pub const ASSERTIONS_PROPERTY: &str = "expectations_of_the_code";
+pub const ASSERTIONS_PROPERTY: &str = "assertions";
 
 /// One bit per property of the protocol.
 pub type PropertySet = u128;
@@ -24,6 +24,8 @@ pub struct PropertyLog {
     pub states: Vec<PropertyState>,
     pub assertion_failure: Option<Violation>,
     pub first_violated: Option<&'static str>,
+    /// The first property whose recorded result an audit found to be stale.
+    pub first_stale: Option<&'static str>,
     /// The guarantee to clients at the start of the run.
     pub initial_guarantee: Option<Guarantee>,
     /// Set once the protocol has withdrawn that guarantee.
@@ -110,7 +112,8 @@ impl Recorder {
 
     /// Records a failed assertion if the result of a check from scratch differs from the recorded one.
     pub fn audit_check(&mut self, time: Time, checked: &CheckedProperty) {
-        if !self.properties.agrees_with(checked) && self.properties.assertion_failure.is_none() {
+        if self.properties.first_stale.is_none() && !self.properties.agrees_with(checked) {
+            self.properties.first_stale = Some(checked.name);
             let message = text!("the result of `{name}` changed, but its input digests did not", name = checked.name);
             self.record_assertion_failure(Position { time, seq: self.seq }, message, Vec::new());
         }
@@ -126,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_result_stands_for_the_states_in_which_the_check_is_skipped() {
+    fn a_cached_result_counts_for_skipped_states() {
         let violated = PropertyResult::Violated { message: Text::default(), nodes: Vec::new() };
         let results = [PropertyResult::Vacuous, PropertyResult::Holds, violated];
         let mut log = PropertyLog::new(1);

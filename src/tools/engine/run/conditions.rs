@@ -10,7 +10,6 @@ use super::validation::require_known;
 use crate::command::NodeSelector;
 use crate::lexer::{example, unknown_name};
 use crate::quoting::is_same_result;
-use crate::recorder::properties::ASSERTIONS_PROPERTY;
 use crate::script::{Condition, ExpectedOutcome};
 use crate::trace_text::operation_line;
 use crate::{ConditionEvaluation, MilestoneCounts, PropertyChecking, PropertyStatus, Stepping};
@@ -30,12 +29,7 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
                 require_known("milestone or condition", name, P::MILESTONES.iter().map(|milestone| milestone.name))
             }
             Condition::Property { name, .. } | Condition::Unchecked { name } => {
-                let properties = P::PROPERTIES.iter().map(|property| property.name);
-                require_known(
-                    "property",
-                    name,
-                    properties.chain([ASSERTIONS_PROPERTY]).chain(self.guarantee_property().map(|(name, _)| name)),
-                )
+                require_known("property", self.property_name(name).unwrap_or(name), self.property_names())
             }
             Condition::Leader { node } => self.validate_selector(node).map_err(|error| {
                 // If the word is a milestone, as in `until leader elected`, suggest waiting for that.

@@ -69,6 +69,10 @@ impl<P: Describe> PropertyChecking for Run<P> {
         self.recorder.properties.first_violated
     }
 
+    fn first_stale(&self) -> Option<&'static str> {
+        self.recorder.properties.first_stale
+    }
+
     fn violated_liveness(&self) -> Option<(&'static str, Text)> {
         let mut liveness = P::PROPERTIES.iter().filter(|property| property.expectation == Expectation::Eventually);
         liveness.find_map(|property| match (property.check)(&self.world) {
@@ -77,7 +81,12 @@ impl<P: Describe> PropertyChecking for Run<P> {
         })
     }
 
+    fn property_name(&self, written: &str) -> Option<&'static str> {
+        self.legacy.resolve(self.property_names(), written)
+    }
+
     fn property_status(&self, name: &str) -> Option<PropertyStatus> {
+        let name = self.property_name(name)?;
         let status_of = |violation: Option<Violation>| {
             violation.map_or(PropertyStatus::Holds, |violation| PropertyStatus::Violated(violation.message))
         };
@@ -119,6 +128,12 @@ impl<P: Describe> PropertyChecking for Run<P> {
 }
 
 impl<P: Describe> Run<P> {
+    /// The names of the protocol's properties and of the built-in ones.
+    pub(super) fn property_names(&self) -> impl Iterator<Item = &'static str> + Clone {
+        let own = P::PROPERTIES.iter().map(|property| property.name);
+        own.chain([ASSERTIONS_PROPERTY]).chain(self.guarantee_property().map(|(name, _)| name))
+    }
+
     pub(super) fn check_invariants(&mut self, now: Time) {
         if self.recorder.properties.guarantee_voided.is_none()
             && let Some(reason) = P::guarantee_voided(&self.world)

@@ -10,6 +10,7 @@ use worker_api::{Diagnostic, Vocabulary, did_you_mean};
 
 use super::{ModelCheck, RecordOptions, System};
 use crate::Engine;
+use crate::legacy_spellings::LegacySpellings;
 use crate::model_check::{self, Limits, ModelCheckReport};
 use crate::run::Run;
 use crate::run::properties::consistency_property;
@@ -95,6 +96,10 @@ impl<P: Describe> System for SystemAdapter<P> {
 
     fn property_names(&self) -> Vec<&'static str> {
         P::PROPERTIES.iter().map(|property| property.name).collect()
+    }
+
+    fn released_property_name(&self, property: &str) -> String {
+        LegacySpellings::new(P::LEGACY_SPELLINGS).released_name(property).to_owned()
     }
 
     fn glossary(&self) -> &'static [(&'static str, &'static str)] {

@@ -49,6 +49,8 @@ pub trait System: Sync {
     /// Every client and operator command, then every start flag: an example line and a description.
     fn commands(&self) -> Vec<(&'static str, &'static str)>;
     fn property_names(&self) -> Vec<&'static str>;
+    /// The name under which a property was first released. Machine-readable output keeps it under the released keys.
+    fn released_property_name(&self, property: &str) -> String;
     /// Terms with a one-sentence definition each.
     fn glossary(&self) -> &'static [(&'static str, &'static str)];
     fn milestone_names(&self) -> Vec<&'static str>;

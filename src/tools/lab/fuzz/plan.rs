@@ -51,6 +51,8 @@ pub struct RunResult {
     pub milestone_counts: MilestoneCounts,
     /// The kinds of the messages that were delivered.
     pub delivered_kinds: BTreeSet<u8>,
+    /// See [`engine::PropertyChecking::first_stale`].
+    pub first_stale: Option<&'static str>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,7 +94,8 @@ impl Plan {
     /// Runs the plan without the comparison that `run` makes for seeded bugs, and returns the headless run too.
     pub(crate) fn run_once(&self, system: &dyn System, max_events: u64) -> (RunResult, Box<dyn Engine>) {
         let mut engine = start_engine(system, &self.settings);
-        (self.execute(engine.as_mut(), !system.workloads().is_empty(), max_events), engine)
+        let result = self.execute(engine.as_mut(), !system.workloads().is_empty(), max_events);
+        (RunResult { first_stale: engine.first_stale(), ..result }, engine)
     }
 
     fn execute(&self, engine: &mut dyn Engine, has_workloads: bool, max_events: u64) -> RunResult {

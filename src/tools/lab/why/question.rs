@@ -26,12 +26,13 @@ pub fn fact_of(run: &OriginalRun, question: &Question, liveness: &[String]) -> R
         Question::Operation(id) => operation_fact(engine, id.client, Some(id.number)).ok_or_else(no_such_operation)?,
         Question::LastOperation(client) => operation_fact(engine, *client, None).ok_or_else(no_such_operation)?,
         Question::Property(name) => {
-            if !run.frame.properties.iter().any(|property| property.name == *name) {
+            let name = engine.property_name(name).unwrap_or(name);
+            if !run.frame.properties.iter().any(|property| property.name == name) {
                 let hint = worker_api::did_you_mean(name, system.property_names().into_iter());
                 let message = text!("{system} has no property `{name}`", system = Text::verbatim(system.name()));
                 return Err(Diagnostic::new(message, hint));
             }
-            Fact::Property(name.clone())
+            Fact::Property(name.to_owned())
         }
         Question::Event(number) => {
             let trace = run.inputs.replay_with_trace(run.at).engine_mut().take_trace();
@@ -53,9 +54,10 @@ pub fn unmet_fact(run: &OriginalRun, unmet: UnmetCondition) -> Fact {
     let engine = run.engine.as_ref();
     match &unmet.condition {
         Condition::Property { name, holds: true }
-            if violation_message(engine, &engine.properties(), name).is_some() =>
+            if let Some(name) = engine.property_name(name)
+                && violation_message(engine, &engine.properties(), name).is_some() =>
         {
-            Fact::Property(name.clone())
+            Fact::Property(name.to_owned())
         }
         _ => Fact::Unmet(unmet),
     }

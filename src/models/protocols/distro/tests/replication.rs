@@ -75,7 +75,7 @@ fn a_snapshot_does_not_overwrite_own_clients() {
         run.run_for(Span::seconds(20));
         assert_eq!((clients_of(&run, 0), clients_of(&run, 1)), (owned(&[(1, stays)]), owned(&[(1, stays)])), "{run}");
         let violated: Vec<&str> = run.violations.iter().map(|violation| violation.property).collect();
-        assert_eq!(violated, if bugs.is_empty() { &[][..] } else { &["only_its_server_changes_a_client"] });
+        assert_eq!(violated, if bugs.is_empty() { &[][..] } else { &["single_writer_per_client"] });
     }
 }
 
@@ -92,7 +92,7 @@ fn a_client_without_a_responsible_server_expires() {
         assert_eq!(clients_of(&run, 1), owned(&[(1, "a")]));
         run.run_for(Span::seconds(15));
         assert_eq!(clients_of(&run, 1).is_empty(), expires);
-        let result = run.check_property("the_gone_are_forgotten");
+        let result = run.check_property("orphaned_clients_expire");
         assert_eq!(matches!(result, PropertyResult::Violated { .. }), !expires, "{result:?}");
     }
 }

@@ -202,6 +202,7 @@ pub fn waits<S: LeasedLocks>(world: &World<S>) -> Vec<WaitsFor> {
             waits.push(WaitsFor {
                 waiter: Party::new(Text::default(), text!("waiting for lock \"{resource}\""), Some(client)),
                 description: text!("lock \"{resource}\""),
+                lock: Some(resource.to_string()),
                 from: vec![Party::new(Text::default(), holds.clone(), Some(holder))],
                 required: 1,
                 blocked_reason: table.find_cycle(client.0).map(|cycle| describe_deadlock(world, &cycle)),

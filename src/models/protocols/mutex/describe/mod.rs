@@ -82,6 +82,7 @@ impl Availability for Mutex {
                 lock.waiters.iter().map(move |id| WaitsFor {
                     waiter: Party::new(id.text(), text!("waiting for lock {name}"), Some(NodeId(id.machine))),
                     description: text!("lock {name}"),
+                    lock: Some(name.to_string()),
                     from: owner.iter().cloned().collect(),
                     required: 1,
                     blocked_reason: blocked_reason(world, machine, name, *id),

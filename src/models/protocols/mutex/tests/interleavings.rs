@@ -137,7 +137,7 @@ fn a_barging_lock_is_correct_in_every_interleaving() {
 #[test]
 fn opposite_lock_orders_can_deadlock() {
     let (_, violated) = explore(&[("program", "inverted"), ("threads", "2")], &[]);
-    assert_eq!(violated, BTreeSet::from(["no_circle_of_waits", "every_waiter_is_served"]));
+    assert_eq!(violated, BTreeSet::from(["no_deadlock", "every_waiter_is_served"]));
     let (_, violated) = explore(&[("program", "inverted"), ("threads", "2"), ("detection", "on")], &[]);
     assert!(violated.is_empty(), "{violated:?}");
 }
@@ -145,7 +145,7 @@ fn opposite_lock_orders_can_deadlock() {
 #[test]
 fn each_seeded_lock_bug_violates_its_property() {
     for (bug, handover, property) in [
-        ("test_then_set", "fair", "one_holder"),
+        ("test_then_set", "fair", "mutual_exclusion"),
         ("test_then_set", "barging", "no_update_is_lost"),
         ("last_come_first_served", "fair", "first_come_first_served"),
     ] {

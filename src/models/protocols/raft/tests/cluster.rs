@@ -34,7 +34,7 @@ fn a_new_leader_is_elected_after_a_crash() {
         run.input(5, "put x 1");
         run.run_for(SECOND.times(3));
         run.assert_invariants();
-        assert_eq!(run.check_property("everyone_catches_up"), sim::PropertyResult::Holds);
+        assert_eq!(run.check_property("all_servers_catch_up"), sim::PropertyResult::Holds);
     }
 }
 
@@ -93,7 +93,7 @@ fn a_lagging_follower_gets_a_snapshot() {
     run.run_for(SECOND.times(5));
     run.assert_invariants();
     run.assert_milestone(SNAPSHOT_INSTALLED);
-    assert_eq!(run.check_property("everyone_catches_up"), sim::PropertyResult::Holds);
+    assert_eq!(run.check_property("all_servers_catch_up"), sim::PropertyResult::Holds);
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn a_removed_leader_steps_down_once_a_majority_has_its_log() {
         run.input(2, "put x 1");
         run.run_for(SECOND.times(10));
         assert_ne!(leader(&run), old);
-        assert_eq!(run.check_property("everyone_catches_up"), sim::PropertyResult::Holds, "{mode}\n{run}");
+        assert_eq!(run.check_property("all_servers_catch_up"), sim::PropertyResult::Holds, "{mode}\n{run}");
         run.assert_invariants();
     }
 }

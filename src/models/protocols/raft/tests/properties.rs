@@ -8,7 +8,7 @@ use crate::embedding;
 use crate::properties::{check_log_pairs, check_running_servers, committed_prefixes_agree};
 
 /// Runs random writes, partitions and crashes, with frequent compaction, and calls `check` after every event.
-/// Ends once `recent_logs_have_all_committed` is violated, after which no run checks it any more.
+/// Ends once `up_to_date_logs_are_complete` is violated, after which no run checks it any more.
 fn run_with_faults(seed: u64, bugs: &[&str], mut check: impl FnMut(&Run)) {
     let options = [("voters", "3"), ("clients", "3"), ("snapshot_count", "8"), ("catch_up", "4")];
     let (mut run, mut rng) = (Run::new(seed, &options, bugs), Rng::new(seed));
@@ -28,7 +28,7 @@ fn run_with_faults(seed: u64, bugs: &[&str], mut check: impl FnMut(&Run)) {
         {
             run.apply(action);
             check(&run);
-            if run.violations.iter().any(|violation| violation.property == "recent_logs_have_all_committed") {
+            if run.violations.iter().any(|violation| violation.property == "up_to_date_logs_are_complete") {
                 return;
             }
         }
@@ -36,7 +36,7 @@ fn run_with_faults(seed: u64, bugs: &[&str], mut check: impl FnMut(&Run)) {
 }
 
 #[test]
-fn the_shortcut_of_recent_logs_have_all_committed_equals_the_check_of_all_pairs() {
+fn the_fast_check_of_up_to_date_logs_equals_the_check_of_all_pairs() {
     let (mut shortcuts, mut full_checks, mut violations) = (0, 0, 0);
     for bugs in [&[][..], &["commit_without_quorum"], &["vote_without_log_check"], &["append_without_check"]] {
         for seed in 1..=4 {

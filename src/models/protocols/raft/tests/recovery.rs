@@ -28,7 +28,7 @@ fn force_new_cluster_keeps_committed_entries_only_and_can_grow_again() {
     run.restart(0);
     run.run_for(Span::seconds(5));
     assert_eq!(server(&run, 3).members.voters, [NodeId(0), NodeId(3)]);
-    assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds);
+    assert_eq!(run.check_property("all_servers_catch_up"), PropertyResult::Holds);
     assert_eq!(acked_writes(&run.world).lost, 0);
     run.assert_invariants();
 }
@@ -50,7 +50,7 @@ fn returning_members_are_rejected_by_the_forced_cluster() {
 }
 
 #[test]
-fn a_lost_write_is_reported_once_and_nothing_else_is() {
+fn a_lost_write_is_the_only_violation_and_is_reported_once() {
     let mut run = elected_cluster(1, &[], &[("snapshot_count", "3")]);
     call(&mut run, 3, "put x 1");
     run.run_for(Span::millis(200));
@@ -85,7 +85,7 @@ fn peers_recovery_applies_uncommitted_entries_and_converges_from_one_or_all_surv
         }
         run.heal_all();
         run.run_for(Span::seconds(1));
-        assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds);
+        assert_eq!(run.check_property("all_servers_catch_up"), PropertyResult::Holds);
         run.assert_invariants();
     }
 }

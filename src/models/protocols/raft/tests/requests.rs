@@ -142,7 +142,7 @@ fn under_hashicorp_rules_a_membership_change_waits_for_the_previous_one() {
 }
 
 #[test]
-fn a_member_knows_of_its_removal_but_not_when_it_replays_one_that_was_undone() {
+fn a_member_detects_its_removal_but_ignores_a_replayed_one_that_was_undone() {
     let mut run = elected_cluster(1, &[], &[("batch", "1"), ("spares", "1")]);
     for input in ["member add n4", "member remove n4"] {
         call(&mut run, 4, input);

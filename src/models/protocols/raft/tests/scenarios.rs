@@ -53,7 +53,7 @@ run 200ms
 heal
 isolate n5
 run 200ms
-expect recent_logs_have_all_committed holds
+expect up_to_date_logs_are_complete holds
 ";
     lab::testing::play(SYSTEM, script);
 }
@@ -89,7 +89,7 @@ run 20ms
 fire n1 election
 until elected
 until committed
-expect recent_logs_have_all_committed violated
+expect up_to_date_logs_are_complete violated
 ";
     lab::testing::play(SYSTEM, script);
 }
@@ -121,7 +121,7 @@ isolate n3
 run 10s
 heal
 run 25s
-expect everyone_catches_up holds
+expect all_servers_catch_up holds
 ";
     lab::testing::play(SYSTEM, script);
 }
@@ -143,7 +143,7 @@ restart n1
 restart n2
 run 10s
 expect no leader
-expect everyone_catches_up holds
+expect all_servers_catch_up holds
 ";
     lab::testing::play(SYSTEM, script);
 }

@@ -24,7 +24,7 @@ fn healthy_cluster_has_no_suspicions() {
     run.run_for(Span::seconds(120));
     run.assert_invariants();
     assert_eq!(run.milestone_count("suspects"), 0, "{run}");
-    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
+    assert_eq!(run.check_property("live_members_are_seen_alive"), PropertyResult::Holds);
 }
 
 #[test]
@@ -32,7 +32,7 @@ fn agents_join_through_seeds() {
     let mut run = run(&[("agents", "40"), ("start", "apart")], &[]);
     run.run_for(Span::seconds(5));
     run.assert_invariants();
-    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
+    assert_eq!(run.check_property("live_members_are_seen_alive"), PropertyResult::Holds);
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn crashed_member_fails_and_leaving_member_leaves() {
     run.input(5, "join");
     run.run_for(Span::seconds(60));
     run.assert_invariants();
-    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
+    assert_eq!(run.check_property("live_members_are_seen_alive"), PropertyResult::Holds);
 }
 
 #[test]
@@ -63,7 +63,7 @@ fn partitioned_sides_merge_after_healing() {
     run.set_partitioned(&[0, 1, 2], &[3, 4, 5, 6, 7], false);
     run.run_for(Span::seconds(120));
     run.assert_invariants();
-    assert_eq!(run.check_property("the_living_are_known"), PropertyResult::Holds);
+    assert_eq!(run.check_property("live_members_are_seen_alive"), PropertyResult::Holds);
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn indirect_probes_bypass_a_cut_link() {
     correct.assert_invariants();
     let mut buggy = run(&[("agents", "6")], &["no_indirect_probes"]);
     cut(&mut buggy);
-    assert_eq!(buggy.violations[0].property, "one_bad_link_accuses_nobody");
+    assert_eq!(buggy.violations[0].property, "one_bad_link_causes_no_suspicion");
 }
 
 #[test]

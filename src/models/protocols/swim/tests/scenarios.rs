@@ -33,7 +33,7 @@ fn unanswered_push_pull_does_not_block_reconnects() {
         restart n2
         restart n4
         run 300s
-        expect the_living_are_known holds";
+        expect live_members_are_seen_alive holds";
     lab::testing::play(SYSTEM, script);
 }
 

@@ -109,6 +109,7 @@ pub fn waits(world: &TwoPhaseWorld) -> Vec<WaitsFor> {
                 waits.push(WaitsFor {
                     waiter: party,
                     description: text!("the lock on {account}"),
+                    lock: Some(account.to_string()),
                     from,
                     required,
                     blocked_reason: None,
@@ -169,6 +170,7 @@ impl InDoubtGroup {
         let wait = |server: &Server| WaitsFor {
             waiter: branch_party(world, server, self.tx),
             description: text!("the outcome of {tx}", tx = self.tx),
+            lock: None,
             from: from.clone(),
             required: 1,
             blocked_reason: blocked.clone(),

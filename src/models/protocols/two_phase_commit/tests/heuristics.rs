@@ -81,7 +81,7 @@ fn run_with_random_heuristics(seed: u64) -> bool {
     let ends = run.check_property("every_transaction_ends");
     assert!(!matches!(ends, PropertyResult::Violated { .. }), "{ends:?}\n{run}");
     assert!(run.trace.failed_assertions.is_empty(), "{:?}\n{run}", run.trace.failed_assertions);
-    let is_mixed = run.violations.iter().any(|violation| violation.property == "all_or_nothing");
+    let is_mixed = run.violations.iter().any(|violation| violation.property == "atomicity");
     assert!(!is_mixed || run.milestone_count(config::HEURISTIC_OUTCOME) > 0, "unreported mixed outcome\n{run}");
     assert!(
         run.violations.is_empty() || run.milestone_count(config::HEURISTIC_DECISION) > 0,

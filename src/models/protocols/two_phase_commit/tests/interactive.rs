@@ -119,7 +119,7 @@ fn a_heuristic_rollback_of_a_committed_transaction_is_reported() {
     run.assert_milestone_at(COORDINATOR, config::HEURISTIC_OUTCOME);
     let mixed = "{0} ends {1} with a heuristic mixed outcome: only some participants committed";
     assert_eq!(run.note_count_at(COORDINATOR, mixed), 1, "{run}");
-    assert!(matches!(run.check_property("all_or_nothing"), PropertyResult::Violated { .. }));
+    assert!(matches!(run.check_property("atomicity"), PropertyResult::Violated { .. }));
     assert_eq!(run.check_property("every_transaction_ends"), PropertyResult::Holds);
 }
 

@@ -29,7 +29,7 @@ fn every_cluster_size_elects_the_highest_id_and_commits() {
         run.input(voters + 1, "get x");
         run.run_for(SECOND.times(2));
         run.assert_completed(voters + 1, Completion::Ok(Response::Value("1".into())));
-        assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds, "{run}");
+        assert_eq!(run.check_property("all_servers_catch_up"), PropertyResult::Holds, "{run}");
         run.assert_invariants();
     }
 }
@@ -46,7 +46,7 @@ fn a_crashed_leader_is_replaced_in_the_next_epoch() {
     run.run_for(SECOND);
     run.restart(4);
     run.run_for(SECOND.times(5));
-    assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds, "{run}");
+    assert_eq!(run.check_property("all_servers_catch_up"), PropertyResult::Holds, "{run}");
     run.assert_invariants();
 }
 

@@ -23,7 +23,7 @@ fn failure_count(run: &Run, error: &'static str) -> usize {
 
 fn assert_recovers(run: &Run) {
     run.assert_invariants();
-    for property in ["a_quorum_follows", "everyone_catches_up"] {
+    for property in ["leader_has_a_quorum", "all_servers_catch_up"] {
         assert_eq!(run.check_property(property), sim::PropertyResult::Holds, "{property}\n{run}");
     }
 }

@@ -149,7 +149,8 @@ impl Availability for Consul {
         for (id, client) in clients(world) {
             for lock in client.locks.iter().filter(|lock| !lock.is_held()) {
                 let holder = locks::blocker(world, &lock.key, id);
-                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = Text::verbatim(&lock.key)), holder));
+                let description = text!("lock \"{name}\"", name = Text::verbatim(&lock.key));
+                waits.push(WaitsFor::new(id, description, holder).for_lock(&lock.key));
             }
         }
         waits.extend(cluster::server_waits(world));

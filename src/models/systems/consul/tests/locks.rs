@@ -83,7 +83,7 @@ fn unlock_hands_over_at_once_and_destroys_the_session() {
 }
 
 #[test]
-fn key_that_was_put_is_not_a_lock() {
+fn plain_key_is_not_a_lock() {
     let mut run = cluster(1, &[FAST]);
     call(&mut run, C1, "put printer 1");
     assert_eq!(call(&mut run, C1, "lock printer").0, Failed("Existing key does not match lock use"));

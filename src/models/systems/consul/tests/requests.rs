@@ -57,7 +57,7 @@ fn request_to_a_silent_server_hangs_until_the_keep_alive_fails() {
 }
 
 #[test]
-fn restarted_server_refuses_stale_reads_until_it_hears_a_leader() {
+fn restarted_server_rejects_stale_reads_until_it_has_leader_contact() {
     let mut run = cluster(1, &[FAST]);
     (0..3).for_each(|id| run.crash(id, CrashKind::Process));
     run.restart(0);

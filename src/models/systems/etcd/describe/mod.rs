@@ -141,7 +141,7 @@ impl Availability for Etcd {
             }
             for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
                 let holder = locks::blocker(world, &lock.name, id);
-                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
+                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder).for_lock(&lock.name));
             }
         }
         for id in world.roster().ids() {

@@ -162,6 +162,6 @@ fn members_catch_up_after_a_stop_or_a_blackhole_with_a_small_quota() {
         }
         run.assert_milestone(config::NO_SPACE);
         run.assert_invariants();
-        assert_eq!(run.check_property("everyone_catches_up"), PropertyResult::Holds, "{run}");
+        assert_eq!(run.check_property("all_servers_catch_up"), PropertyResult::Holds, "{run}");
     }
 }

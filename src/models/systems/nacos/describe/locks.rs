@@ -69,7 +69,7 @@ pub fn waits(world: &World<Nacos>) -> Vec<WaitsFor> {
         for lock in client.locks.iter().filter(|lock| lock.token.is_none()) {
             let queue = queues(world).into_iter().find(|queue| *queue.resource == *lock.name);
             let holder = queue.and_then(|queue| queue.holders.first()?.node).filter(|holder| *holder != id);
-            waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder));
+            waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder).for_lock(&lock.name));
         }
     }
     waits

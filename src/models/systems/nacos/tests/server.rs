@@ -91,7 +91,7 @@ fn a_restarted_server_serves_the_published_configuration() {
         run.crash(2, how);
         run.restart(2);
         run.run_for(Span::seconds(20));
-        assert_eq!(run.check_property("configurations_come_right"), PropertyResult::Holds, "{run}");
+        assert_eq!(run.check_property("configurations_converge"), PropertyResult::Holds, "{run}");
         run.assert_invariants();
     }
 }
@@ -102,7 +102,7 @@ fn mysql_needs_no_majority_and_servers_poll_for_missed_changes() {
     run.set_partitioned(&[0], &[1, 2], true);
     assert_eq!(call(&mut run, C1, "publish app.yaml 1").0, Completion::Ok(Outcome::Done));
     assert_between(
-        run_until(&mut run, |run| run.check_property("configurations_come_right") == PropertyResult::Holds),
+        run_until(&mut run, |run| run.check_property("configurations_converge") == PropertyResult::Holds),
         50,
         30_100,
     );

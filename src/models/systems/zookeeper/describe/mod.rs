@@ -148,7 +148,9 @@ impl Availability for ZooKeeper {
                     RecipeKind::Queue => text!("an item in queue {name}"),
                     RecipeKind::Lock | RecipeKind::ReadLock | RecipeKind::Group => text!("lock {name}"),
                 };
-                waits.push(WaitsFor::new(id, target, locks::blocker(world, path, id)));
+                let wait = WaitsFor::new(id, target, locks::blocker(world, path, id));
+                let is_lock = !matches!(recipe.kind, RecipeKind::Barrier(_) | RecipeKind::Queue);
+                waits.push(if is_lock { wait.for_lock(name) } else { wait });
             }
         }
         for (id, relay) in relays(world) {

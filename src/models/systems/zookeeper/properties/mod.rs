@@ -33,33 +33,33 @@ const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
     )
     .with_node_inputs(session_digest),
     Property::always(
-        "every_session_is_timed",
+        "leader_tracks_every_session",
         "The leader tracks the timeout of every session",
         leader_tracks_every_session,
     )
     .with_node_inputs(session_digest),
     ghost_checked!(
-        "no_news_before_its_event",
+        "watch_event_precedes_data",
         Invariant::WatchOrder,
         "Watch ordering: a client receives the watch event before it sees the changed znode"
     ),
     ghost_checked!(
-        "numbers_are_given_once",
+        "sequence_numbers_are_unique",
         Invariant::SequenceNumbers,
         "Sequence numbers under a parent are never reused"
     ),
     ghost_checked!(
-        "all_or_nothing",
+        "multi_is_atomic",
         Invariant::Atomicity,
         "A multi is atomic: all of its operations are applied, or none"
     ),
     ghost_checked!(
-        "sessions_see_forward",
+        "reads_are_monotonic",
         Invariant::MonotonicReads,
         "Monotonic reads: within a session a client never sees an older state, even after switching servers"
     ),
     Property::always(
-        "nobody_waits_for_itself",
+        "no_client_waits_for_itself",
         "No client waits for a lock behind a znode of its own session",
         no_client_waits_for_itself,
     )
@@ -70,7 +70,7 @@ const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
         "Fencing: the tokens (zxids) of the writes that the resource accepts never decrease"
     ),
     Property::eventually(
-        "sessions_of_the_dead_end",
+        "orphaned_sessions_expire",
         "Once faults have healed, every session without a client expires",
         orphaned_sessions_expire,
     ),
@@ -80,7 +80,7 @@ const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
         timing::healthy_clients_keep_their_session,
     ),
     ghost_checked!(
-        "watches_miss_nothing",
+        "watches_miss_no_event",
         Invariant::WatchDelivery,
         "A one-time watch fires for the next change, even across a reconnect; a persistent watch fires for every \
          change while connected"

@@ -100,7 +100,7 @@ fn a_persistent_watch_resumes_after_a_reconnect() {
     call(&mut run, 4, "create /seen");
     run.run_for(Span::seconds(5));
     assert_eq!(
-        (run.milestone_count_at(3, WATCH_FIRED), run.check_property("watches_miss_nothing")),
+        (run.milestone_count_at(3, WATCH_FIRED), run.check_property("watches_miss_no_event")),
         (1, PropertyResult::Holds),
         "{run}"
     );

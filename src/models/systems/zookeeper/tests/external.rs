@@ -37,7 +37,7 @@ c2 request 2 multi set /x 2, delete /missing
 run 100ms
 c1 request 1 get /x
 until c1 ok
-expect all_or_nothing violated
+expect multi_is_atomic violated
 expect linearizable violated
 ";
     play(SYSTEM, &format!("system zookeeper\nflaw keeps_halves{SESSIONS}{lines}"));

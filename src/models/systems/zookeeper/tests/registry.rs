@@ -30,5 +30,5 @@ fn an_instance_is_registered_under_its_new_session() {
     run.run_for(Span::seconds(20));
     run.heal_all();
     run.run_for(Span::seconds(40));
-    assert_eq!(run.check_property("only_the_living_are_known"), PropertyResult::Holds, "{run}");
+    assert_eq!(run.check_property("instance_lists_converge"), PropertyResult::Holds, "{run}");
 }

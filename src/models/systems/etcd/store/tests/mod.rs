@@ -84,7 +84,7 @@ fn an_alarm_refuses_only_requests_that_need_space() {
 }
 
 #[test]
-fn requests_are_written_as_they_are_parsed() {
+fn requests_round_trip_through_text() {
     for text in [
         "put x 1",
         "put x 1 --lease=3",
