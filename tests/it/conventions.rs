@@ -14,10 +14,13 @@ const SIMULATED: [&str; 5] =
 
 const DETERMINISM_LINTS: &str = "#![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]";
 
+/// The folders of `src` that make up the page.
+const PAGE_CRATES: [&str; 4] = ["web/figure_spec/", "web/page/", "web/stage/", "web/ui_strings/"];
+
 const BROWSER_CRATES: [&str; 6] = ["yew", "gloo", "web-sys", "js-sys", "wasm-bindgen", "wasm-bindgen-futures"];
 
 /// The only external crates that simulated code may use: none reads a clock, the environment or a random source.
-const DETERMINISTIC_CRATES: [&str; 6] = ["itertools", "litemap", "postcard", "serde", "thiserror", "tiny_sort"];
+const DETERMINISTIC_CRATES: [&str; 5] = ["itertools", "litemap", "postcard", "serde", "thiserror"];
 
 const VAGUE_NAMES: [&str; 8] = ["util", "utils", "common", "helper", "helpers", "manager", "managers", "misc"];
 
@@ -124,6 +127,20 @@ fn no_crate_is_nested_in_another() {
 }
 
 #[test]
+fn src_has_at_most_ten_entries() {
+    assert!(fs::read_dir(src()).expect("src is a folder").count() <= 10);
+}
+
+#[test]
+fn a_module_with_children_is_a_folder_with_mod_rs() {
+    let code = sources(".rs");
+    for file in &code {
+        let folder = format!("{}/", file.path.trim_end_matches(".rs"));
+        assert!(!code.iter().any(|child| child.path.starts_with(&folder)), "move {} to {folder}mod.rs", file.path);
+    }
+}
+
+#[test]
 fn index_html_has_no_absolute_address() {
     let page = fs::read_to_string(src().with_file_name("index.html")).expect("index.html");
     for absolute in ["href=\"/", "src=\"/", "href=\"http", "src=\"http"] {
@@ -146,7 +163,7 @@ fn violations(source: &Source, algorithms: &[String]) -> Vec<String> {
     if source.path.trim_end_matches(".rs").split('/').any(|part| VAGUE_NAMES.contains(&part)) {
         rules.found.push((1, "vague module name".to_owned()));
     }
-    if source.path.starts_with("web/page/") {
+    if PAGE_CRATES.iter().any(|folder| source.path.starts_with(folder)) {
         // Comments may name a system; they reach the token stream as attributes, so they are blanked first.
         let code = source.text.lines().map(|line| if line.trim_start().starts_with("//") { "" } else { line });
         let tokens = code.collect::<Vec<_>>().join("\n").parse().expect("it parsed as a file");

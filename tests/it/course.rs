@@ -53,7 +53,9 @@ fn every_chapter_is_true_of_its_runs_in_both_languages() {
             assert!(blocks.iter().any(|block| matches!(block, Block::Prediction(_))), "{name} asks nothing");
             for block in &blocks {
                 match block {
-                    Block::Figure(figure) => assert_eq!(page::check_figure(figure), Ok(()), "{name}: {}", figure.name),
+                    Block::Figure(figure) => {
+                        assert_eq!(figure_spec::course::check_figure(figure), Ok(()), "{name}: {}", figure.name)
+                    }
                     Block::Prose { html } | Block::Summary { html } => check_html(&name, html),
                     Block::Prediction(prediction) => {
                         check_html(&name, &prediction.question_html);
@@ -100,7 +102,7 @@ fn every_challenge_is_won_by_its_solution_and_not_by_doing_nothing() {
         let reply = generated(Language::Chinese, Query::Challenge(Source::BuiltIn(name.to_owned())));
         let CourseReply::Challenge(view) = reply else { panic!("{name}: {reply:?}") };
         assert!(has_chinese(&view.title), "{name}");
-        assert_eq!(page::check_views(&view.view), Ok(()), "{name}");
+        assert_eq!(figure_spec::course::check_views(&view.view), Ok(()), "{name}");
         [&view.goal_html, &view.explanation_html]
             .into_iter()
             .chain(&view.hints_html)

@@ -5,8 +5,8 @@ use catalogue::{OPENING, SIDE_BY_SIDE, SYSTEMS};
 use engine::script::Script;
 use engine::system::{self, RecordOptions};
 use expect_test::expect_file;
-use page::stage::placement::layout::Screen;
-use page::stage::svg::render_svg;
+use stage::placement::layout::Screen;
+use stage::svg::render_svg;
 
 /// Stage sizes that fit most screens, by their CSS class.
 const STAGES: [(&str, Screen, (f64, f64)); 2] =

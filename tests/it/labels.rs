@@ -4,9 +4,9 @@ use describe::NodeKind;
 use engine::schedule::Schedule;
 use engine::system::{self, RecordOptions};
 use lab::timeline::Timeline;
-use page::stage::placement::layout::Screen;
-use page::stage::svg::label_boxes;
 use sim::{Settings, Time};
+use stage::placement::layout::Screen;
+use stage::svg::label_boxes;
 use worker_api::frame::Position;
 
 /// The desktop and projector stage sizes in windows that are 1280, 1440 and 1920 pixels wide.

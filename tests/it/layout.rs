@@ -3,11 +3,11 @@
 use catalogue::SYSTEMS;
 use engine::script::Script;
 use engine::system::RecordOptions;
-use page::stage::Selection;
-use page::stage::placement::geometry::Area;
-use page::stage::placement::layout::{Layout, Roster, Screen};
-use page::stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TOUCH_ROW_PITCH_PX};
 use sim::TopologyPreset;
+use stage::placement::geometry::Area;
+use stage::placement::layout::{Layout, Roster, Screen};
+use stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TOUCH_ROW_PITCH_PX};
+use stage::selection::Selection;
 use worker_api::frame::Frame;
 
 /// Stage sizes before magnification: with and without the board, next to the drawer, on a projector and on a phone.

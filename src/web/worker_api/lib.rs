@@ -8,7 +8,7 @@
 //! Messages are encoded with postcard, which depends on the order of fields and variants.
 //!
 //! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`live`], [`outage`], [`why`] and [`comparison`].
-//! - Link formats: [`share`] for runs and [`recording_link`] for recorded histories.
+//! - Link formats: [`share`] for runs, [`presentation`] for lectures and [`recording_link`] for recorded histories.
 //! - Logic that both sides need: [`seed_queue`], [`search`], [`system_name`], [`mark_dedup`] and [`pace`].
 
 pub mod assess;
@@ -29,6 +29,7 @@ mod menu;
 mod messages;
 pub mod outage;
 pub mod pace;
+pub mod presentation;
 pub mod recording_link;
 pub mod search;
 pub mod seed_queue;

@@ -1,0 +1,253 @@
+//! A chapter: its blocks up to the first step that the reader has not passed.
+
+use std::rc::Rc;
+
+use figure_spec::FigureSpec;
+use figure_spec::course::{Disclosure, figure_attributes};
+use ui_strings::{Strings, fill};
+use worker_api::course;
+use worker_api::course::{Block, CourseReply, Prediction, Query, Source};
+use yew::{Callback, Html, Properties, component, html, use_effect_with, use_memo, use_state};
+
+use super::client::use_reply;
+use super::contents::challenge_list;
+use super::navigation::{built_in_name, chapter_href, focus, reveal, use_arrival};
+use super::progress::{Reading, Update};
+use super::{Course, placeholder, rendered};
+use crate::apps::figure::Figure;
+use crate::ui::widgets::icons::icon;
+
+#[derive(Properties, PartialEq)]
+pub(super) struct ChapterProps {
+    pub course: Course,
+    pub source: Source,
+}
+
+/// For each visible block, the reader's answer if it is a step that was passed. The last may be an open step.
+fn visible_answers(blocks: &[Block], answers: &[usize]) -> Vec<Option<usize>> {
+    let (mut visible, mut answers) = (Vec::new(), answers.iter().copied());
+    for block in blocks {
+        let answer = match block {
+            Block::Pause => answers.next(),
+            // The chapter may have changed since the answer was saved.
+            Block::Prediction(prediction) => answers.next().filter(|answer| *answer < prediction.choices.len()),
+            _ => None,
+        };
+        visible.push(answer);
+        if is_step(block) && answer.is_none() {
+            break;
+        }
+    }
+    visible
+}
+
+fn is_step(block: &Block) -> bool {
+    matches!(block, Block::Pause | Block::Prediction(_))
+}
+
+/// The index of the first prediction about the figure at `index`.
+fn prediction_of(blocks: &[Block], index: usize) -> Option<usize> {
+    let mut later =
+        blocks.iter().enumerate().skip(index + 1).take_while(|(_, block)| !matches!(block, Block::Figure(_)));
+    later.find(|(_, block)| matches!(block, Block::Prediction(_))).map(|(index, _)| index)
+}
+
+#[component]
+pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Html {
+    let (words, name) = (course.words(), built_in_name(source));
+    let reply = use_reply(course.language(), Query::Chapter(source.clone()));
+    let saved = name.and_then(|name| course.progress.reading(name));
+    let answers = use_state(|| saved.map(|reading| reading.answers.clone()).unwrap_or_default());
+    // The steps that were passed since the page opened, as indexes of blocks.
+    let passed = use_state(Vec::<usize>::new);
+    let chapter = if let Some(CourseReply::Chapter(chapter)) = reply.as_deref() { Some(chapter) } else { None };
+    let blocks = chapter.map_or(&[][..], |chapter| chapter.blocks.as_slice());
+    let visible = visible_answers(blocks, &answers);
+    let given: Vec<usize> = visible.iter().flatten().copied().collect();
+    let step_count = blocks.iter().filter(|block| is_step(block)).count();
+    let is_done = chapter.is_some() && given.len() == step_count;
+    use_arrival(chapter.map(|chapter| chapter.title.clone()), course.scroll_top);
+    {
+        let (name, on_progress) = (name.map(str::to_owned), course.on_progress.clone());
+        let reading = chapter.map(|_| Reading { answers: given.clone(), is_done });
+        use_effect_with(reading, move |reading| {
+            if let (Some(chapter), Some(reading)) = (name, reading.clone()) {
+                on_progress.emit(Update::Read { chapter, reading });
+            }
+        });
+    }
+    {
+        let latest = passed.last().copied();
+        let figure =
+            latest.and_then(|latest| (0..latest).rfind(|index| matches!(blocks.get(*index), Some(Block::Figure(_)))));
+        let revealed = figure.filter(|figure| prediction_of(blocks, *figure) == latest);
+        let is_pause = latest.is_some_and(|latest| blocks.get(latest) == Some(&Block::Pause));
+        use_effect_with(latest, move |latest| match (latest, revealed) {
+            (Some(_), Some(figure)) => reveal(&format!("#block-{figure}")),
+            // The button that had the focus is gone.
+            (Some(latest), None) if is_pause => focus(&format!("#block-{latest}")),
+            _ => {}
+        });
+    }
+    let Some(chapter) = chapter else { return placeholder(course, reply.as_deref()) };
+
+    let pass = |index: usize| {
+        let (answers, passed, given) = (answers.clone(), passed.clone(), given.clone());
+        Callback::from(move |answer: usize| {
+            answers.set([given.as_slice(), &[answer]].concat());
+            passed.set([passed.as_slice(), &[index]].concat());
+        })
+    };
+    let block_view = |(index, (block, answer)): (usize, (&Block, &Option<usize>))| {
+        let id = format!("block-{index}");
+        match block {
+            Block::Prose { html } => html! { <div class="prose">{ rendered(html) }</div> },
+            Block::Summary { html } => html! { <div class="prose chapter-summary">{ rendered(html) }</div> },
+            Block::Figure(figure) => {
+                let disclosure = match prediction_of(blocks, index) {
+                    Some(asked) if visible.get(asked).copied().flatten().is_none() => Disclosure::BeforeOutcome,
+                    Some(asked) if passed.contains(&asked) => Disclosure::Outcome,
+                    _ => Disclosure::Whole,
+                };
+                html! {
+                    <div class="essay-figure" {id}>
+                        <ChapterFigure figure={figure.clone()} {disclosure} strings={course.strings} theme_revision={course.theme_revision} />
+                    </div>
+                }
+            }
+            Block::Prediction(prediction) => prediction_view(course, &id, prediction, *answer, &pass(index)),
+            Block::Pause if answer.is_some() => html! { <div class="step-passed" {id} tabindex="-1"></div> },
+            Block::Pause => html! {
+                <p class="step">
+                    <button class="primary" onclick={pass(index).reform(|_| 0)}>{ words.go_on }</button>
+                    <span>{ fill(words.step_of, &[&(given.len() + 1), &step_count]) }</span>
+                </p>
+            },
+        }
+    };
+    let start_over = {
+        let (answers, passed) = (answers.clone(), passed.clone());
+        move |_| {
+            answers.set(Vec::new());
+            passed.set(Vec::new());
+            focus("main h1");
+        }
+    };
+    let position = course.chapters().iter().position(|entry| Some(entry.name.as_str()) == name);
+    html! {
+        <article class="essay">
+            <p class="kicker">{ position.map_or(words.own_file.to_owned(), |index| fill(words.chapter_of, &[&(index + 1), &course.chapters().len()])) }</p>
+            <h1 tabindex="-1">{ chapter.title.as_str() }</h1>
+            { for blocks.iter().zip(&visible).enumerate().map(block_view) }
+            if is_done { { next_steps(course, position) } }
+            if !given.is_empty() { <p class="start-over"><button class="plain" onclick={start_over}>{ icon("undo") }{ words.start_over }</button></p> }
+        </article>
+    }
+}
+
+fn prediction_view(
+    course: &Course,
+    id: &str,
+    prediction: &Prediction,
+    answer: Option<usize>,
+    on_answer: &Callback<usize>,
+) -> Html {
+    let words = course.words();
+    let choice_view = |(index, choice): (usize, &course::Choice)| {
+        let is_chosen = answer == Some(index);
+        let (class, mark, note) = match (answer.is_some(), choice.is_right) {
+            (true, true) => ("choice right", icon("check"), Some(words.what_happens)),
+            (true, false) if is_chosen => ("choice wrong", icon("cross"), Some(words.your_answer)),
+            _ => ("choice", html! { { char::from(b'A' + (index % 26) as u8).to_string() } }, None),
+        };
+        let onclick = answer.is_none().then(|| on_answer.reform(move |_| index));
+        html! {
+            <button {class} aria-pressed={is_chosen.to_string()} aria-disabled={answer.is_some().to_string()} {onclick}>
+                <i aria-hidden="true">{ mark }</i><span>{ rendered(&choice.html) }</span>
+                if let Some(note) = note { <small>{ note }</small> }
+            </button>
+        }
+    };
+    let chosen = answer.and_then(|answer| prediction.choices.get(answer));
+    let right = prediction.choices.iter().find(|choice| choice.is_right);
+    html! {
+        <div class="prediction" role="group" aria-labelledby={id.to_owned()}>
+            <p class="kicker">{ words.predict }</p>
+            <div class="prose question" id={id.to_owned()}>{ rendered(&prediction.question_html) }</div>
+            <div class="choices">{ for prediction.choices.iter().enumerate().map(choice_view) }</div>
+            <div class="prose feedback" role="status">
+                if let Some(chosen) = chosen {
+                    <p><strong>{ if chosen.is_right { words.right } else { words.wrong } }</strong></p>
+                    <div>{ rendered(&chosen.feedback_html) }</div>
+                    if let Some(right) = right.filter(|_| !chosen.is_right) { <div>{ rendered(&right.feedback_html) }</div> }
+                }
+            </div>
+        </div>
+    }
+}
+
+/// The chapter's challenges, and the next chapter.
+fn next_steps(course: &Course, position: Option<usize>) -> Html {
+    let words = course.words();
+    let entry = position.and_then(|index| course.chapters().get(index));
+    let next = position.and_then(|index| course.chapters().get(index + 1));
+    html! {
+        <section class="next-steps">
+            if let Some(entry) = entry.filter(|entry| !entry.challenges.is_empty()) {
+                <h2>{ words.try_it }</h2>
+                { challenge_list(course, &entry.challenges) }
+            }
+            { next_link(course, next.map(|next| (chapter_href(&next.name), words.next_chapter, next.title.as_str()))) }
+        </section>
+    }
+}
+
+/// A large link with its address, its kind and its title. Without one it leads to the contents.
+pub(super) fn next_link(course: &Course, next: Option<(String, &str, &str)>) -> Html {
+    let words = course.words();
+    let (href, kind, title) = next.unwrap_or(("#learn".to_owned(), words.back_to, words.contents));
+    html! { <a class="next-link" {href}><small>{ kind }</small><span>{ title }</span>{ icon("forward") }</a> }
+}
+
+#[derive(Properties, PartialEq)]
+struct ChapterFigureProps {
+    figure: course::Figure,
+    disclosure: Disclosure,
+    strings: &'static Strings,
+    theme_revision: u32,
+}
+
+#[component]
+fn ChapterFigure(ChapterFigureProps { figure, disclosure, strings, theme_revision }: &ChapterFigureProps) -> Html {
+    let spec = use_memo((figure.clone(), *disclosure, *strings), |(figure, disclosure, strings)| {
+        FigureSpec::parse(&figure_attributes(figure, *disclosure), strings).map(Rc::new)
+    });
+    let is_asking = *disclosure == Disclosure::BeforeOutcome;
+    match &*spec {
+        Ok(spec) => html! {
+            <Figure spec={spec.clone()} strings={*strings} theme_revision={*theme_revision} is_challenge={is_asking} is_locked={is_asking && figure.ask == figure.start} />
+        },
+        Err(message) => html! { <p class="problem" role="alert">{ format!("{}: {message}", figure.name) }</p> },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use wasm_bindgen_test::wasm_bindgen_test;
+    use worker_api::course::Choice;
+
+    use super::*;
+
+    #[wasm_bindgen_test]
+    fn blocks_are_visible_up_to_the_first_open_step() {
+        let choice = Choice { html: String::new(), feedback_html: String::new(), is_right: false };
+        let prediction = Block::Prediction(Prediction { question_html: String::new(), choices: vec![choice; 2] });
+        let figure = || Block::Figure(course::Figure::default());
+        let blocks = [figure(), Block::Pause, figure(), prediction, figure()];
+        assert_eq!(visible_answers(&blocks, &[]), [None, None]);
+        assert_eq!(visible_answers(&blocks, &[0]), [None, Some(0), None, None]);
+        assert_eq!(visible_answers(&blocks, &[0, 1, 5]), [None, Some(0), None, Some(1), None]);
+        assert_eq!(visible_answers(&blocks, &[0, 2]), [None, Some(0), None, None], "that choice no longer exists");
+        assert_eq!([0, 2, 4].map(|index| prediction_of(&blocks, index)), [None, Some(3), None]);
+    }
+}

@@ -1,0 +1,121 @@
+//! "Why?" queries, their counterfactual branches, and showing causes in the space-time diagram.
+
+use std::rc::Rc;
+
+use stage::selection::Selection;
+use worker_api::frame::Position;
+use worker_api::why::{Cause, Question, Removal, WhyRequest};
+use worker_api::{Request, ScheduleEdit};
+
+use super::Handler;
+use crate::model::panel::DrawerView;
+use crate::model::state::StateAction;
+use crate::model::why::WhyState;
+use crate::runtime::why_runner::WhyUpdate;
+
+impl Handler<'_> {
+    pub(super) fn ask_why(&self, question: Option<Question>) {
+        let Some(view) = &self.state.view else { return };
+        self.driver.set_playing(false);
+        let question = question.unwrap_or_else(|| self.default_question());
+        let (at, branch) = (self.driver.position(), view.timeline.branch);
+        let why = WhyState { question: question.clone(), at, branch, answer: None, is_finished: false, error: None };
+        self.update(StateAction::SetWhy(Some(Rc::new(why.clone()))));
+        let request = WhyRequest { script: self.state.script.to_string(), at: Some(at), question };
+        let (driver, dispatch) = (self.driver.clone(), self.dispatch.clone());
+        self.driver.services.why_runner.start(request, move |update| {
+            let mut why = why.clone();
+            why.is_finished = !matches!(update, WhyUpdate::Partial(_));
+            match update {
+                WhyUpdate::Partial(mut answer) | WhyUpdate::Complete(mut answer) => {
+                    driver.services.translator.translate(&mut answer);
+                    why.answer = Some(answer);
+                }
+                WhyUpdate::Failed(mut error) => {
+                    driver.services.translator.translate(&mut error);
+                    why.error = Some(error);
+                }
+            }
+            dispatch.dispatch(StateAction::SetWhy(Some(Rc::new(why))));
+        });
+    }
+
+    /// Asks about the selected trace entry, else the selection on the stage, else the run as a whole.
+    fn default_question(&self) -> Question {
+        let state = self.state;
+        let event = state.selected_event.filter(|_| state.drawer.is_some_and(DrawerView::needs_trace));
+        let selected = match state.selection {
+            Some(Selection::Node(id)) => Some(Question::Node(id)),
+            Some(Selection::Operation(id)) => Some(Question::Operation(id)),
+            Some(Selection::Message(message)) => self.send_entry(message).map(Question::Event),
+            Some(Selection::Link(..) | Selection::Group(_) | Selection::Zone(_)) | None => None,
+        };
+        event.map(Question::Event).or(selected).unwrap_or(Question::MostNotable)
+    }
+
+    /// Returns the number of a message's send entry, if it has been fetched.
+    fn send_entry(&self, message: u64) -> Option<u32> {
+        self.driver.trace().send_and_end(message).0.map(|entry| entry.number)
+    }
+
+    /// Stops the query and keeps its partial answer.
+    pub(super) fn stop_why(&self) {
+        self.driver.services.why_runner.stop();
+        let why = self.state.why.as_deref().map(|why| Rc::new(WhyState { is_finished: true, ..why.clone() }));
+        self.update(StateAction::SetWhy(why));
+    }
+
+    pub(super) fn close_why(&self) {
+        self.driver.services.why_runner.stop();
+        self.update(StateAction::SetWhy(None));
+    }
+
+    /// Branches from the queried run with `causes` removed.
+    pub(super) fn branch_without(&self, causes: &[Cause]) {
+        let Handler { driver, state, .. } = *self;
+        let (Some(why), Some(view)) = (&state.why, &state.view) else { return };
+        if view.timeline.branch != why.branch {
+            driver.send(Request::SwitchBranch { branch: why.branch });
+        }
+        driver.seek(why.at);
+        let (mut changes, mut lines) = (Vec::new(), Vec::new());
+        for cause in causes {
+            match &cause.undo {
+                Removal::Entry(entry) => changes.push(ScheduleEdit::Remove { entry: *entry }),
+                Removal::Setting(line) => lines.push(line.as_str()),
+            }
+        }
+        if !changes.is_empty() {
+            driver.send(Request::Edit { changes });
+        }
+        if !lines.is_empty() {
+            driver.send(Request::Configure { line: lines.join("\n"), amend: false });
+        }
+    }
+
+    pub(super) fn show_entry(&self, entry: u32, at: Position) {
+        self.pause_and_open_diagram();
+        self.update(StateAction::SelectEvent(Some(entry)));
+        self.driver.seek(at);
+    }
+
+    pub(super) fn explain_message(&self, message: u64) {
+        self.pause_and_open_diagram();
+        let sent = self.send_entry(message);
+        self.update(StateAction::SelectEvent(sent));
+        if let Some(sent) = sent {
+            self.ask_why(Some(Question::Event(sent)));
+        }
+    }
+
+    pub(super) fn show_cause(&self, at: Position) {
+        self.pause_and_open_diagram();
+        self.driver.seek(at);
+        self.driver.select_event_at(at);
+    }
+
+    fn pause_and_open_diagram(&self) {
+        self.driver.set_playing(false);
+        self.update(StateAction::SetDrawer(Some(DrawerView::Diagram)));
+    }
+}

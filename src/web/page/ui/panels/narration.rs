@@ -1,0 +1,51 @@
+//! Recent events as sentences. `live_region` announces them to screen readers.
+
+use ui_strings::{Strings, format};
+use worker_api::SentenceKind;
+use worker_api::frame::Position;
+use yew::{Callback, Html, html};
+
+use crate::model::intent::Intent;
+use crate::model::shared_view::SharedView;
+use crate::ui::widgets::glossary_text::GlossaryText;
+use crate::ui::widgets::icons::icon;
+
+/// The newest sentence is last and stays visible unless the user scrolls back.
+pub fn narration(strings: &'static Strings, view: &SharedView, is_narrow: bool, on_intent: &Callback<Intent>) -> Html {
+    let last = view.narration.len().saturating_sub(1);
+    html! {
+        <section class="narration">
+            <div class="line-head"><span>{ strings.recent_events }</span><span class="right">{ strings.select_hint }</span></div>
+            if view.narration.is_empty() { <p class="dim">{ strings.no_events }</p> }
+            <div class="sentences" tabindex={(!is_narrow).then_some("0")} role="group" aria-label={strings.recent_events}>
+                <ol>
+                    { for display_order(view.narration.iter().enumerate().collect(), is_narrow).into_iter().map(|(i, sentence)| {
+                        let at = sentence.at;
+                        // The key must differ for identical sentences at the same time.
+                        let nth = view.narration[..i].iter().filter(|other| *other == sentence).count();
+                        let class = match sentence.kind {
+                            SentenceKind::Caption => "said",
+                            SentenceKind::Violation => "violated",
+                            _ if i == last => "newest",
+                            _ => "",
+                        };
+                        html! {
+                            <li {class} key={format!("{}-{}-{nth}", at.0, sentence.text)}>
+                                <button onclick={Intent::Seek(Position::at(at)).on_click(on_intent)}>{ format!("{} s", format::timestamp(at)) }</button>
+                                <span>{ (sentence.kind == SentenceKind::Violation).then(|| icon("warning")) }<GlossaryText text={sentence.text.to_string()} is_focusable={i == last} /></span>
+                            </li>
+                        }
+                    }) }
+                </ol>
+            </div>
+        </section>
+    }
+}
+
+/// On a phone the newest sentence is first, where the bottom sheet shows it.
+fn display_order<T>(mut sentences: Vec<T>, is_narrow: bool) -> Vec<T> {
+    if is_narrow {
+        sentences.reverse();
+    }
+    sentences
+}

@@ -1,0 +1,184 @@
+//! The side panel: the verdict and the readout, and below them the inspector or the recent events.
+
+mod bottom_sheet;
+mod inspector;
+mod lesson;
+mod operation;
+mod outage;
+mod readout;
+mod threads;
+mod verdict;
+mod wait_graph;
+mod why;
+
+use std::rc::Rc;
+
+use bottom_sheet::{SheetHandle, SheetHeight};
+use inspector::{headline, inspector};
+pub use lesson::finished_lesson;
+use lesson::use_lesson_card;
+pub use outage::outages;
+use readout::{WaitingSince, lasting_waits, wait_list};
+pub use readout::{
+    call_counts, leader_name, leader_terms, leaderless_after_startup, leaderless_period, operations_heading, readout,
+    side_row,
+};
+use stage::selection::Selection;
+pub use threads::thread_list;
+use ui_strings::Strings;
+pub use verdict::{verdict_bar, verdict_summary};
+pub use wait_graph::WaitGraph;
+use wait_graph::transitive_waits;
+pub use why::why_panel;
+use worker_api::outage::WhatIf;
+use yew::{Callback, Html, Properties, component, html, use_mut_ref, use_state_eq};
+
+use super::interval_rows::ownership_sections;
+use super::narration::narration;
+use crate::model::actions;
+use crate::model::actions::split_primary;
+use crate::model::caption::current_caption;
+use crate::model::intent::Intent;
+use crate::model::shared_view::SharedView;
+use crate::model::tour::Hint;
+use crate::model::trace_cache::operation::OperationTrace;
+use crate::model::why::WhyState;
+use crate::ui::stage_view::hint_pill;
+use crate::ui::widgets::action_button::action_button;
+use crate::ui::widgets::glossary_text::GlossaryText;
+use crate::ui::widgets::icons::icon;
+
+#[derive(Properties, PartialEq)]
+pub struct SidePanelProps {
+    pub strings: &'static Strings,
+    pub view: Option<SharedView>,
+    pub selection: Option<Selection>,
+    pub operation_trace: Option<Rc<OperationTrace>>,
+    pub why: Option<Rc<WhyState>>,
+    pub what_ifs: Rc<Vec<WhatIf>>,
+    pub is_playing: bool,
+    pub hint: Option<Hint>,
+    pub is_narrow: bool,
+    pub on_intent: Callback<Intent>,
+}
+
+#[component]
+pub fn SidePanel(props: &SidePanelProps) -> Html {
+    let SidePanelProps {
+        strings,
+        view,
+        selection,
+        operation_trace,
+        why,
+        what_ifs,
+        is_playing,
+        hint,
+        is_narrow,
+        on_intent,
+    } = props;
+    // The operation's trace is computed after the selection changes, so it may still belong to the previous one.
+    let operation_trace = operation_trace
+        .as_deref()
+        .filter(|operation_trace| *selection == Some(Selection::Operation(operation_trace.id)));
+    let waiting_since = use_mut_ref(WaitingSince::new);
+    let sheet = use_state_eq(SheetHeight::default);
+    let lesson = use_lesson_card(strings, view.clone(), selection.is_some(), on_intent).filter(|_| why.is_none());
+    let Some(view) = view else { return html! { <aside class="side"></aside> } };
+    let mut lasting = lasting_waits(&view.frame, *is_playing, &mut waiting_since.borrow_mut());
+    // Waits that the wait-for graph or the inspector shows are not repeated as sentences.
+    let wait_graph = WaitGraph::of(&view.frame);
+    lasting.retain(|wait| wait_graph.as_ref().is_none_or(|wait_graph| !wait_graph.waits.contains(&wait)));
+    let inspected_waits = match selection {
+        Some(Selection::Node(id)) => transitive_waits(&view.frame, *id, None),
+        Some(Selection::Operation(id)) => transitive_waits(&view.frame, id.client, None),
+        _ => Vec::new(),
+    };
+    lasting.retain(|wait| !inspected_waits.contains(&wait));
+    let graph = wait_graph.map(|wait_graph| wait_graph.render(strings));
+    let waiting = wait_list(strings, &view.frame, &lasting);
+    let why_section = why.as_ref().map(|why| why_panel(strings, why, &view.run, on_intent));
+    let verdict = verdict_bar(strings, &view.frame, on_intent);
+    let outage = outages(strings, &view.frame, what_ifs, on_intent);
+    let inspected =
+        selection.map(|selection| inspector(strings, view, selection, operation_trace, *is_narrow, on_intent));
+    if *is_narrow {
+        let on_resize = {
+            let sheet = sheet.setter();
+            Callback::from(move |height| sheet.set(height))
+        };
+        return html! {
+            <aside class={sheet.class()}>
+                { verdict }
+                if let Some(hint) = hint { { hint_pill(view, *hint, strings, on_intent) } } else { { newest_sentence(view) } }
+                <div class="sheet">
+                    <SheetHandle {strings} height={*sheet} {on_resize} />
+                    if lesson.is_none() { { readout(strings, view, true) } }
+                    if let Some(selection) = selection {
+                        { headline(strings, view, *selection, operation_trace, on_intent) }
+                        <ActionRow {strings} view={view.clone()} selection={*selection} on_intent={on_intent.clone()} />
+                    }
+                    <div class="scroll" tabindex="0" role="group" aria-label={strings.recent_events}>
+                        if let Some(lesson) = lesson { { lesson }{ readout(strings, view, true) } }
+                        { why_section }{ outage }{ graph }{ waiting }{ ownership_sections(view, strings) }
+                        { inspected.unwrap_or_else(|| narration(strings, view, true, on_intent)) }
+                    </div>
+                </div>
+            </aside>
+        };
+    }
+    html! {
+        <aside class="side">
+            { verdict }
+            { lesson }
+            // The answer to "Why?" takes the place of the outage and the readout, so that it is always visible.
+            if why.is_none() { { outage.clone() }{ readout(strings, view, false) } }
+            <div class="scroll" tabindex="0" role="group" aria-label={strings.details}>
+                if why.is_some() { { why_section }{ outage } }
+                // The inspector is near the top, because the user opened it.
+                { inspected.unwrap_or_default() }
+                { graph }
+                { waiting }
+                { ownership_sections(view, strings) }
+            </div>
+            // While the narration is hidden, its newest sentence stays visible.
+            if selection.is_none() && why.is_none() { { narration(strings, view, false, on_intent) } } else { { newest_sentence(view) } }
+        </aside>
+    }
+}
+
+fn newest_sentence(view: &SharedView) -> Html {
+    html! { <p class="newest-sentence"><span><GlossaryText text={current_caption(view).to_owned()} is_focusable=false /></span></p> }
+}
+
+#[derive(Properties, PartialEq)]
+struct ActionRowProps {
+    strings: &'static Strings,
+    view: SharedView,
+    selection: Selection,
+    on_intent: Callback<Intent>,
+}
+
+/// The selection's actions on a phone, in a row within reach of the thumb.
+#[component]
+fn ActionRow(props: &ActionRowProps) -> Html {
+    let ActionRowProps { strings, view, selection, on_intent } = props;
+    let is_open = use_state_eq(|| false);
+    let (first, rest) = split_primary(&actions::for_selection(view, *selection, strings));
+    let (mut first, mut rest) = (first, rest);
+    if first.len() > 3 && !rest.is_empty() {
+        rest.splice(0..0, first.split_off(3));
+    }
+    let more = {
+        let is_open = is_open.clone();
+        Callback::from(move |_| is_open.set(!*is_open))
+    };
+    html! {
+        <div class="verb-row" role="toolbar" aria-label={selection.to_text(&view.frame)}>
+            <>{ for first.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</>
+            if !rest.is_empty() {
+                <button class="verb" onclick={more} aria-expanded={if *is_open { "true" } else { "false" }}>{ icon("dots") }{ strings.more }</button>
+                if *is_open { <>{ for rest.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</> }
+            }
+        </div>
+    }
+}

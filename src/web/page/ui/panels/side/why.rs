@@ -1,0 +1,128 @@
+//! The answer to "Why?": the cause, the unmet requirements, the counterfactual runs, and the events that led there.
+
+use ui_strings::format::timestamp;
+use ui_strings::{Strings, fill, string_table};
+use worker_api::RunInfo;
+use worker_api::frame::Position;
+use worker_api::why::{Cause, CauseKind, Counterfactual, Explanation, Influence, to_clause};
+use yew::{Callback, Html, html};
+
+use crate::model::intent::Intent;
+use crate::model::why::WhyState;
+use crate::ui::widgets::glossary_text::{GlossaryText, with_code};
+use crate::ui::widgets::icons::icon;
+
+string_table! {
+    /// The strings that only this panel uses.
+    struct WhyStrings {
+        temporary_because: "{}. This is temporary, and happens because {}.", "{}。这只是暂时的，原因是 {}。";
+        only_timing: "Only changed the timing", "只影响发生的时间";
+    }
+}
+
+pub fn why_panel(strings: &'static Strings, query: &WhyState, run: &RunInfo, on_intent: &Callback<Intent>) -> Html {
+    let head = match (&query.answer, query.is_finished) {
+        (_, true) => Html::default(),
+        (answer, false) => {
+            let (runs, total) = answer.as_ref().map_or((0, 0), |answer| (answer.runs, answer.total_runs));
+            html! {
+                <>
+                    <span class="caption" role="status">{ fill(strings.runs_done, &[&runs, &total]) }</span>
+                    <button class="plain" onclick={Intent::StopWhy.on_click(on_intent)}>{ strings.stop }</button>
+                </>
+            }
+        }
+    };
+    html! {
+        <section class="because" aria-label={strings.why}>
+            <div class="inspector-head">
+                { icon("why") }<strong>{ strings.why }</strong><span class="spread"></span>{ head }
+                <button class="plain" aria-label={strings.close} title={strings.close} onclick={Intent::CloseWhy.on_click(on_intent)}>{ icon("cross") }</button>
+            </div>
+            if let Some(diagnostic) = &query.error { <p class="cause">{ format!("{}{}{}", diagnostic.message, strings.colon, diagnostic.hint) }</p> }
+            if let Some(answer) = &query.answer { { answer_view(strings, answer, query.is_finished, run, on_intent) } }
+        </section>
+    }
+}
+
+fn answer_view(
+    strings: &'static Strings,
+    answer: &Explanation,
+    is_over: bool,
+    run: &RunInfo,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let [decisive, timing, others] = [Influence::Decisive, Influence::Timing, Influence::None]
+        .map(|influence| answer.counterfactuals_with(influence).collect::<Vec<_>>());
+    let names = |experiment: &Counterfactual| {
+        experiment.without.iter().map(|cause| quoted_cause(cause, strings)).collect::<Vec<_>>().join(strings.and)
+    };
+    let experiment = |experiment: &&Counterfactual| {
+        html! {
+            <li><button onclick={Intent::BranchWithout(experiment.without.clone()).on_click(on_intent)} title={strings.opens_a_branch}>
+                { icon("branch") }<span>{ with_code(&experiment.description) }</span>
+            </button></li>
+        }
+    };
+    html! {
+        <>
+            <p class="cause"><GlossaryText text={cause_sentence(strings, answer)} /></p>
+            if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
+            if !answer.blockers.is_empty() {
+                <ul class="lacks">{ for answer.blockers.iter().map(|missing| html! {
+                    <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="when">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
+                }) }</ul>
+            }
+            if !decisive.is_empty() { <h3 class="caption">{ strings.causes }</h3><ul class="proofs">{ for decisive.iter().map(experiment) }</ul> }
+            if is_over && decisive.is_empty() { <p class="dim">{ strings.no_cause_found }</p> }
+            if !timing.is_empty() {
+                <h3 class="caption">{ WhyStrings::of(strings).only_timing }</h3>
+                <ul class="proofs">{ for timing.iter().map(experiment) }</ul>
+            }
+            if !others.is_empty() {
+                <details><summary>{ fill(strings.no_effect, &[&others.len()]) }</summary>
+                    <ul class="proofs">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
+                </details>
+            }
+            if !answer.narrative.is_empty() {
+                <h3 class="caption">{ strings.recent_events }</h3>
+                <ol class="story">{ for answer.narrative.iter().map(|event| html! {
+                    <li><button onclick={Intent::Seek(Position::at(event.at)).on_click(on_intent)}>{ timestamp(event.at) }</button><span><GlossaryText text={event.text.to_string()} /></span></li>
+                }) }</ol>
+            }
+            <p class="drawer-row">
+                if let Some(last) = answer.narrative.last() {
+                    <button class="outlined" onclick={Intent::ShowCause(Position::at(last.at)).on_click(on_intent)}>{ strings.view_diagram }</button>
+                }
+                if let Some((name, title)) = answer.related_scenario.as_ref().filter(|(name, _)| *name != run.scenario) {
+                    <button class="outlined" onclick={Intent::OpenScenario { system: run.system.clone(), name: name.clone() }.on_click(on_intent)}>{ fill(strings.related_scenario, &[title]) }</button>
+                }
+            </p>
+        </>
+    }
+}
+
+fn cause_sentence(strings: &Strings, answer: &Explanation) -> String {
+    let is_seeded_bug = answer.causes.first().is_some_and(|cause| cause.kind == CauseKind::SeededBug);
+    let causes: Vec<String> = answer.causes.iter().map(|cause| to_clause(&cause.description)).collect();
+    let fact = answer.headline(strings.colon);
+    let Some((last, others)) = causes.split_last() else { return format!("{fact}{}", strings.full_stop.trim_end()) };
+    let causes = match others {
+        [] => last.clone(),
+        _ => format!("{}{}{last}", others.join(strings.list_separator), strings.and),
+    };
+    let template = match (is_seeded_bug, answer.is_temporary) {
+        (true, _) => strings.because_of_bug,
+        (false, true) => WhyStrings::of(strings).temporary_because,
+        (false, false) => strings.because,
+    };
+    fill(template, &[&fact, &causes])
+}
+
+/// Quotes a cause, such as `“The link between n1 and n2 is cut” at 6.000 s`.
+fn quoted_cause(cause: &Cause, strings: &Strings) -> String {
+    match cause.at {
+        Some(at) => fill(strings.quoted_at, &[&cause.description, &timestamp(at)]),
+        None => format!("“{}”", cause.description),
+    }
+}

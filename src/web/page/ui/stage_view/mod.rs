@@ -1,0 +1,235 @@
+//! The stage (cluster view): a canvas that the driver paints, with real buttons over it for keyboards, screen readers
+//! and tests.
+//!
+//! The crate `stage` lays it out and draws it; [`input`] handles gestures and the buttons.
+
+mod clock;
+mod hint;
+pub mod input;
+mod legend;
+
+use std::rc::Rc;
+
+use gloo::events::EventListener;
+use js_sys::Reflect;
+use stage::draw::label::LabelLine;
+use stage::gesture::Tool;
+use stage::placement::arrangement::Arrangement;
+use stage::placement::hit_test::Hit;
+use stage::placement::layout::{Layout, Roster, Screen, magnification};
+use stage::selection::Selection;
+use ui_strings::Strings;
+use ui_strings::glossary::Glossary;
+use wasm_bindgen::JsCast;
+use web_sys::{EventTarget, HtmlCanvasElement};
+use worker_api::frame::Frame;
+use yew::{
+    AttrValue, Callback, Html, NodeRef, Properties, classes, component, hook, html, use_context, use_effect_with,
+    use_memo, use_node_ref, use_state_eq,
+};
+
+use self::clock::Clock;
+pub use self::hint::hint_pill;
+use self::input::action_menu::ActionMenu;
+use self::input::hit_targets::HitTargets;
+use self::input::toolbar::Toolbar;
+use self::input::{InputProps, use_pointer_input};
+use self::legend::Legend;
+use crate::model::intent::Intent;
+use crate::model::playback::PlaybackSpeed;
+use crate::model::shared_view::SharedView;
+use crate::model::tour::Hint;
+use crate::platform::hooks::{use_media_query, use_size};
+use crate::runtime::driver::Driver;
+
+#[derive(Properties, PartialEq)]
+pub struct StageProps {
+    pub driver: Rc<Driver>,
+    pub view: Option<SharedView>,
+    /// Changes whenever the node labels do, to re-render their tooltips.
+    pub label_version: u32,
+    pub selection: Option<Selection>,
+    pub is_playing: bool,
+    pub speed: PlaybackSpeed,
+    pub strings: &'static Strings,
+    pub is_narrow: bool,
+    /// Whether a worker is starting.
+    pub is_starting: bool,
+    /// The HTML to show until there is a run.
+    pub first_picture: Option<AttrValue>,
+    pub tool: Tool,
+    pub arrangement: Arrangement,
+    pub hint: Option<Hint>,
+    /// Whether Undo can return to a previous run that the user edited.
+    pub has_previous_run: bool,
+    /// The stage's accessible name, on a page with two stages.
+    #[prop_or_default]
+    pub name: Option<AttrValue>,
+    /// Whether to use the projector layout: larger, and without legend or toolbar.
+    pub projected: bool,
+    pub on_intent: Callback<Intent>,
+}
+
+#[component]
+pub fn Stage(props: &StageProps) -> Html {
+    let StageProps {
+        driver,
+        view,
+        selection,
+        is_playing,
+        speed,
+        strings,
+        is_narrow,
+        is_starting,
+        first_picture,
+        tool,
+        arrangement,
+        hint,
+        has_previous_run,
+        name,
+        projected,
+        on_intent,
+        ..
+    } = props;
+    let stage_ref = use_node_ref();
+    let size = use_size(&stage_ref);
+    let glossary = use_context::<Glossary>().unwrap_or_default();
+    let hover = use_state_eq(|| None::<Hit>);
+    let screen = use_screen(size, *is_narrow, *projected);
+    let is_desktop = matches!(screen, Screen::Desktop | Screen::LargeDesktop);
+    let canvas_ref = use_canvas(driver, size, screen, &glossary, *hover);
+    let zoom = magnification(screen, size.0);
+    let layout = view.as_ref().map(|view| layout_of(&view.frame, size, screen, arrangement)).unwrap_or_default();
+    // Keep an equal layout from an earlier render, since it has cached routes.
+    let layout = (*use_memo(layout, Layout::clone)).clone();
+    // Memoized: with fifty nodes this dominates the render time, and messages do not affect it.
+    let handles = {
+        let links = view.iter().flat_map(|view| &view.frame.links).map(|link| (link.a, link.b)).collect::<Vec<_>>();
+        use_memo((layout.clone(), links), |(layout, links)| layout.handles(links.iter().copied()))
+    };
+    let on_hover = {
+        let hover = hover.setter();
+        Callback::from(move |hit| hover.set(hit))
+    };
+    use_pointer_input(
+        &stage_ref,
+        InputProps {
+            driver: driver.clone(),
+            tool: *tool,
+            screen,
+            on_intent: on_intent.clone(),
+            on_hover: on_hover.clone(),
+        },
+    );
+    let highlighted = match (*hover, selection) {
+        (_, Some(Selection::Link(a, b))) => Some((*a, *b)),
+        (Some(Hit::Link(a, b)), _) => Some((a, b)),
+        _ => None,
+    };
+    let class = classes!("stage", (*tool == Tool::Cut).then_some("knife"), (!is_playing).then_some("paused"));
+    html! {
+        <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={stage_ref}>
+            <canvas ref={canvas_ref} aria-hidden="true"></canvas>
+            <Clock driver={driver.clone()} speed={*speed} {strings} is_narrow={*is_narrow} />
+            if let Some(first_picture) = first_picture {
+                { Html::from_html_unchecked(first_picture.clone()) }
+            }
+            if *is_starting {
+                <p class="starting" role="status"><span class="sweep" aria-hidden="true"></span>{ strings.starting }</p>
+            }
+            if let Some(view) = view {
+                <div class="overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
+                    { HitTargets { view, layout: &layout, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
+                    // A separate list, so that its siblings keep their identity and focus when its length changes.
+                    <>{ for term_tooltips(driver, &glossary) }</>
+                    if let Some(hint) = hint {
+                        { hint::hint_overlay(view, &layout, *hint, strings, on_intent) }
+                    } else if is_desktop {
+                        { hint::narration_pill(view) }
+                    }
+                    if !*is_narrow || *projected {
+                        <ActionMenu view={view.clone()} layout={layout.clone()} selection={*selection} {strings} on_intent={on_intent.clone()} />
+                    }
+                </div>
+                if is_desktop { <Legend view={view.clone()} is_playing={*is_playing} max_lines={layout.legend_lines()} {strings} /> }
+                if !*projected { { Toolbar { strings, view, tool: *tool, has_previous_run: *has_previous_run, hint: *hint, layout: &layout }.render(on_intent) } }
+            }
+        </div>
+    }
+}
+
+#[hook]
+fn use_screen(size: (f64, f64), is_narrow: bool, is_projected: bool) -> Screen {
+    let is_large = use_media_query("(min-width: 1800px) and (min-height: 960px)");
+    // A portrait stage never uses the projector's geometry.
+    if is_projected && size.0 >= size.1 {
+        Screen::Projector
+    } else if is_narrow {
+        Screen::Phone
+    } else if is_large && !is_projected {
+        Screen::LargeDesktop
+    } else {
+        Screen::Desktop
+    }
+}
+
+/// Returns the reference for the canvas element. Attaches the driver to it, and keeps its size and options current.
+#[hook]
+fn use_canvas(
+    driver: &Rc<Driver>,
+    size: (f64, f64),
+    screen: Screen,
+    glossary: &Glossary,
+    hover: Option<Hit>,
+) -> NodeRef {
+    let canvas_ref = use_node_ref();
+    {
+        let driver = driver.clone();
+        use_effect_with(canvas_ref.clone(), move |canvas| {
+            let listeners = canvas.cast::<HtmlCanvasElement>().map(|canvas| {
+                // These events change the pixels or the glyphs of shapes that would not be repainted otherwise.
+                let repaint_on = |target: &EventTarget, event: &'static str| {
+                    let driver = driver.clone();
+                    EventListener::new(target, event, move |_| driver.reload_theme())
+                };
+                let fonts = Reflect::get(&gloo::utils::document(), &"fonts".into()).unwrap_or_default();
+                driver.attach(canvas.clone());
+                [repaint_on(&canvas, "contextrestored"), repaint_on(fonts.unchecked_ref(), "loadingdone")]
+            });
+            move || drop(listeners)
+        });
+    }
+    {
+        let driver = driver.clone();
+        use_effect_with((size, screen), move |&((width, height), screen)| {
+            driver.update_options(|options| options.screen = screen);
+            driver.resize(width, height);
+        });
+    }
+    {
+        let driver = driver.clone();
+        use_effect_with(glossary.clone(), move |glossary| {
+            driver.update_options(|options| options.glossary = glossary.clone())
+        });
+    }
+    {
+        let driver = driver.clone();
+        use_effect_with(hover, move |&hover| driver.update_options(|options| options.hover = hover));
+    }
+    canvas_ref
+}
+
+/// Renders an invisible tooltip element over each label line that has a glossary entry.
+fn term_tooltips(driver: &Driver, glossary: &Glossary) -> Vec<Html> {
+    let tooltip = |line: LabelLine| {
+        let (definition, area) = (line.definition(glossary)?, line.area);
+        let style = format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;height:{:.0}px", area.x, area.y, area.w, area.h);
+        Some(html! { <dfn class="written" tabindex="-1" data-says={definition} {style}></dfn> })
+    };
+    driver.label_lines().into_iter().filter_map(tooltip).collect()
+}
+
+fn layout_of(frame: &Frame, (width, height): (f64, f64), screen: Screen, arrangement: &Arrangement) -> Layout {
+    let zoom = magnification(screen, width);
+    Layout::for_roster(screen, &Roster::of(frame), width / zoom, height / zoom).arranged(arrangement)
+}

@@ -1,0 +1,11 @@
+//! Small pieces of markup that several components use.
+
+pub mod action_button;
+pub mod diagnostic;
+pub mod field;
+pub mod glossary_text;
+pub mod glyphs;
+pub mod icons;
+pub mod learn_link;
+pub mod qr;
+pub mod qr_path;

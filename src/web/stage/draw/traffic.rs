@@ -1,0 +1,133 @@
+//! Aggregate traffic. Calls are lines with moving dots, wider at higher rates. A node's load is a fill level, with its
+//! queued requests below it.
+
+use describe::{Load, NodeId, Shape};
+use worker_api::frame::{Frame, InFlightMessage};
+
+use crate::brush::{Align, Brush};
+use crate::placement::geometry::{Point, Segment, point};
+use crate::placement::layout::{Layout, NodePlacement};
+use crate::placement::polyline::Polyline;
+
+/// A common multiple of the dash patterns' lengths, so that the offset wraps without a visible jump.
+const DASH_PERIOD_PX: f64 = 84.0;
+const DASH_PX_PER_MS: f64 = 0.035;
+
+pub fn advance_dash_offset(dash_offset: f64, milliseconds: f64) -> f64 {
+    (dash_offset + milliseconds.min(100.0) * DASH_PX_PER_MS) % DASH_PERIOD_PX
+}
+
+/// Whether a message is represented by a traffic line instead of a glyph.
+pub fn is_in_stream(frame: &Frame, message: &InFlightMessage) -> bool {
+    let calls = |from: NodeId, to: NodeId| {
+        let streams = frame.nodes.get(usize::from(from.0)).map(|node| &node.view.call_streams);
+        streams.is_some_and(|streams| streams.iter().any(|stream| stream.to == to))
+    };
+    message.view.shape == Shape::Routine && (calls(message.from, message.to) || calls(message.to, message.from))
+}
+
+/// A path with the calls per second that it carries.
+pub struct TrafficLine {
+    pub line: Polyline,
+    rate: u32,
+    failing: u32,
+    is_accusation: bool,
+}
+
+/// Returns a line for each stream of calls. A caller's streams to one row of instances share their first segment, which
+/// gets a line of its own with their total rate.
+pub fn traffic_lines(layout: &Layout, frame: &Frame) -> Vec<TrafficLine> {
+    let mut lines = Vec::new();
+    for node in &frame.nodes {
+        let mut trunks: Vec<TrafficLine> = Vec::new();
+        for stream in &node.view.call_streams {
+            let Some(line) = layout.link_path(node.id, stream.to) else { continue };
+            if stream.is_suspicion() {
+                lines.push(TrafficLine { line, rate: 0, failing: 0, is_accusation: true });
+                continue;
+            }
+            if let [start, corner, _, _] = *line.points() {
+                let line = Polyline::new(start, [], corner);
+                match trunks.iter_mut().find(|trunk| trunk.line.point_at(1.0).distance(corner) < 1.0) {
+                    Some(trunk) => trunk.rate += stream.rate,
+                    None => trunks.push(TrafficLine { line, rate: stream.rate, failing: 0, is_accusation: false }),
+                }
+            }
+            lines.push(TrafficLine { line, rate: stream.rate, failing: stream.failing, is_accusation: false });
+        }
+        lines.append(&mut trunks);
+    }
+    lines
+}
+
+pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, dash_offset: f64) {
+    let lines = traffic_lines(layout, frame);
+    if lines.is_empty() {
+        return;
+    }
+    let palette = brush.palette;
+    let trace = |rates: std::ops::Range<u32>, part: fn(&TrafficLine) -> u32| {
+        brush.canvas.begin_path();
+        for traffic in lines.iter().filter(|traffic| rates.contains(&part(traffic))) {
+            let start = traffic.line.points()[0];
+            brush.canvas.move_to(start.x, start.y);
+            traffic.line.segments().for_each(|Segment { b, .. }| brush.canvas.line_to(b.x, b.y));
+        }
+    };
+    brush.canvas.set_line_cap("round");
+    brush.canvas.set_line_dash_offset(-dash_offset);
+    // One line width per order of magnitude.
+    for (rates, width) in [(1..10, 1.5), (10..100, 3.5), (100..1_000, 6.0), (1_000..u32::MAX, 9.0)] {
+        trace(rates, |traffic| traffic.rate);
+        let width = if layout.is_compact { width * 0.6 } else { width };
+        brush.stroke(&palette.line2, width);
+        brush.dash(&[0.1, 20.9]);
+        brush.stroke(&palette.ink3, (width * 0.7).max(1.8));
+        brush.solid();
+    }
+    brush.canvas.set_line_cap("butt");
+    brush.dash(&[8.0, 6.0]);
+    trace(1..u32::MAX, |traffic| traffic.failing);
+    brush.stroke(&palette.critical, 2.0);
+    brush.dash(&[2.0, 4.0]);
+    for TrafficLine { line, .. } in lines.iter().filter(|traffic| traffic.is_accusation) {
+        brush.polyline(line, &palette.warning, 1.6);
+        let tip = Segment { a: line.locate(line.length() - 4.0).0, b: line.point_at(1.0) };
+        brush.path(&tip.arrowhead(8.0), true);
+        brush.fill(&palette.warning);
+    }
+    brush.solid();
+    brush.canvas.set_line_dash_offset(0.0);
+}
+
+/// Fills the current path in proportion to the load. The fill is dark if requests are queued.
+pub fn draw_load(brush: &Brush, placement: &NodePlacement, load: &Load) {
+    let palette = brush.palette;
+    let Point { x: w, y: h } = placement.half_size;
+    let level = 2.0 * h * f64::from(load.active.min(load.capacity)) / f64::from(load.capacity.max(1));
+    brush.canvas.clip();
+    brush.canvas.begin_path();
+    brush.canvas.rect(placement.at.x - w, placement.at.y + h - level, 2.0 * w, level);
+    brush.fill(if load.queued > 0 { &palette.ink2 } else { &palette.line2 });
+}
+
+/// Draws one square per queued request, or two squares and a count if they do not fit.
+pub fn draw_waiting(brush: &Brush, placement: &NodePlacement, load: &Load) {
+    if load.queued == 0 {
+        return;
+    }
+    let (size, pitch) = (4.0, 6.0);
+    let capacity = (2.0 * placement.half_size.x / pitch) as u32;
+    let shown = if load.queued > capacity { 2 } else { load.queued };
+    let (left, top) = (placement.at.x - placement.half_size.x + 1.0, placement.at.y + placement.half_size.y + 4.0);
+    brush.canvas.begin_path();
+    for index in 0..shown {
+        brush.canvas.rect(left + pitch * f64::from(index), top, size, size);
+    }
+    brush.fill(&brush.palette.ink);
+    if shown < load.queued {
+        let at = point(left + 2.0 * pitch + 1.0, top + 6.0);
+        let font = brush.palette.mono(600, 10.0);
+        brush.text(&load.queued.to_string(), at, font, &brush.palette.ink, Align::Left);
+    }
+}

@@ -1,0 +1,27 @@
+//! Lays out and draws the stage (cluster view), without a browser.
+//!
+//! [`placement`] computes positions, [`draw`] draws each kind of element, and [`paint`] composes them into a frame on a
+//! [`canvas::Canvas`]. [`gesture`] and [`cut_gesture`] interpret pointer movements, and [`descriptions`] puts the
+//! picture into words.
+
+pub mod brush;
+pub mod canvas;
+pub mod cut_gesture;
+pub mod descriptions;
+mod display_list;
+pub mod draw;
+mod easing;
+pub mod followed_operation;
+pub mod font;
+pub mod gesture;
+mod layers;
+pub mod node_set;
+pub mod paint;
+pub mod palette;
+pub mod placement;
+pub mod selection;
+mod surface;
+pub mod svg;
+pub mod tint;
+mod transitions;
+pub mod zones;

@@ -1,0 +1,252 @@
+//! Routes links around the nodes that they do not end at.
+//!
+//! A link is straight if that is clear, and otherwise the flattest arc that is. In a grid of instances it follows the gap
+//! above its instance's row. The last resort is the shortest path around the corners of the nodes in its way.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use describe::{NodeId, NodeKind};
+use rustc_hash::FxHashMap;
+
+use super::geometry::{Area, Point, Segment, point};
+use super::layout::{Layout, NodePlacement};
+use super::polyline::Polyline;
+
+/// The distances that a route tries to keep from other nodes, best first, as fractions of a server's radius.
+const MARGINS: [f64; 3] = [0.4, 0.18, 0.04];
+/// The heights of the candidate arcs, as fractions of the distance between their ends.
+const ARC_HEIGHTS: [f64; 9] = [0.05, 0.09, 0.13, 0.17, 0.22, 0.28, 0.36, 0.46, 0.6];
+const ARC_SEGMENTS: u32 = 16;
+/// Half the distance between the two lanes of a link, at scale 1.
+const LANE_OFFSET_PX: f64 = 3.6;
+
+/// A path between two nodes' centres.
+struct Route {
+    path: Polyline,
+    /// The distance that it keeps from all other nodes, in pixels.
+    margin: f64,
+}
+
+/// The routes computed so far, from the lower id to the higher. Clones of a layout share it, so code that moves a node must
+/// replace it. It does not affect equality.
+#[derive(Clone, Default)]
+pub struct RouteCache(Rc<RefCell<Routes>>);
+
+type Routes = FxHashMap<(NodeId, NodeId), Rc<Route>>;
+
+impl PartialEq for RouteCache {
+    fn eq(&self, _: &RouteCache) -> bool {
+        true
+    }
+}
+
+impl std::fmt::Debug for RouteCache {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        formatter.write_str("RouteCache")
+    }
+}
+
+impl Layout {
+    /// Returns the path between two nodes' centres, or `None` if either is not on the stage.
+    pub fn axis(&self, from: NodeId, to: NodeId) -> Option<Polyline> {
+        let route = self.route(from, to)?;
+        Some(if from <= to { route.path.clone() } else { route.path.reversed() })
+    }
+
+    /// Returns the centre line of a link, between the nodes' edges.
+    pub fn link_path(&self, from: NodeId, to: NodeId) -> Option<Polyline> {
+        let axis = self.axis(from, to)?;
+        let (start, end) = (self.clearance(from, to)?, self.clearance(to, from)?);
+        let length = axis.length();
+        let shrink = (length * 0.9 / (start + end).max(1.0)).min(1.0);
+        Some(axis.slice(start * shrink, length - end * shrink))
+    }
+
+    /// Returns the lane for messages from `from` to `to`, on the right of the centre line.
+    pub fn lane(&self, from: NodeId, to: NodeId) -> Option<Polyline> {
+        let offset = (LANE_OFFSET_PX * self.scale().max(0.7)).min(self.route(from, to)?.margin * 0.75);
+        Some(self.link_path(from, to)?.shifted(offset))
+    }
+
+    /// Returns the segments of several links' centre lines, as obstacles for labels and menus.
+    pub fn link_segments(&self, links: impl Iterator<Item = (NodeId, NodeId)>) -> Vec<Segment> {
+        let mut segments = Vec::new();
+        links.filter_map(|(a, b)| self.link_path(a, b)).for_each(|path| segments.extend(path.segments()));
+        segments
+    }
+
+    /// Returns the direction in which the link to `to` leaves `from`.
+    pub fn departure(&self, from: NodeId, to: NodeId) -> Option<Point> {
+        let route = self.route(from, to)?;
+        let points = route.path.points();
+        let (start, next) = if from <= to { (0, 1) } else { (points.len() - 1, points.len() - 2) };
+        Some(points[start].to(points[next]).unit())
+    }
+
+    /// Returns the distance from a node's centre at which its lanes to `to` begin.
+    pub(super) fn clearance(&self, from: NodeId, to: NodeId) -> Option<f64> {
+        let (placement, direction) = (self.placement(from)?, self.departure(from, to)?);
+        let gap = 12.0 * self.scale().max(0.6);
+        if placement.kind == NodeKind::Server {
+            return Some(placement.half_size.x + gap);
+        }
+        let across = placement.half_size.x / direction.x.abs().max(1e-6);
+        let down = placement.half_size.y / direction.y.abs().max(1e-6);
+        Some(across.min(down) + gap * if placement.kind == NodeKind::Instance { 0.2 } else { 0.6 })
+    }
+
+    fn route(&self, one: NodeId, other: NodeId) -> Option<Rc<Route>> {
+        let (a, b) = (one.min(other), one.max(other));
+        if let Some(route) = self.routes.0.borrow().get(&(a, b)) {
+            return Some(route.clone());
+        }
+        let others = self.placed().filter(|(id, _)| *id != a && *id != b).map(|(_, placement)| placement).collect();
+        let router = Router { layout: self, from: self.placement(a)?, to: self.placement(b)?, others };
+        let route = Rc::new(router.route());
+        self.routes.0.borrow_mut().insert((a, b), route.clone());
+        Some(route)
+    }
+}
+
+impl NodePlacement {
+    /// Whether a segment comes within `margin` pixels of the glyph.
+    pub fn blocks(&self, segment: &Segment, margin: f64) -> bool {
+        let (Segment { a, b }, area) = (segment, self.glyph().grown(margin));
+        let is_near = a.x.max(b.x) > area.x
+            && a.x.min(b.x) < area.x + area.w
+            && a.y.max(b.y) > area.y
+            && a.y.min(b.y) < area.y + area.h;
+        let is_round = self.half_size.x == self.half_size.y;
+        is_near && if is_round { segment.distance(self.at) < area.w / 2.0 } else { area.length_within(segment) > 0.0 }
+    }
+}
+
+struct Router<'a> {
+    layout: &'a Layout,
+    from: &'a NodePlacement,
+    to: &'a NodePlacement,
+    others: Vec<&'a NodePlacement>,
+}
+
+impl Router<'_> {
+    /// Falls back to a straight line if an end is enclosed, as when the user drags one node onto another.
+    fn route(&self) -> Route {
+        let straight = Polyline::new(self.from.at, [], self.to.at);
+        let margins = MARGINS.map(|fraction| fraction * self.layout.radius);
+        let simple = |margin: f64| {
+            let mut candidates = [straight.clone()].into_iter().chain(self.along_row()).chain(self.arcs());
+            Some(Route { path: candidates.find(|path| self.blocker(path, margin).is_none())?, margin })
+        };
+        let detour = |margin: f64| Some(Route { path: self.detour(margin)?, margin });
+        let found = margins.into_iter().find_map(simple).or_else(|| margins[1..].iter().copied().find_map(detour));
+        found.unwrap_or(Route { path: straight, margin: margins[0] })
+    }
+
+    /// Returns the first node that a path comes too close to.
+    fn blocker(&self, path: &Polyline, margin: f64) -> Option<&NodePlacement> {
+        path.segments().find_map(|segment| self.others.iter().copied().find(|other| other.blocks(&segment, margin)))
+    }
+
+    /// Whether a route may pass through a point: it must stay on the stage unless one of its ends is off it.
+    fn is_allowed(&self, at: Point) -> bool {
+        let stage = Area { x: 0.0, y: 0.0, w: self.layout.width, h: self.layout.height };
+        let is_visible = |at: Point| stage.distance(at) == 0.0;
+        is_visible(at) || !is_visible(self.from.at) || !is_visible(self.to.at)
+    }
+
+    /// Returns arcs of increasing height, each first towards the layout's centre and then away from it.
+    fn arcs(&self) -> impl Iterator<Item = Polyline> {
+        let chord = Segment { a: self.from.at, b: self.to.at };
+        let (right, to_centre) = (chord.direction().right(), chord.a.to(self.layout.centre));
+        let inward = (right.x * to_centre.x + right.y * to_centre.y).signum() * chord.length();
+        let arc = move |height: f64| {
+            let via = (1..ARC_SEGMENTS).map(|step| {
+                let along = f64::from(step) / f64::from(ARC_SEGMENTS);
+                chord.point_at(along).plus(right, 4.0 * along * (1.0 - along) * height)
+            });
+            Polyline::new(chord.a, via, chord.b)
+        };
+        let arcs = ARC_HEIGHTS.into_iter().flat_map(move |height| [height * inward, -height * inward]).map(arc);
+        arcs.filter(|arc| arc.points().iter().all(|at| self.is_allowed(*at)))
+    }
+
+    /// Returns the path through the gap above a row of instances, if exactly one end is an instance and others of its row
+    /// lie between the ends.
+    fn along_row(&self) -> Option<Polyline> {
+        let is_instance = |placement: &NodePlacement| placement.kind == NodeKind::Instance;
+        let (outside, instance) = match (is_instance(self.from), is_instance(self.to)) {
+            (false, true) => (self.from, self.to),
+            (true, false) => (self.to, self.from),
+            _ => return None,
+        };
+        let (side, half) = ((outside.at.x - instance.at.x).signum(), instance.half_size);
+        let row = self.others.iter().filter(|other| is_instance(other) && (other.at.y - instance.at.y).abs() < 0.5);
+        let reach = row.map(|other| (other.at.x - instance.at.x) * side).fold(0.0, f64::max);
+        let y = instance.at.y - half.y * 1.53;
+        let via =
+            [point(instance.at.x + side * (reach + half.x * 2.0), y), point(instance.at.x + side * half.x * 0.4, y)];
+        let path = Polyline::new(outside.at, via, instance.at);
+        (reach > 0.0).then(|| if is_instance(self.to) { path } else { path.reversed() })
+    }
+
+    /// Returns the shortest path around all nodes. It considers only the nodes that earlier attempts ran into.
+    fn detour(&self, margin: f64) -> Option<Polyline> {
+        let mut obstacles = Vec::new();
+        loop {
+            let path = self.shortest_path(&obstacles, margin)?;
+            match self.blocker(&path, margin) {
+                Some(blocker) => obstacles.push(blocker),
+                None => return Some(path),
+            }
+        }
+    }
+
+    /// Runs Dijkstra's algorithm on the visibility graph of the obstacles' corners.
+    fn shortest_path(&self, obstacles: &[&NodePlacement], margin: f64) -> Option<Polyline> {
+        let corners = obstacles.iter().flat_map(|obstacle| {
+            let Area { x, y, w, h } = obstacle.glyph().grown(margin * 1.05);
+            [point(x, y), point(x + w, y), point(x + w, y + h), point(x, y + h)]
+        });
+        // Searches from `to` (index 0) to `from` (index 1), so that the predecessors are in the path's order.
+        let points: Vec<Point> =
+            [self.to.at, self.from.at].into_iter().chain(corners.filter(|at| self.is_allowed(*at))).collect();
+        let (mut distances, mut previous) = (vec![f64::MAX; points.len()], vec![0; points.len()]);
+        let mut open: Vec<usize> = (1..points.len()).collect();
+        let mut current = 0;
+        distances[0] = 0.0;
+        while current != 1 {
+            for &next in &open {
+                let edge = Segment { a: points[next], b: points[current] };
+                let distance = distances[current] + edge.length();
+                if distance < distances[next] && !obstacles.iter().any(|obstacle| obstacle.blocks(&edge, margin)) {
+                    (distances[next], previous[next]) = (distance, current);
+                }
+            }
+            let nearest = (0..open.len()).min_by(|&i, &j| distances[open[i]].total_cmp(&distances[open[j]]))?;
+            current = Some(open.swap_remove(nearest)).filter(|&index| distances[index] < f64::MAX)?;
+        }
+        let via =
+            std::iter::successors(Some(previous[1]), |&index| Some(previous[index])).take_while(|&index| index != 0);
+        Some(Polyline::new(self.from.at, via.map(|index| points[index]), self.to.at))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::placement::arrangement::Arrangement;
+    use crate::placement::layout::Screen;
+
+    #[test]
+    fn a_link_bends_only_around_a_node_that_is_dragged_into_its_way() {
+        let layout = Layout::new(Screen::Desktop, &[NodeKind::Server; 3], 1040.0, 620.0);
+        let (a, b) = (NodeId(1), NodeId(2));
+        let straight = layout.axis(a, b).unwrap();
+        assert_eq!(straight.points().len(), 2);
+        let mut arrangement = Arrangement::default();
+        arrangement.move_node(NodeId(0), straight.point_at(0.5), (1040.0, 620.0));
+        let layout = layout.arranged(&arrangement);
+        assert!(layout.lane(b, a).unwrap().distance(layout.placements[0].at) > layout.radius + 5.0);
+    }
+}

@@ -1,0 +1,65 @@
+//! Renders the stage without a browser: for the picture that index.html shows while the page loads, and for tests.
+
+use describe::NodeId;
+use ui_strings::EN;
+use worker_api::frame::Frame;
+
+use super::SvgCanvas;
+use crate::paint::{Painter, RenderOptions};
+use crate::palette::Palette;
+use crate::placement::geometry::Area;
+use crate::placement::layout::Screen;
+
+/// Returns a reference to a CSS variable, with a system colour as the fallback until the theme is set.
+fn colour(name: &str) -> String {
+    let fallback = match name {
+        "--sans" | "--mono" => return format!("var({name})"),
+        "--paper" | "--wash" | "--down-fill" | "--on-ink" => "Canvas",
+        "--line" | "--line2" | "--lane" | "--ghost" => "GrayText",
+        name if name.ends_with(['f', 'n']) => "Canvas",
+        _ => "CanvasText",
+    };
+    format!("var({name},{fallback})")
+}
+
+/// Renders a frame as the stage would show it.
+pub fn render_svg(frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> String {
+    let canvas = SvgCanvas::default();
+    paint_frame(&canvas, frame, screen, (width, height));
+    format!(
+        "<svg viewBox=\"0 0 {width} {height}\" fill=\"none\" stroke-linejoin=\"round\" aria-hidden=\"true\">{}</svg>",
+        canvas.elements()
+    )
+}
+
+fn paint_frame(canvas: &SvgCanvas, frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> Painter {
+    let mut painter = Painter::new(Palette::from_variables(colour));
+    painter.resize(width, height, 1.0);
+    painter.paint(canvas, frame, &RenderOptions { reduced_motion: true, screen, ..RenderOptions::new(&EN) }, 0.0);
+    painter
+}
+
+/// Returns the area of each node's label.
+pub fn label_boxes(frame: &Frame, screen: Screen, size: (f64, f64)) -> Vec<(NodeId, Area)> {
+    paint_frame(&SvgCanvas::default(), frame, screen, size).label_boxes().to_vec()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_frame_renders_to_well_formed_svg() {
+        let frame = Frame::cluster(3, 1);
+        let drawn = render_svg(&frame, Screen::Desktop, (800.0, 500.0));
+        assert!(drawn.starts_with("<svg viewBox=\"0 0 800 500\"") && drawn.ends_with("</svg>"));
+        for name in ["n1", "n2", "n3", "c1"] {
+            assert!(drawn.contains(&format!(">{name}</text>")), "{name} is missing in {drawn}");
+        }
+        assert!(!drawn.contains("NaN") && drawn.contains("var(--ink,CanvasText)"));
+        assert_eq!(
+            drawn.matches("<path").count() + drawn.matches("<text").count(),
+            drawn.matches("/>").count() + drawn.matches("</text>").count()
+        );
+    }
+}
