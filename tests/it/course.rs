@@ -41,7 +41,7 @@ fn has_chinese(text: &str) -> bool {
 
 /// Plays every figure in both languages, which checks each expectation, each prediction and the translation's structure.
 #[test]
-fn every_chapter_is_true_of_its_runs_in_both_languages() {
+fn every_chapter_matches_its_runs_in_both_languages() {
     assert_eq!(CHAPTERS.len(), 10);
     for files in CHAPTERS {
         for language in Language::ALL {

@@ -10,5 +10,5 @@ pub mod report;
 pub mod value;
 
 pub use model::{Assumptions, ConsistencyModel, ModelKind};
-pub use report::{Anomaly, AnomalyStep, CheckReport, Conflict, EventNumber, HistoryViolation, Verdict};
+pub use report::{Anomaly, AnomalyStep, CheckReport, Citation, Conflict, EventNumber, HistoryViolation, Verdict};
 pub use value::Value;

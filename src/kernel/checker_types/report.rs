@@ -51,6 +51,21 @@ pub struct Conflict {
     pub messages: Vec<Text>,
     /// The indexes of the cited operations.
     pub operations: Vec<u32>,
+    /// For each message, the operation that it cites.
+    pub citations: Vec<Option<Citation>>,
+}
+
+/// A message of a [`Conflict`], prepared for a link to the operation that it cites.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Citation {
+    pub operation: u32,
+    /// The message with [`Citation::PLACEHOLDER`] instead of the operation's position.
+    pub message: Text,
+}
+
+impl Citation {
+    /// Unicode's object replacement character.
+    pub const PLACEHOLDER: char = '\u{fffc}';
 }
 
 /// A group of mutually contradictory operations, with its established name, such as `G1c`.

@@ -42,6 +42,8 @@ impl LogView {
 pub struct LogCell {
     pub label: String,
     pub title: Text,
+    /// The entry's command, spelled as the request of a client operation, so that the two can be matched.
+    pub command: Option<String>,
     pub epoch: Option<Epoch>,
     pub state: CellState,
 }

@@ -37,7 +37,32 @@ pub fn trace_line(entry: &ErasedEntry, at: Position, names: &NameTable) -> Trace
     };
     let ErasedEntry { number, cause, node, .. } = *entry;
     let text = entry_text(entry, names);
-    TraceLine { number, cause, at, node, kind, subtype, detail, bytes, is_routine, text }
+    TraceLine {
+        number,
+        cause,
+        at,
+        node,
+        kind,
+        subtype,
+        detail,
+        bytes,
+        is_routine,
+        text,
+        operation: operation_text(entry),
+    }
+}
+
+fn operation_text(entry: &ErasedEntry) -> Option<Text> {
+    match &entry.event {
+        ErasedEvent::Invoked { process, request, .. } => {
+            Some(Text::verbatim(request_text(process.as_deref(), request)))
+        }
+        ErasedEvent::Completed { completion: Completion::Ok(result), .. } => Some(Text::from(result)),
+        ErasedEvent::Completed {
+            completion: Completion::Failed(reason) | Completion::Indeterminate(reason), ..
+        } => Some(Text::from(*reason)),
+        _ => None,
+    }
 }
 
 fn entry_text(entry: &ErasedEntry, names: &NameTable) -> Text {

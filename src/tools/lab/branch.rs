@@ -141,10 +141,13 @@ impl Branch {
 
     /// The title for display. `title` itself is a string because it is written to scripts and links.
     pub fn caption(&self) -> Text {
-        match self.title.strip_prefix(BASED_ON).and_then(|rest| rest.strip_suffix('”')) {
-            Some(title) => text!("Based on “{title}”", title = Text::key(title.to_owned())),
-            None => Text::key(self.title.clone()),
-        }
+        let title = Text::key(self.original_title());
+        if *title == self.title { title } else { text!("Based on “{title}”") }
+    }
+
+    /// The title from before any change of settings, which a script's title line records with `BASED_ON`.
+    pub fn original_title(&self) -> &str {
+        self.title.strip_prefix(BASED_ON).and_then(|rest| rest.strip_suffix('”')).unwrap_or(&self.title)
     }
 
     pub fn invalidate_after(&mut self, at: Position) {

@@ -88,8 +88,12 @@ mod tests {
     use super::*;
 
     fn sample_glossary() -> Glossary {
-        let terms =
-            [("epoch", "a reign"), ("current epoch", "the newest"), ("vote", "for whom"), ("SNAP", "the state")];
+        let terms = [
+            ("epoch", "the period of a leader"),
+            ("current epoch", "the newest"),
+            ("vote", "a choice of leader"),
+            ("SNAP", "the state"),
+        ];
         Glossary(Rc::new(terms.map(|(term, definition)| (term.into(), definition.into())).to_vec()))
     }
 
@@ -99,7 +103,12 @@ mod tests {
         let pieces = sample_glossary.split_terms("its current epoch, epochs");
         assert_eq!(
             pieces,
-            [("its ", None), ("current epoch", Some("the newest")), (", ", None), ("epochs", Some("a reign"))]
+            [
+                ("its ", None),
+                ("current epoch", Some("the newest")),
+                (", ", None),
+                ("epochs", Some("the period of a leader"))
+            ]
         );
     }
 
@@ -108,7 +117,7 @@ mod tests {
         assert_eq!(sample_glossary().explain("devoted, snapshot, pivotes"), None);
         assert_eq!(
             sample_glossary().explain("Votes n5, SNAP 40 %, votes").as_deref(),
-            Some("Votes: for whom\nSNAP: the state\nvotes: for whom")
+            Some("Votes: a choice of leader\nSNAP: the state\nvotes: a choice of leader")
         );
     }
 

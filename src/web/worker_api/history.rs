@@ -5,7 +5,7 @@ pub use checker_types::ConsistencyModel;
 use checker_types::EventNumber;
 use checker_types::ModelKind;
 pub use checker_types::Verdict;
-pub use checker_types::{Anomaly, AnomalyStep, Conflict};
+pub use checker_types::{Anomaly, AnomalyStep, Citation, Conflict};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
 use text::Text;

@@ -85,6 +85,8 @@ pub struct TraceLine {
     pub bytes: u32,
     pub is_routine: bool,
     pub text: Text,
+    /// The request of an invocation, or the result of a completion.
+    pub operation: Option<Text>,
 }
 
 impl TraceLine {

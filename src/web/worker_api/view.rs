@@ -37,6 +37,8 @@ pub struct RunInfo {
     pub scenario: String,
     /// The scenario's title, from its first comment line.
     pub caption: Text,
+    /// The title from before any change of settings. It is that of the scenario from which the run derives.
+    pub original_title: Text,
     pub seed: u64,
     pub options: Vec<OptionView>,
     pub bugs: Vec<SeededBugView>,

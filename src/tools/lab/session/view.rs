@@ -89,7 +89,7 @@ impl OpenRun {
         let is_no_caption = |entry: &&ScheduleEntry| !matches!(entry.command, Command::Say(_));
         let is_unchanged = branch.settings == original.settings
             && branch.schedule.iter().filter(is_no_caption).eq(schedule.iter().filter(is_no_caption));
-        branch.title.contains(&original.title).then(|| Lesson { is_unchanged, ..lesson.clone() })
+        (branch.original_title() == original.original_title()).then(|| Lesson { is_unchanged, ..lesson.clone() })
     }
 
     fn run_info(&self) -> RunInfo {
@@ -114,6 +114,7 @@ impl OpenRun {
             title: system.title().into(),
             scenario: self.scenario.clone(),
             caption: self.branch().caption(),
+            original_title: Text::key(self.branch().original_title()),
             seed: settings.seed,
             options: system.options().iter().chain(NETWORK_OPTIONS).enumerate().map(option).collect(),
             bugs: system

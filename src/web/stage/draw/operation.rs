@@ -107,7 +107,7 @@ fn choose_visible<'a>(operations: &[&'a OperationFrame], slots: usize) -> (Vec<&
 fn draw_bubble(brush: &Brush, at: Point, max_width: f64, operation: &OperationFrame, selected: bool) {
     let palette = brush.palette;
     let font = palette.mono(400, 12.0);
-    let text = abbreviate(brush, &caption(operation), font, max_width - BUBBLE_PADDING_PX);
+    let text = abbreviate(brush, operation, font, max_width - BUBBLE_PADDING_PX);
     let (w, h) = (brush.measure(&text, font) + BUBBLE_PADDING_PX, BUBBLE_HEIGHT_PX);
     let y = at.y - h / 2.0;
     let unknown = operation.outcome == Outcome::Indeterminate;
@@ -143,8 +143,9 @@ fn caption(operation: &OperationFrame) -> String {
 const MIN_TEXT_WIDTH_PX: f64 = 40.0;
 
 /// Shortens a caption to fit. Drops the first word if that suffices, since the key says more than the operation's name.
-fn abbreviate(brush: &Brush, text: &str, font: Font, max_width: f64) -> String {
-    let request = text.split(" → ").next().unwrap_or(text);
+fn abbreviate(brush: &Brush, operation: &OperationFrame, font: Font, max_width: f64) -> String {
+    let caption = caption(operation);
+    let (text, request) = (caption.as_str(), operation.request.as_str());
     let forms =
         [text, request].into_iter().flat_map(|form| [Some(form), form.split_once(' ').map(|(_, object)| object)]);
     let fits = |text: &str| brush.measure(text, font) <= max_width.max(MIN_TEXT_WIDTH_PX);

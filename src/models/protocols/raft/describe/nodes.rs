@@ -121,6 +121,7 @@ pub(super) fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) 
             .request
             .as_ref()
             .map_or_else(|| text!("no-op entry"), |request| Text::verbatim(request.brief_label())),
+        command: entry.request.as_ref().map(|request| request.brief_label()),
         epoch: Some(term(entry.term)),
         state: state(index),
     };

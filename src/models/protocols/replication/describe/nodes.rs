@@ -130,6 +130,7 @@ pub fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry)| LogCell {
         label: index.to_string(),
         title: Text::verbatim(format!("{}:{index} {}", entry.promotion, entry.op)),
+        command: Some(entry.op.to_string()),
         epoch: Some(epoch(entry.promotion)),
         state: state(index),
     };

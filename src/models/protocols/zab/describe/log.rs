@@ -30,6 +30,7 @@ pub fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64, Zxid) -> CellState) -
     let cell = |(index, txn): (u64, &Txn<M>)| LogCell {
         label: txn.zxid.to_string(),
         title: Text::verbatim(format!("{} {}", txn.zxid, txn.command)),
+        command: Some(txn.command.to_string()),
         epoch: Some(epoch(txn.zxid.epoch)),
         state: state(index, txn.zxid),
     };

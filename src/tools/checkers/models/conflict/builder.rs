@@ -1,5 +1,6 @@
 //! Builds the sentences of a [`Conflict`], which cite operations by their position in the file.
 
+use checker_types::Citation;
 use text::{Text, text};
 
 use super::cells::{Evidence, PossibleValue, Writer};
@@ -17,6 +18,7 @@ pub(super) struct ConflictBuilder<'h> {
     history: &'h History,
     messages: Vec<Text>,
     operations: Vec<u32>,
+    citations: Vec<Option<Citation>>,
 }
 
 fn elide(text: &str) -> String {
@@ -43,30 +45,39 @@ fn never_together() -> Text {
 
 impl<'h> ConflictBuilder<'h> {
     pub fn new(history: &'h History) -> ConflictBuilder<'h> {
-        ConflictBuilder { history, messages: Vec::new(), operations: Vec::new() }
+        ConflictBuilder { history, messages: Vec::new(), operations: Vec::new(), citations: Vec::new() }
     }
 
     pub fn finish(self) -> Option<Conflict> {
-        (!self.messages.is_empty()).then_some(Conflict { messages: self.messages, operations: self.operations })
+        let ConflictBuilder { messages, operations, citations, .. } = self;
+        (!messages.is_empty()).then_some(Conflict { messages, operations, citations })
     }
 
     pub fn push(&mut self, message: &Text) {
-        self.messages.push(elide_message(message));
+        self.add(elide_message(message));
     }
 
-    /// Adds an operation to the cited ones, and returns its process and position.
-    fn cite(&mut self, operation: u32) -> (&'h Value, Text) {
+    fn add(&mut self, message: Text) {
+        self.messages.push(message);
+        self.citations.push(None);
+    }
+
+    /// Adds a message that cites an operation. `message` gets the operation's process and position.
+    fn cite(&mut self, operation: u32, message: impl Fn(&Value, Text) -> Text) {
         if !self.operations.contains(&operation) {
             self.operations.push(operation);
         }
-        let named = &self.history.operations[operation as usize];
-        (&named.process, named.position.text())
+        let cited = &self.history.operations[operation as usize];
+        self.messages.push(message(&cited.process, cited.position.text()));
+        let message = message(&cited.process, Text::verbatim(Citation::PLACEHOLDER));
+        self.citations.push(Some(Citation { operation, message }));
     }
 
     /// Describes an operation's role in an anomaly.
     pub fn anomaly_step(&mut self, operation: u32, message: &Text) {
-        let (process, place) = self.cite(operation);
-        self.messages.push(text!("process {process} ({place}): {says}", says = elide_message(message)));
+        self.cite(operation, |process, place| {
+            text!("process {process} ({place}): {says}", says = elide_message(message))
+        });
     }
 
     pub fn stored_values(
@@ -76,19 +87,20 @@ impl<'h> ConflictBuilder<'h> {
         text: &dyn Fn(&Value) -> String,
     ) {
         if evidence.is_only_jointly_impossible {
-            self.messages.push(never_together());
+            self.add(never_together());
         }
         let text =
             |value: &Value| if value.is_nil() { Text::verbatim("nil") } else { Text::verbatim(elide(&text(value))) };
         let needed = evidence.needed.as_ref().map(&text).unwrap_or_default();
         if evidence.is_never_written {
-            self.messages.push(text!("no process had written {needed} yet"));
+            self.add(text!("no process had written {needed} yet"));
         }
         if let Some(operation) = evidence.overwritten_by {
-            let (process, place) = self.cite(operation);
-            self.messages.push(text!(
-                "process {process} had written another value ({place}), and no process had written {needed} since"
-            ));
+            self.cite(operation, |process, place| {
+                text!(
+                    "process {process} had written another value ({place}), and no process had written {needed} since"
+                )
+            });
         }
         // The initial value is only an assumption, so it is not cited against a value that was never written.
         let is_assumed = evidence.is_never_written
@@ -100,26 +112,24 @@ impl<'h> ConflictBuilder<'h> {
         for (number, PossibleValue { value, writer }) in evidence.possible_values.iter().enumerate() {
             let value = text(value);
             let held = if number == 0 { text!("at that point {cell} was {value}") } else { text!("or {value}") };
-            let message = match writer {
+            match writer {
                 Writer::Operation(operation) => {
-                    let (process, place) = self.cite(*operation);
-                    text!("{held}, written by process {process} ({place})")
+                    self.cite(*operation, |process, place| text!("{held}, written by process {process} ({place})"));
                 }
-                Writer::Initial => text!("{held}, its initial value"),
-                Writer::Unknown => held,
-            };
-            self.messages.push(message);
+                Writer::Initial => self.add(text!("{held}, its initial value")),
+                Writer::Unknown => self.add(held),
+            }
         }
     }
 
     /// Lists the possible balances. A balance results from several transfers, so no writer is cited.
     pub fn balances(&mut self, evidence: &Evidence) {
         if evidence.is_only_jointly_impossible {
-            self.messages.push(never_together());
+            self.add(never_together());
         }
         for (number, possible) in evidence.possible_values.iter().enumerate() {
             let (account, value) = (&evidence.cell, &possible.value);
-            self.messages.push(if number == 0 {
+            self.add(if number == 0 {
                 text!("at that point the balance of account {account} was {value}")
             } else {
                 text!("or {value}")
@@ -129,74 +139,70 @@ impl<'h> ConflictBuilder<'h> {
 
     /// Reports a read whose total differs from `sum`, which the operation `by` read or the initial balances imply.
     pub fn wrong_total(&mut self, sum: i64, by: Option<u32>, read: i64) {
-        let message = match by {
-            Some(operation) => {
-                let (process, place) = self.cite(operation);
+        match by {
+            Some(operation) => self.cite(operation, |process, place| {
                 text!("it read a total of {read}, but process {process} had read a total of {sum} ({place})")
-            }
-            None => text!("it read a total of {read}, but the total is {sum}"),
-        };
-        self.messages.push(message);
+            }),
+            None => self.add(text!("it read a total of {read}, but the total is {sum}")),
+        }
     }
 
     /// Names the holder of a lock, and the operation that acquired or released it.
     pub fn lock_holders(&mut self, evidence: &Evidence) {
         let lock = if evidence.cell.is_nil() { text!("the lock") } else { Text::data(&evidence.cell) };
         for (number, PossibleValue { value, writer }) in evidence.possible_values.iter().enumerate() {
-            let message = match (writer, value) {
-                (Writer::Operation(operation), Value::Nil) => {
-                    let (process, place) = self.cite(*operation);
-                    text!("{lock} was free: process {process} had released it ({place})")
-                }
-                (_, Value::Nil) => text!("{lock} was free"),
-                (Writer::Operation(operation), _) => {
-                    let (process, place) = self.cite(*operation);
-                    text!("process {process} has held {lock} since {place}")
-                }
-                (_, process) => text!("process {process} held {lock}"),
-            };
-            self.messages.push(if number == 0 { message } else { text!("or {says}", says = message) });
+            let alternative = |says: Text| if number == 0 { says } else { text!("or {says}") };
+            match (writer, value) {
+                (Writer::Operation(operation), Value::Nil) => self.cite(*operation, |process, place| {
+                    alternative(text!("{lock} was free: process {process} had released it ({place})"))
+                }),
+                (_, Value::Nil) => self.add(alternative(text!("{lock} was free"))),
+                (Writer::Operation(operation), _) => self.cite(*operation, |process, place| {
+                    alternative(text!("process {process} has held {lock} since {place}"))
+                }),
+                (_, process) => self.add(alternative(text!("process {process} held {lock}"))),
+            }
         }
         if let Some(operation) = evidence.overwritten_by.filter(|_| evidence.needed == Some(Value::Nil)) {
-            let (process, place) = self.cite(operation);
-            self.messages.push(text!("process {process} has held {lock} since {place}"));
+            self.cite(operation, |process, place| text!("process {process} has held {lock} since {place}"));
         }
     }
 
     pub fn rival_token(&mut self, operation: u32, token: i64, wrote: bool) {
-        let (process, place) = self.cite(operation);
-        self.messages.push(if wrote {
-            text!("process {process} had written with fencing token {token} ({place})")
-        } else {
-            text!("process {process} had been granted fencing token {token} ({place})")
+        self.cite(operation, |process, place| {
+            if wrote {
+                text!("process {process} had written with fencing token {token} ({place})")
+            } else {
+                text!("process {process} had been granted fencing token {token} ({place})")
+            }
         });
     }
 
     pub fn never_enqueued(&mut self, value: &Value) {
-        self.messages.push(text!("no process had enqueued {value} yet", value = elide(&value.to_string())));
+        self.add(text!("no process had enqueued {value} yet", value = elide(&value.to_string())));
     }
 
     /// Reports a value that was still queued: ahead of `before`, or when a dequeue found the queue empty.
     pub fn still_queued(&mut self, value: &Value, enqueue: Option<u32>, before: Option<&Value>) {
         let (value, before) = (elide(&value.to_string()), before.map(|other| elide(&other.to_string())));
-        let enqueue = enqueue.map(|operation| self.cite(operation));
-        self.messages.push(match (before, enqueue) {
-            (Some(other), Some((process, place))) => {
+        match (before, enqueue) {
+            (Some(other), Some(enqueue)) => self.cite(enqueue, |process, place| {
                 text!("{value}, enqueued by process {process} ({place}), was still ahead of {other}")
-            }
-            (Some(other), None) => text!("{value}, from the initial queue, was still ahead of {other}"),
-            (None, Some((process, place))) => {
+            }),
+            (Some(other), None) => self.add(text!("{value}, from the initial queue, was still ahead of {other}")),
+            (None, Some(enqueue)) => self.cite(enqueue, |process, place| {
                 text!("{value}, enqueued by process {process} ({place}), was still in the queue")
-            }
-            (None, None) => text!("{value}, from the initial queue, was still in the queue"),
-        });
+            }),
+            (None, None) => self.add(text!("{value}, from the initial queue, was still in the queue")),
+        }
     }
 
     pub fn already_dequeued(&mut self, value: &Value, by: u32) {
-        let (process, place) = self.cite(by);
-        self.messages.push(text!(
-            "{value} was enqueued once, and process {process} had already dequeued it ({place})",
-            value = elide(&value.to_string())
-        ));
+        self.cite(by, |process, place| {
+            text!(
+                "{value} was enqueued once, and process {process} had already dequeued it ({place})",
+                value = elide(&value.to_string())
+            )
+        });
     }
 }

@@ -186,8 +186,7 @@ impl AppState {
     }
 }
 
-/// Finds a run's system and scenario in the menu. An edited run has no scenario name, so it is matched by the title in
-/// its caption.
+/// Finds a run's system and scenario in the menu. An edited run has no scenario name, so it is matched by its title.
 pub fn find_cards<'a>(
     catalog: &'a [SystemInfo],
     view: &SharedView,
@@ -195,6 +194,6 @@ pub fn find_cards<'a>(
     let run = &view.run;
     let system = catalog.iter().find(|system| system.name == run.system)?;
     let named = system.scenarios.iter().find(|scenario| scenario.name == run.scenario);
-    let titled = system.scenarios.iter().filter(|scenario| run.caption.contains(scenario.title.as_str()));
-    Some((system, named.or_else(|| titled.max_by_key(|scenario| scenario.title.len()))))
+    let titled = || system.scenarios.iter().find(|scenario| scenario.title == run.original_title);
+    Some((system, named.or_else(titled)))
 }

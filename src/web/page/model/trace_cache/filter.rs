@@ -110,6 +110,7 @@ mod tests {
             bytes: 0,
             is_routine,
             text: text.to_owned().into(),
+            operation: None,
         };
         let mut trace = TraceCache::default();
         trace.sync(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());

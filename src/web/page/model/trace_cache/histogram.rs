@@ -68,6 +68,7 @@ mod tests {
             bytes: 0,
             is_routine: number == 4,
             text: "".into(),
+            operation: None,
         };
         let mut trace = TraceCache::default();
         trace.sync(&TimelineView { revision: 1, ..TimelineView::default() }, Position::default());

@@ -352,6 +352,7 @@ mod tests {
             bytes: 10,
             is_routine: false,
             text: "".into(),
+            operation: None,
         }
     }
 

@@ -2,7 +2,6 @@
 
 use describe::{NodeId, OperationId, Time};
 use stage::followed_operation::{CausedMessage, FollowedOperation};
-use text::Text;
 use worker_api::frame::{Frame, InFlightMessage, OperationFrame, Outcome, Position};
 use worker_api::{Pace, TraceKind, TraceLine};
 
@@ -103,13 +102,11 @@ impl OperationTrace {
     pub fn frame(&self, now: Position) -> Option<OperationFrame> {
         let completion = self.completion.as_ref().filter(|entry| entry.at <= now);
         let outcome = completion.map_or(Outcome::Pending, TraceLine::outcome);
-        let result = completion
-            .and_then(|entry| entry.text.split_once(": ").or_else(|| entry.text.split_once('：')))
-            .map(|(_, answer)| Text::verbatim(answer));
+        let result = completion.and_then(|entry| entry.operation.clone());
         (self.invocation.at <= now).then(|| OperationFrame {
             id: self.id,
             process: None,
-            request: self.invocation.text.split_once(' ').unwrap_or_default().1.to_owned(),
+            request: self.invocation.operation.as_deref().unwrap_or_default().to_owned(),
             outcome,
             result,
             invoked_at: self.invocation.at.time,
@@ -170,6 +167,7 @@ mod tests {
                 bytes,
                 is_routine,
                 text: strings.into(),
+                operation: None,
             });
             number
         }
@@ -301,9 +299,9 @@ mod tests {
     #[wasm_bindgen_test]
     fn the_operation_frame_is_rebuilt_from_the_trace() {
         let (mut lines, caused) = request_and_response();
-        lines.0[1].text = "#7 put x 1".into();
+        lines.0[1].operation = Some("put x 1".into());
         let end = lines.add(caused[caused.len() - 1], 400, CLIENT, TraceKind::Complete, OPERATION.number);
-        lines.0[end as usize - 1].text = "#7 done: ok".into();
+        lines.0[end as usize - 1].operation = Some("ok".into());
         let operation_trace =
             OperationTrace::extract(&lines.into_cache(), OPERATION).expect("the operation was invoked");
         let at = |time| operation_trace.frame(Position { time: Time(time), seq: 99 });

@@ -135,6 +135,7 @@ mod tests {
     fn log(offset: u64, labels: &[&str]) -> LogView {
         let cell = |label: &&str| LogCell {
             label: (*label).to_string(),
+            command: None,
             title: "".into(),
             epoch: Some(Epoch { kind: EpochKind::Epoch, number: 1 }),
             state: CellState::Durable,

@@ -63,9 +63,7 @@ fn log_status(frame: &Frame, operation: &OperationFrame, strings: &Strings) -> O
     if operation.outcome != Outcome::Indeterminate || logs().next().is_none() {
         return None;
     }
-    let is_this_write = |cell: &&LogCell| {
-        cell.title.strip_suffix(&operation.request).is_some_and(|before| before.is_empty() || before.ends_with(' '))
-    };
+    let is_this_write = |cell: &&LogCell| cell.command.as_ref() == Some(&operation.request);
     let found: Vec<(&str, &LogCell)> = logs()
         .filter_map(|(node, log)| Some((node.name.as_str(), log.cells.iter().rev().find(is_this_write)?)))
         .collect();
@@ -149,16 +147,21 @@ mod tests {
         assert_eq!(status(&frame), None, "no node has a log");
         frame.nodes.iter_mut().take(2).for_each(|node| node.view.log = Some(LogView::default()));
         assert_eq!(status(&frame).as_deref(), Some("none"));
-        let cell = |state| LogCell { label: "1:4".into(), title: "1:4 put z 9".into(), epoch: None, state };
+        let cell = |state| LogCell {
+            label: "1:4".into(),
+            title: "".into(),
+            command: Some("put z 9".into()),
+            epoch: None,
+            state,
+        };
         let mut put = |node: usize, state| {
             frame.nodes[node].view.log = Some(LogView { cells: vec![cell(state)], ..LogView::default() });
             status(&frame)
         };
         assert_eq!(put(1, CellState::Durable).as_deref(), Some("1:4 on n2, not committed"));
         assert_eq!(put(0, CellState::Applied).as_deref(), Some("1:4 on n1 n2, committed"));
-        // The title of a Raft cell is only the request.
-        let cells = vec![LogCell { title: "put z 9".into(), ..cell(CellState::Durable) }];
+        let cells = vec![LogCell { command: Some("put z 8".into()), ..cell(CellState::Durable) }];
         frame.nodes[0].view.log = Some(LogView { cells, ..LogView::default() });
-        assert_eq!(status(&frame).as_deref(), Some("1:4 on n1 n2, not committed"));
+        assert_eq!(status(&frame).as_deref(), Some("1:4 on n2, not committed"), "n1 has another write");
     }
 }

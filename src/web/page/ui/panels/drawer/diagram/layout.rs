@@ -151,6 +151,7 @@ mod tests {
             bytes: 0,
             is_routine: false,
             text: "".into(),
+            operation: None,
         }
     }
 

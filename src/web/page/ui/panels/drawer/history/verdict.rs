@@ -1,7 +1,7 @@
 //! The verdict above a history, and the details of one operation below it.
 
 use ui_strings::{Strings, fill};
-use worker_api::history::{Anomaly, HistoryView};
+use worker_api::history::{Anomaly, Citation, HistoryView};
 use yew::{Callback, Html, html};
 
 use super::order::Placement;
@@ -40,7 +40,10 @@ pub fn verdict_banner(
             <div>
                 <p>{ verdict_text(strings, history, verdict, is_run) }</p>
                 if let Some(conflict) = conflict {
-                    { for conflict.messages.iter().map(|sentence| linked_sentence(strings, history, sentence, &conflict.operations, on_select)) }
+                    { for conflict.messages.iter().zip(&conflict.citations).map(|(message, citation)| {
+                        let linked = citation.as_ref().and_then(|citation| linked_sentence(strings, history, citation, on_select));
+                        linked.unwrap_or_else(|| html! { <p>{ message.as_str() }</p> })
+                    }) }
                 }
                 <p class="dim">{ checked_model.map(|checked_model| format!("{checked_model} · ")) }{ counts }</p>
             </div>
@@ -55,20 +58,16 @@ pub fn verdict_banner(
 fn linked_sentence(
     strings: &'static Strings,
     history: &HistoryView,
-    sentence: &str,
-    operations: &[u32],
+    citation: &Citation,
     on_select: &Callback<u32>,
-) -> Html {
-    let location =
-        |operation: u32| Some(recording_location(strings, history, history.operations.get(operation as usize)?));
-    // The longest match wins, because "line 12" contains "line 1".
-    let candidates = operations.iter().filter_map(|&operation| Some((operation, location(operation)?)));
-    let candidates =
-        candidates.filter(|(_, location)| sentence.contains(location)).max_by_key(|(_, location)| location.len());
-    let Some((operation, location)) = candidates else { return html! { <p>{ sentence }</p> } };
-    let (before, after) = sentence.split_once(&location).unwrap_or((sentence, ""));
+) -> Option<Html> {
+    let operation = citation.operation;
+    let location = recording_location(strings, history, history.operations.get(operation as usize)?);
+    let (before, after) = citation.message.split_once(Citation::PLACEHOLDER)?;
     let on_select = on_select.reform(move |_| operation);
-    html! { <p class="conflict">{ before }<button class="place" onclick={on_select}>{ &location }</button>{ after }</p> }
+    Some(
+        html! { <p class="conflict">{ before }<button class="place" onclick={on_select}>{ &location }</button>{ after }</p> },
+    )
 }
 
 /// An anomaly's name, and the part that each operation plays in it.
