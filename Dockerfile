@@ -9,11 +9,11 @@ WORKDIR /src
 COPY . .
 # Leaves out the page, whose build needs the wasm target and trunk.
 ENV NETSPLIT_SITE=none
-RUN cargo build --release --locked --bin netsplit
+RUN cargo build --profile dist --locked --bin netsplit
 
 # The Kubernetes Job needs a shell.
 FROM debian:trixie-slim
-COPY --from=build /src/target/release/netsplit /usr/local/bin/netsplit
+COPY --from=build /src/target/dist/netsplit /usr/local/bin/netsplit
 # Numeric, so that Kubernetes can verify `runAsNonRoot`.
 USER 65532:65532
 WORKDIR /tmp

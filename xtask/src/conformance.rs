@@ -81,13 +81,13 @@ fn run_suites(netsplit: &Path, names: &[&str]) -> TaskResult {
 
 /// Runs tests of tests/it/conformance.rs on new results, or without them, rewrites the manual from the recorded ones.
 fn run_tests(filters: &[String], new_results: Option<&PathBuf>) -> TaskResult {
-    let mut tests = Command::new("cargo");
-    tests.arg("test").args(test::TESTED_PACKAGES).args(["--test", "it", "--", "--nocapture", "--test-threads=1"]);
+    let mut tests = test::cargo_test();
+    tests.args(["--test", "it", "--", "--nocapture", "--test-threads=1"]);
     match new_results {
         Some(results) => tests.env("NETSPLIT_CONFORMANCE_RESULTS", results),
         None => tests.env("UPDATE_EXPECT", "1").env_remove("NETSPLIT_CONFORMANCE_RESULTS"),
     };
-    run(tests.args(filters).current_dir(root()))
+    run(tests.args(filters))
 }
 
 /// Compares `netsplit serve etcd` with a real cluster.

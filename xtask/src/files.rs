@@ -29,6 +29,18 @@ pub fn list_dir(folder: &Path) -> TaskResult<Vec<PathBuf>> {
     Ok(paths)
 }
 
+/// Replaces the folder `to` by a copy of `from`.
+pub fn copy_dir(from: &Path, to: &Path) -> TaskResult {
+    recreate_dir(to)?;
+    list_dir(from)?.iter().try_for_each(|path| {
+        let copy = to.join(path.file_name().unwrap_or_default());
+        if path.is_dir() {
+            return copy_dir(path, &copy);
+        }
+        fs::copy(path, copy).map(drop).map_err(|error| io_error(path, &error))
+    })
+}
+
 pub fn rename(from: &Path, to: &Path) -> TaskResult {
     fs::rename(from, to).map_err(|error| io_error(from, &error))
 }

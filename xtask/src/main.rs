@@ -5,6 +5,7 @@ mod bench;
 mod browser;
 mod chromedriver;
 mod conformance;
+mod e2e;
 mod files;
 mod install;
 mod package;
@@ -18,6 +19,7 @@ mod size;
 mod soak;
 mod test;
 mod tools;
+mod wasm_tests;
 
 use std::{env, path::PathBuf, process::ExitCode, str::FromStr};
 
@@ -32,11 +34,13 @@ cargo xtask <command>
              --port <n>        instead of 8080
              --open            also open a browser
   build    build the size-optimised static site in dist/
-             --quick           one worker and no link-time optimisation: larger, but built sooner
+             --quick           one worker and little optimisation: larger, but built sooner
              --into <folder>   instead of dist/
-  test     format, clippy, rustdoc, native tests, tests in Chromium, end-to-end tests of the page that trunk builds
-             --fast            skip everything that needs a browser, etcdctl or kazoo
-             --all             also Firefox, the size-optimised site and long fuzzing
+  test     format, clippy, native tests, UI tests in Chromium, end-to-end tests of the page that trunk builds
+             --fast            skip the page, and everything that needs etcdctl or kazoo
+             --all             also the slow tests, long fuzzing, rustdoc, Firefox and the size-optimised site
+  ui       build the page with trunk, then run the UI tests
+             <word>            only tests with this in their name; start it with `phone` for those of a phone
   e2e      build the page with trunk, then run the end-to-end tests
              <words>           only tests with one of these in their name
              --published       test the size-optimised site in dist/ (with --quick: the quick one)
@@ -56,7 +60,7 @@ cargo xtask <command>
              frames            the size and the frame times of the built site; beside RaftScope, if
                                NETSPLIT_REFERENCE_PAGE is the absolute path of its checkout
              --rounds <n>      of fuzzing, scaling and raft, instead of 5
-             --program <path>  use this netsplit instead of building it in the release profile
+             --program <path>  use this netsplit instead of building it in the dist profile
              --site <folder>   instead of dist/
   soak     fuzz each system without seeded bugs; repeat it to continue from the progress in target/soak/
              <systems>         only these
@@ -64,7 +68,7 @@ cargo xtask <command>
              --minutes <n>     stop after this time, which the systems share equally
              --jobs <n>        threads, instead of one per core
              --restart         discard the progress and the counterexamples of these systems
-             --program <path>  use this netsplit instead of building it in the release profile
+             --program <path>  use this netsplit instead of building it in the dist profile
   conformance
            inject the same faults into real servers, the simulator and `netsplit serve`, and compare what clients see;
            run other projects' test suites against `netsplit serve`
@@ -102,8 +106,9 @@ fn main() -> ExitCode {
         "serve" => serve::serve(rest),
         "build" => site::build(rest),
         "test" => test::test(rest),
-        "e2e" => test::e2e(rest),
-        "shots" => test::shots(rest),
+        "ui" => wasm_tests::ui(rest),
+        "e2e" => e2e::e2e(rest),
+        "shots" => e2e::shots(rest),
         "bench" => bench::bench(rest),
         "soak" => soak::soak(rest),
         "conformance" => conformance::conformance(rest),

@@ -17,12 +17,12 @@ pub fn package(args: Args) -> TaskResult {
     args.finish()?;
     site::published(&tools::ensure_trunk()?, &root().join("dist"))?;
     run(Command::new("cargo")
-        .args(["build", "--release", "--package", "netsplit"])
+        .args(["build", "--profile=dist", "--package", "netsplit"])
         .env("NETSPLIT_SITE", root().join("dist"))
         .current_dir(root()))?;
 
     let program = format!("netsplit{}", env::consts::EXE_SUFFIX);
-    let built = target().join("release").join(&program);
+    let built = target().join("dist").join(&program);
     let version = output_of(&built, &["--version"]).context("the program does not start")?;
     let rustc = output_of("rustc", &["-vV"]).unwrap_or_default();
     let host = rustc.lines().find_map(|line| line.strip_prefix("host: ")).unwrap_or(env::consts::ARCH);

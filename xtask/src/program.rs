@@ -23,14 +23,14 @@ pub struct Program {
 }
 
 impl Program {
-    /// Returns the program at `path`, or else the one that the environment names, or else builds it in the release profile.
+    /// Returns the program at `path`, or else the one that the environment names, or else builds it in the dist profile.
     pub fn find_or_build(path: Option<&str>) -> TaskResult<Program> {
         if let Some(path) = path.map(PathBuf::from).or_else(|| env::var_os(PROGRAM_VARIABLE).map(PathBuf::from)) {
             let path = fs::canonicalize(&path).with_context(|| format!("no program at {}", path.display()))?;
             return Ok(Program { path });
         }
-        run(Command::new("cargo").args(["build", "--release", "--bin", "netsplit"]).current_dir(root()))?;
-        Ok(Program { path: target().join(format!("release/netsplit{}", env::consts::EXE_SUFFIX)) })
+        run(Command::new("cargo").args(["build", "--profile=dist", "--bin", "netsplit"]).current_dir(root()))?;
+        Ok(Program { path: target().join(format!("dist/netsplit{}", env::consts::EXE_SUFFIX)) })
     }
 
     pub fn command(&self, args: &[&str]) -> Command {

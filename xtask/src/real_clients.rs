@@ -7,9 +7,8 @@ use anyhow::{Context as _, anyhow, ensure};
 use crate::{
     browser::{apt_install, apt_may_install},
     install::{cache_dir, fill_cache, find_on_path},
-    root,
     run::{TaskResult, output_of, run},
-    test::TESTED_PACKAGES,
+    test::cargo_test,
 };
 
 const KAZOO_VERSION: &str = "2.11.0";
@@ -70,9 +69,9 @@ fn kazoo() -> TaskResult<Vec<(&'static str, PathBuf)>> {
 
 /// Runs the tests, which plain `cargo test` ignores, and prints their output when they end.
 pub fn test(Clients(variables): &Clients) -> TaskResult {
-    let mut tests = Command::new("cargo");
-    tests.arg("test").args(TESTED_PACKAGES).args(["--test=it", "--", "--ignored", "real_clients::"]);
-    let output = tests.envs(variables.iter().cloned()).current_dir(root()).output().context("could not start cargo")?;
+    let mut tests = cargo_test();
+    tests.args(["--test=it", "--", "--ignored", "real_clients::"]);
+    let output = tests.envs(variables.iter().cloned()).output().context("could not start cargo")?;
     let report = String::from_utf8_lossy(&output.stdout);
     print!("{report}");
     ensure!(output.status.success(), "the tests with real clients failed\n{}", String::from_utf8_lossy(&output.stderr));

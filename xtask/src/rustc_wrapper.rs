@@ -1,49 +1,79 @@
-//! Compiles the unit tests without optimisation, which is about four times as fast.
+//! Lints the workspace while the tests are compiled, and compiles the unit tests without optimisation.
 //!
-//! A crate's test binary contains a second copy of the crate, and most of its tests take milliseconds. Cargo's profiles
-//! cannot tell that copy from the library, so xtask acts as cargo's `RUSTC_WRAPPER`.
+//! A crate's test binary contains a second copy of the crate. Most of its tests take milliseconds, and clippy can check
+//! that copy at little extra cost, whereas `cargo clippy` would compile everything twice more. Cargo's profiles cannot
+//! tell the copy from the library, so xtask acts as cargo's `RUSTC_WORKSPACE_WRAPPER`. Cargo keeps the results apart
+//! from those of other builds, so nothing escapes the lints by being compiled already.
 
 use std::{
-    env,
+    env, fs,
     path::Path,
     process::{Command, ExitCode},
 };
 
-const VARIABLE: &str = "RUSTC_WRAPPER";
+use crate::target;
 
 /// The test binaries that compute enough to be worth optimising.
 const OPTIMISED: [&str; 3] = ["it", "checkers", "two_phase_commit"];
 
-/// Makes a cargo command call rustc through this program, unless the user has set a wrapper.
-pub fn install(cargo: &mut Command) -> &mut Command {
-    let this = env::current_exe().ok().filter(|this| this.exists() && env::var_os(VARIABLE).is_none());
-    cargo.envs(this.map(|this| (VARIABLE, this)))
+/// Makes cargo call rustc through this program, also if `command` starts cargo indirectly.
+pub fn install(command: &mut Command) -> &mut Command {
+    command.env("RUSTC_WORKSPACE_WRAPPER", target().join(format!("tool/xtask{}", env::consts::EXE_SUFFIX)))
 }
 
-/// Runs rustc if the arguments are a call of it by cargo.
+/// Runs the compiler if the arguments are a call of rustc by cargo.
 pub fn run(args: &[String]) -> Option<ExitCode> {
     let (rustc, args) =
         args.split_first().filter(|(first, _)| Path::new(first).file_stem() == Some("rustc".as_ref()))?;
-    let status = Command::new(rustc).args(args).args(is_unit_test(args).then_some("-Copt-level=0")).status();
-    let code = status.inspect_err(|error| eprintln!("xtask: {rustc}: {error}")).ok().and_then(|status| status.code());
+    let manifest = env::var_os("CARGO_MANIFEST_PATH").and_then(|path| fs::read_to_string(path).ok());
+    let mut compiler = Command::new(rustc);
+    if manifest.is_some_and(|manifest| is_linted(args, &manifest)) {
+        compiler = Command::new("clippy-driver");
+        compiler.arg(rustc);
+    }
+    let status = compiler.args(args).arg("-Dwarnings").args(is_unoptimised(args).then_some("-Copt-level=0")).status();
+    let code =
+        status.inspect_err(|error| eprintln!("xtask: {compiler:?}: {error}")).ok().and_then(|status| status.code());
     Some(if code == Some(0) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-fn is_unit_test(args: &[String]) -> bool {
-    let name = args.iter().skip_while(|arg| *arg != "--crate-name").nth(1);
-    args.iter().any(|arg| arg == "--test") && name.is_some_and(|name| !OPTIMISED.contains(&name.as_str()))
+fn value_of<'a>(args: &'a [String], flag: &str) -> Option<&'a str> {
+    args.iter().skip_while(|arg| *arg != flag).nth(1).map(String::as_str)
+}
+
+/// Everything is linted except a library with a test binary. Clippy turns off optimisations that a library needs.
+fn is_linted(args: &[String], manifest: &str) -> bool {
+    let mut library = manifest.lines().skip_while(|line| *line != "[lib]").take_while(|line| !line.is_empty());
+    value_of(args, "--crate-type") != Some("lib") || library.any(|line| line == "test = false")
+}
+
+fn is_unoptimised(args: &[String]) -> bool {
+    let name = value_of(args, "--crate-name");
+    args.iter().any(|arg| arg == "--test") && name.is_some_and(|name| !OPTIMISED.contains(&name))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn words(line: &str) -> Vec<String> {
+        line.split(' ').map(String::from).collect()
+    }
+
     #[test]
     fn libraries_and_the_integration_tests_stay_optimised() {
-        let check = |line: &str| is_unit_test(&line.split(' ').map(String::from).collect::<Vec<_>>());
-        assert!(check("--crate-name raft lib.rs --test -C opt-level=1"));
-        assert!(!check("--crate-name raft lib.rs --crate-type lib -C opt-level=1"));
-        assert!(!check("--crate-name it main.rs --test -C opt-level=1"));
-        assert!(!check("-vV"));
+        assert!(is_unoptimised(&words("--crate-name raft lib.rs --test -C opt-level=1")));
+        assert!(!is_unoptimised(&words("--crate-name raft lib.rs --crate-type lib -C opt-level=1")));
+        assert!(!is_unoptimised(&words("--crate-name it main.rs --test -C opt-level=1")));
+        assert!(!is_unoptimised(&words("-vV")));
+    }
+
+    #[test]
+    fn a_library_is_linted_once() {
+        let tested = "[lib]\ndoctest = false\n\n[[bin]]\ntest = false\n";
+        assert!(is_linted(&words("--crate-name page lib.rs --test"), tested));
+        assert!(is_linted(&words("--crate-name page main.rs --crate-type bin"), tested));
+        assert!(!is_linted(&words("--crate-name page lib.rs --crate-type lib"), tested));
+        assert!(is_linted(&words("--crate-name worker lib.rs --crate-type lib"), "[lib]\ntest = false\n"));
     }
 }

@@ -13,7 +13,7 @@ use crate::{
     files::{content_hash, list_dir, read, recreate_dir, rename, write},
     root,
     run::{TaskResult, run},
-    size, target,
+    rustc_wrapper, size, target,
     tools::{self, Tools, WASM_TARGET},
 };
 
@@ -38,14 +38,19 @@ pub fn build(mut args: Args) -> TaskResult {
     Ok(())
 }
 
-/// Builds the page as `trunk serve` does.
-pub fn development(tools: &Tools, into: &Path) -> TaskResult {
-    run(&mut trunk_build(tools, into)?)
+/// Not trunk's own output folder, which a running `trunk serve` rewrites.
+pub fn development_folder() -> PathBuf {
+    target().join("tested-site")
 }
 
-/// Builds an optimised page and the full worker without link-time optimisation, for use on this machine.
+/// Builds the page as `trunk serve` does, and lints it.
+pub fn development(tools: &Tools, into: &Path) -> TaskResult {
+    run(rustc_wrapper::install(&mut trunk_build(tools, into)?))
+}
+
+/// Builds the page and the full worker with little optimisation, for use on this machine.
 pub fn quick(tools: &Tools, into: &Path) -> TaskResult {
-    let profile = [("LTO", "off"), ("CODEGEN_UNITS", "16"), ("OPT_LEVEL", "2"), ("STRIP", "true")];
+    let profile = [("LTO", "off"), ("CODEGEN_UNITS", "16"), ("OPT_LEVEL", "1"), ("STRIP", "true")];
     let profile = profile.map(|(setting, value)| (format!("CARGO_PROFILE_SITE_{setting}"), value));
     run(trunk_build(tools, into)?.arg("--release").envs(profile))
 }

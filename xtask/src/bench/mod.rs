@@ -12,12 +12,13 @@ use std::{env, path::PathBuf, process::Command};
 use anyhow::{Context as _, anyhow, ensure};
 
 use crate::{
-    Args, browser, conformance,
+    Args, browser, conformance, e2e,
     install::find_on_path,
     program::Program,
     root,
     run::{TaskResult, run},
-    size, test, tools,
+    size, tools,
+    wasm_tests::WasmTests,
 };
 
 const DEFAULT_ROUNDS: u32 = 5;
@@ -104,7 +105,9 @@ fn serve(options: &Options) -> TaskResult {
 fn in_chromium(_: &Options) -> TaskResult {
     // With `--ignored` this runner selects the test and then skips it.
     let filter = ["--", "--include-ignored", "--nocapture", "figures"];
-    test::in_browser(&tools::ensure_trunk()?, "CHROMEDRIVER", &browser::chromium()?, "release", &filter)
+    let (tools, driver) = (tools::ensure_trunk()?, browser::chromium()?);
+    let mut tests = WasmTests::chromium(&tools, &driver).command("tests/browser/webdriver.json")?;
+    run(tests.args(["--profile=dist", "--package=browser"]).args(filter))
 }
 
 fn frames(options: &Options) -> TaskResult {
@@ -113,7 +116,7 @@ fn frames(options: &Options) -> TaskResult {
     }
     size::print(&options.site)?;
     let filter = ["--ignored", "--nocapture", "--test-threads=1", "figures::"];
-    test::end_to_end(&browser::chromium()?, &options.site, &filter)
+    e2e::run_tests(&browser::chromium()?, &options.site, &filter)
 }
 
 #[cfg(test)]

@@ -1,0 +1,98 @@
+//! The tests that wasm-bindgen-test runs in a headless browser, and `cargo xtask ui`.
+
+use std::{
+    path::{Path, PathBuf},
+    process::Command,
+};
+
+use anyhow::Context as _;
+use serde_json::{Value, json};
+
+use crate::{
+    Args, browser,
+    files::{copy_dir, read, write},
+    root,
+    run::{TaskResult, run},
+    rustc_wrapper, site, target,
+    tools::{self, Tools, WASM_TARGET},
+};
+
+/// The prefix of the UI tests that need a phone's window.
+const PHONE: &str = "phone::";
+
+pub struct WasmTests<'a> {
+    tools: &'a Tools,
+    /// The variable from which the test runner takes the driver's path, and that path.
+    driver: (&'static str, &'a Path),
+    headless_shell: Option<PathBuf>,
+}
+
+/// Runs only the UI tests.
+pub fn ui(mut args: Args) -> TaskResult {
+    let filter = args.positional();
+    args.finish()?;
+    let (tools, chromedriver, site) = (tools::ensure_trunk()?, browser::chromium()?, site::development_folder());
+    site::development(&tools, &site)?;
+    let tests = WasmTests::chromium(&tools, &chromedriver);
+    tests.run_ui_with(&site, filter.as_deref().unwrap_or_default(), &["--include-ignored"])
+}
+
+impl<'a> WasmTests<'a> {
+    pub fn chromium(tools: &'a Tools, driver: &'a Path) -> WasmTests<'a> {
+        WasmTests { tools, driver: ("CHROMEDRIVER", driver), headless_shell: browser::headless_shell(driver) }
+    }
+
+    pub fn firefox(tools: &'a Tools, driver: &'a Path) -> WasmTests<'a> {
+        WasmTests { tools, driver: ("GECKODRIVER", driver), headless_shell: None }
+    }
+
+    /// Runs the page's unit tests and the engines' tests.
+    pub fn run_units(&self) -> TaskResult {
+        let mut tests = self.command("tests/browser/webdriver.json")?;
+        // The dev profile shares trunk's build.
+        run(rustc_wrapper::install(tests.args(["--profile=dev", "--package=browser", "--package=page", "--lib"])))
+    }
+
+    /// Runs the UI tests on the workers and styles of `site`.
+    pub fn run_ui(&self, site: &Path, with_slow: bool) -> TaskResult {
+        self.run_ui_with(site, "", with_slow.then_some("--include-ignored").as_slice())
+    }
+
+    /// Runs the UI tests whose names contain `filter`.
+    fn run_ui_with(&self, site: &Path, filter: &str, flags: &[&str]) -> TaskResult {
+        // The test runner serves only its package's folder.
+        copy_dir(site, &root().join("tests/ui/site"))?;
+        let run_in = |settings: &str, selection: &[&str]| {
+            let mut tests = self.command(settings)?;
+            run(rustc_wrapper::install(tests.args(["--profile=dev", "--package=ui", "--"]).args(selection).args(flags)))
+        };
+        if !filter.starts_with("phone") {
+            run_in("tests/ui/webdriver.json", &[filter, "--skip", PHONE])?;
+        }
+        if filter.is_empty() || filter.starts_with("phone") {
+            run_in("tests/ui/webdriver-phone.json", &[if filter.is_empty() { PHONE } else { filter }])?;
+        }
+        Ok(())
+    }
+
+    /// Returns `cargo test` for wasm, in a browser with the WebDriver capabilities in the file `settings`.
+    pub fn command(&self, settings: &str) -> TaskResult<Command> {
+        let runner =
+            self.tools.find("wasm-bindgen-test-runner").context("wasm-bindgen came without its test runner")?;
+        let mut capabilities: Value = serde_json::from_str(&read(&root().join(settings))?)?;
+        if let Some(shell) = &self.headless_shell {
+            capabilities["goog:chromeOptions"]["binary"] = json!(shell);
+        }
+        let file = target().join("webdriver.json");
+        write(&file, &capabilities.to_string())?;
+
+        let mut tests = Command::new("cargo");
+        tests.args(["test", "--target", WASM_TARGET]).current_dir(root());
+        for other in ["CHROMEDRIVER", "GECKODRIVER", "SAFARIDRIVER"] {
+            tests.env_remove(other);
+        }
+        tests.env(self.driver.0, self.driver.1).env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", runner);
+        tests.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", file).env("WASM_BINDGEN_TEST_TIMEOUT", "900");
+        Ok(tests)
+    }
+}
