@@ -6,16 +6,20 @@ mod comparison;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 use std::{env, fs};
 
 use engine::script::Script;
 use engine::system::RecordOptions;
 
-use comparison::{Group, Sample, agree, align_columns, cell, measurements, parse_recording, summarize};
+use comparison::{
+    Group, Sample, agree, align_columns, cell, known_served_difference, measurements, parse_recording, summarize,
+};
 
 const SEEDS: u64 = 24;
-const TABLE_START: &str = "<!-- conformance -->\n";
-const TABLE_END: &str = "<!-- /conformance -->";
+const RESULTS_PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/conformance-results.md");
+/// The systems that `netsplit serve` runs, with the products' names.
+const SERVED: [(&str, &str); 2] = [("etcd", "etcd"), ("zookeeper", "ZooKeeper")];
 
 #[test]
 fn etcd_matches_the_real_servers() {
@@ -34,17 +38,14 @@ fn consul_matches_the_real_servers() {
 
 /// The samples from `netsplit serve` are recorded too, because measuring them takes minutes and real clients.
 #[test]
-fn the_manual_shows_the_recorded_results_of_serve() {
+fn the_recorded_results_of_serve_match_the_real_servers() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut tables = Vec::new();
-    for (system, product) in [("etcd", "etcd"), ("zookeeper", "ZooKeeper")] {
+    for (system, product) in SERVED {
         let [real, served] =
             ["", "-serve"].map(|side| read(&root.join(format!("tests/data/conformance/{system}{side}.tsv"))));
-        let (table, differences) = comparison::compare_served(product, &real, &served);
+        let (_, differences) = comparison::compare_served(product, &real, &served);
         assert!(differences.is_empty(), "measurement | real | served\n{}", differences.join("\n"));
-        tables.push(table);
     }
-    assert_eq!(check_page(&root.join("docs/conformance.md"), &tables.join("\n")), Ok(()));
 }
 
 fn read(path: &Path) -> String {
@@ -62,18 +63,18 @@ fn check(system: &str, product: &str) {
         .expect("a folder of scripts")
         .map(|entry| read(&entry.expect("a directory entry").path()))
         .collect();
+    let served = SERVED.contains(&(system, product)).then(|| read(&data.join(format!("{system}-serve.tsv"))));
+    let served = served.as_deref().map(parse_recording);
 
-    let mut table = format!(
-        "Generated from runs of {product} {version} and {SEEDS} seeds of the model ([method](../conformance.md)). A cell \
-         lists each outcome,\nits time range and its number of samples.\n\n\
-         | Measurement | {product} {version} | This model | Result |\n|---|---|---|---|\n"
-    );
+    let (heading, rule, blank) = if served.is_some() { (" `netsplit serve` |", "---|", " |") } else { ("", "", "") };
+    let mut table =
+        format!("| Measurement | {product} {version} | Simulation | Result |{heading}\n|---|---|---|---|{rule}\n");
     let mut errors = Vec::new();
     for (experiment, real) in parse_recording(&recording) {
         let script = scripts.iter().position(|script| script.starts_with(&format!("# {experiment}\n")));
         let script = scripts.swap_remove(script.unwrap_or_else(|| panic!("no script has the title `{experiment}`")));
         let simulated: Vec<Sample> = (1..=SEEDS).flat_map(|seed| simulate(&script, seed)).collect();
-        writeln!(table, "| **{experiment}** | | | |").unwrap();
+        writeln!(table, "| **{experiment}** | | | |{blank}").unwrap();
         for name in measurements(real.iter().chain(&simulated)) {
             let [real, simulated] = [&real, &simulated].map(|samples| summarize(samples, name));
             let row = format!("{name} | {} | {}", cell(&real), cell(&simulated));
@@ -91,13 +92,21 @@ fn check(system: &str, product: &str) {
                     "agrees".to_owned()
                 }
             };
-            writeln!(table, "| {row} | {result} |").unwrap();
+            write!(table, "| {row} | {result} |").unwrap();
+            if let Some(served) = &served {
+                let samples = served.iter().find(|(title, _)| *title == experiment);
+                let served = samples.map(|(_, samples)| summarize(samples, name)).unwrap_or_default();
+                let difference = known_served_difference(experiment, name).filter(|_| !agree(&real, &served));
+                let note = difference.map(|reason| format!("<br>**Known difference.** {reason}")).unwrap_or_default();
+                write!(table, " {}{note} |", cell(&served)).unwrap();
+            }
+            table.push('\n');
         }
     }
     assert!(scripts.is_empty(), "scripts without a recording: {scripts:?}");
     println!("\n{}", align_columns(&table));
     if new_results.is_none() {
-        errors.extend(check_page(&root.join(format!("docs/systems/{system}.md")), &table).err());
+        errors.extend(check_table(system, &table).err());
     }
     assert!(errors.is_empty(), "measurement | real | simulated\n{}", errors.join("\n"));
 }
@@ -178,19 +187,22 @@ fn completion<'a>(
     end.unwrap_or((Err("no response"), None))
 }
 
-/// Checks the generated part of a page of the manual, or rewrites it if UPDATE_EXPECT is set.
-fn check_page(path: &Path, table: &str) -> Result<(), String> {
-    let page = read(path);
-    let no_markers = || format!("{} lacks the conformance markers", path.display());
-    let (before, rest) = page.split_once(TABLE_START).ok_or_else(no_markers)?;
-    let (current, after) = rest.split_once(TABLE_END).ok_or_else(no_markers)?;
-    let expected = format!("{table}\n");
+/// Checks a system's table in the manual, or rewrites it if UPDATE_EXPECT is set.
+fn check_table(system: &str, table: &str) -> Result<(), String> {
+    static PAGE_LOCK: Mutex<()> = Mutex::new(());
+    let _guard = PAGE_LOCK.lock();
+    let page = read(Path::new(RESULTS_PAGE));
+    let (start, end) = (format!("<!-- {system} -->\n"), format!("<!-- /{system} -->"));
+    let no_markers = || format!("{RESULTS_PAGE} lacks the markers of {system}");
+    let (before, rest) = page.split_once(&start).ok_or_else(no_markers)?;
+    let (current, after) = rest.split_once(&end).ok_or_else(no_markers)?;
+    let expected = format!("\n{table}\n");
     if current == expected {
         Ok(())
     } else if env::var_os("UPDATE_EXPECT").is_some() {
-        fs::write(path, [before, TABLE_START, &expected, TABLE_END, after].concat()).map_err(|error| error.to_string())
+        fs::write(RESULTS_PAGE, [before, &start, &expected, &end, after].concat()).map_err(|error| error.to_string())
     } else {
-        Err(format!("the table in {} is out of date; UPDATE_EXPECT=1 rewrites it", path.display()))
+        Err(format!("the table of {system} in {RESULTS_PAGE} is out of date; UPDATE_EXPECT=1 rewrites it"))
     }
 }
 

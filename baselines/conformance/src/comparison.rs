@@ -137,10 +137,9 @@ pub fn compare_served(product: &str, real: &str, served: &str) -> (String, Vec<S
         for name in measurements(real.iter().chain(served)) {
             let (real, served) = (summarize(&real, name), summarize(served, name));
             let row = format!("{name} | {} | {}", cell(&real), cell(&served));
-            let known = SERVED_DIFFERENCES.iter().find(|known| (known.0, known.1) == (experiment, name));
-            let result = match (agree(&real, &served), known) {
+            let result = match (agree(&real, &served), known_served_difference(experiment, name)) {
                 (true, _) => "agrees".to_owned(),
-                (false, Some((_, _, reason))) => format!("**Known difference.** {reason}"),
+                (false, Some(reason)) => format!("**Known difference.** {reason}"),
                 (false, None) => {
                     differences.push(format!("{experiment}: {row}"));
                     "**differs**".to_owned()
@@ -150,6 +149,11 @@ pub fn compare_served(product: &str, real: &str, served: &str) -> (String, Vec<S
         }
     }
     (table, differences)
+}
+
+/// The reason why `netsplit serve` may differ from the real servers in a measurement.
+pub fn known_served_difference(experiment: &str, measurement: &str) -> Option<&'static str> {
+    SERVED_DIFFERENCES.iter().find(|known| (known.0, known.1) == (experiment, measurement)).map(|known| known.2)
 }
 
 /// The version of the product that a recording was made with.
