@@ -1,5 +1,7 @@
 //! Feeds ten thousand mutated scripts and links to the parsers, and plays those that parse. Nothing may panic.
 
+use std::panic::catch_unwind;
+
 use catalogue::SYSTEMS;
 use engine::play::play_with_limit;
 use engine::script::Script;
@@ -9,9 +11,19 @@ use sim::{Span, Time};
 use worker_api::share;
 
 use crate::released::code_lines;
+use crate::search_size;
+
+/// Large numbers, and the limits of the integer types.
+const EXTREME_NUMBERS: [&str; 7] =
+    ["0", "9999", "65535", "999999999", "4294967295", "9223372036854775807", "18446744073709551615"];
+
+/// A run that reaches the event limit with less simulated time than this per event is a livelock.
+const MIN_MEAN_INTERVAL: Span = Span::micros(10);
 
 /// More than any scenario needs. A mutation can turn a short wait into one that runs for millions of events.
 const MAX_EVENTS: u64 = 1_000_000;
+/// A lower limit, because a large share of the scripts with an extreme number reach it.
+const MAX_EXTREME_EVENTS: u64 = 30_000;
 
 fn mutate(text: &str, seed: u64) -> String {
     let mut chars: Vec<char> = text.chars().collect();
@@ -87,6 +99,21 @@ fn mutated_scripts_are_rejected_with_a_location() {
     );
 }
 
+/// Plays a script up to an event limit. Returns whether it was valid.
+fn play_bounded(text: &str, max_events: u64) -> bool {
+    let play = || {
+        let script = Script::parse(text).ok()?;
+        let (system, settings) = catalogue::settings(&script).ok()?;
+        let playback = play_with_limit(&script, system, settings, RecordOptions::default(), max_events).ok()?;
+        Some((playback.engine.event_count(), playback.end.time))
+    };
+    let Some((events, end)) = catch_unwind(play).unwrap_or_else(|_| panic!("this script panics:\n{text}")) else {
+        return false;
+    };
+    assert!(events < max_events || end > Time::ZERO + Span(MIN_MEAN_INTERVAL.0 * events), "a livelock:\n{text}");
+    true
+}
+
 #[test]
 fn mutated_scripts_that_parse_play_without_panic() {
     let sources = sources();
@@ -94,23 +121,35 @@ fn mutated_scripts_that_parse_play_without_panic() {
     for seed in 0..5_000 {
         let source = &sources[seed as usize % sources.len()];
         let text = mutate(source, seed + 50_000);
-        let Ok(script) = Script::parse(&text) else { continue };
         // A mutation within a comment leaves the scenario's own run, which its system's tests play.
-        if code_lines(&text) == code_lines(source) {
-            continue;
-        }
-        // Skip mutations that would simulate for a very long time.
-        if text.contains("9999") || text.contains("1e9") {
-            continue;
-        }
-        let Ok((system, settings)) = catalogue::settings(&script) else { continue };
-        if let Ok(playback) = play_with_limit(&script, system, settings, RecordOptions::default(), MAX_EVENTS) {
-            let is_exhausted = playback.engine.event_count() >= MAX_EVENTS;
-            assert!(!is_exhausted || playback.end.time > Time::ZERO + Span::seconds(10), "a livelock:\n{text}");
+        if code_lines(&text) != code_lines(source) && play_bounded(&text, MAX_EVENTS) {
             played += 1;
         }
     }
     assert!(played > 100, "{played}");
+}
+
+/// Replaces one number of a script, such as a time, a count, a value or an option, by an extreme one.
+fn with_extreme_number(source: &str, seed: u64) -> String {
+    let text = code_lines(source).join("\n");
+    let starts_word = |at: usize| text[..at].ends_with(' ');
+    let starts = text.match_indices(|char: char| char.is_ascii_digit()).map(|(at, _)| at);
+    let starts: Vec<usize> = starts.filter(|at| starts_word(*at)).collect();
+    let Some(&start) = starts.get(below(fold(&[seed, 1]), starts.len().max(1) as u64) as usize) else { return text };
+    let rest = text[start..].trim_start_matches(|char: char| char.is_ascii_digit() || char == '.');
+    let number = EXTREME_NUMBERS[below(fold(&[seed, 2]), EXTREME_NUMBERS.len() as u64) as usize];
+    format!("{}{number}{rest}", &text[..start])
+}
+
+#[test]
+fn scripts_with_extreme_numbers_play_without_panic() {
+    let sources = sources();
+    let count = search_size(1, 10) * sources.len() as u64;
+    let is_played = |seed: &u64| {
+        play_bounded(&with_extreme_number(&sources[*seed as usize % sources.len()], *seed), MAX_EXTREME_EVENTS)
+    };
+    let played = (0..count).filter(is_played).count() as u64;
+    assert!(played > count / 5, "only {played} of {count} scripts are valid");
 }
 
 #[test]

@@ -7,17 +7,20 @@ use engine::script::Script;
 use engine::system::RecordOptions;
 
 /// Commits that were released, each with the number of scenario files that it has.
-const RELEASES: [(&str, usize); 2] = [("9ddfa0c", 136), ("f25c2a7", 368)];
+const RELEASES: [(&str, usize); 3] = [("9ddfa0c", 136), ("f25c2a7", 368), ("24fe25d5", 421)];
 
-/// Whether a released scenario expects behaviour that was corrected later. It must still parse and run.
+/// The lines of a released scenario that fail, because they expect behaviour that was corrected later.
 ///
-/// `tests/data/corrected/SYSTEM.txt` has one line for each: `COMMIT SCENARIO: what was wrong`.
-fn is_corrected(commit: &str, path: &str) -> bool {
+/// `tests/data/corrected/SYSTEM.txt` has one line for each such scenario: `COMMIT SCENARIO LINE...: reason`. Line 0 is a
+/// violation that no line expects.
+fn corrected_lines(commit: &str, path: &str) -> Vec<u32> {
     let (folder, file) = path.split_once("/scenarios/").expect("a scenario's path");
     let system = folder.rsplit('/').next().unwrap_or(folder);
     let list = std::fs::read_to_string(format!("{}/tests/data/corrected/{system}.txt", env!("CARGO_MANIFEST_DIR")));
-    let start = format!("{commit} {}: ", file.trim_end_matches(".txt"));
-    list.is_ok_and(|list| list.lines().any(|line| line.starts_with(&start)))
+    let (list, start) = (list.unwrap_or_default(), format!("{commit} {} ", file.trim_end_matches(".txt")));
+    let entry = list.lines().find_map(|line| line.strip_prefix(&start)?.split_once(':'));
+    let numbers = entry.map_or("", |(numbers, _reason)| numbers).split_whitespace();
+    numbers.map(|number| number.parse().expect("a line number")).collect()
 }
 
 fn git(args: &[&str]) -> String {
@@ -48,15 +51,15 @@ fn the_scenarios_of_every_release_still_play() {
             let file = format!("{commit}:{path}");
             let text = git(&["show", &file]);
             let (script, lines) = (Script::parse(&text), code_lines(&text));
-            if script.is_ok() && passed.contains(&lines) {
+            let corrected = corrected_lines(commit, path);
+            if script.is_ok() && corrected.is_empty() && passed.contains(&lines) {
                 continue;
             }
             match script.and_then(|script| catalogue::play(&script, RecordOptions::default())) {
-                Ok(played) if played.ok() => {
-                    passed.insert(lines);
+                Ok(played) if played.failures.iter().map(|(line, _)| line).ne(&corrected) => {
+                    failures.push(format!("{file}: expected failures at {corrected:?}, got {:?}", played.failures));
                 }
-                Ok(_) if is_corrected(commit, path) => {}
-                Ok(played) => failures.push(format!("{file}: {:?}", played.failures)),
+                Ok(played) => passed.extend(played.ok().then_some(lines)),
                 Err(error) => failures.push(format!("{file}: {error:?}")),
             }
         }
