@@ -130,6 +130,7 @@ pub fn play(location: &str, text: &str) -> Playback {
 /// Checks the replies that a user gets by stepping through a run and opening its views.
 ///
 /// Forecasts and "Why?" re-run the simulation, so they are requested once per kind of outage and node state in `explained`.
+/// The short test also stops only at the kinds of mark that no earlier scenario of the system had.
 fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, location: &str, script: &str, source: RunSource) {
     let mut is_new = |situation: &Text| explained.insert(without_digits(situation));
     let script_words = script_words(script);
@@ -142,7 +143,9 @@ fn audit_run(audit: &mut Audit, explained: &mut BTreeSet<String>, location: &str
     let mut session = Session::without_look_ahead(SYSTEMS);
     let Reply::View(view) = session.handle(Request::Open { source }) else { panic!("{location}") };
     let mut timeline = view.timeline;
-    if is_long {
+    if !crate::is_long_test() && script != EVERY_FAULT {
+        timeline.marks.retain(|mark| is_new(&mark.text));
+    } else if is_long {
         let mut known = BTreeSet::new();
         timeline.marks.retain(|mark| known.insert(without_digits(&mark.text)));
     }

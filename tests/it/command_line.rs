@@ -267,12 +267,13 @@ fn explore_reports_the_same_for_any_number_of_jobs() {
 }
 
 #[test]
-fn a_million_events_need_little_memory_and_short_seeks() {
-    let output = netsplit(&["bench", "--run", "1000000"]);
+fn a_long_run_needs_little_memory_and_short_seeks() {
+    let length = crate::search_size(200_000, 1_000_000);
+    let output = netsplit(&["bench", "--run", &length.to_string()]);
     let text = String::from_utf8(output.stdout).expect("text");
     let numbers: Vec<u64> = text.split(|c: char| !c.is_ascii_digit()).filter_map(|word| word.parse().ok()).collect();
     let [events, checkpoints, between, rest @ ..] = numbers.as_slice() else { panic!("{text}") };
-    assert!(*events >= 1_000_000 && *checkpoints <= 64, "{text}");
+    assert!(*events >= length && *checkpoints <= 64, "{text}");
     // Even at a slow 1 µs per event, a seek re-executes for less than 50 ms.
     assert!(*between <= 32_768, "{text}");
     // Not every platform reports memory use.

@@ -120,8 +120,8 @@ fn seeded_bugs_are_found_and_their_counterexamples_replay() {
                 missed.extend((runs > 0).then(|| format!("{}: {} in {runs} runs", system.name(), bug.name)));
                 continue;
             };
-            // Shrinking takes hundreds of runs, so the short test does it for two bugs per system.
-            if index >= crate::search_size(2, u64::MAX) {
+            // Shrinking takes hundreds of runs, so the short test does it for one bug per system.
+            if index >= crate::search_size(1, u64::MAX) {
                 continue;
             }
             let counterexample = failure.shrink(*system);

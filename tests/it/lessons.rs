@@ -1,16 +1,18 @@
 //! Every scenario has a place in the menu, starts at its subject, and has a conclusion.
 
 use catalogue::{FEATURED, SYSTEMS};
+use engine::play::Playback;
 use engine::{Engine, system};
 use lab::lesson::lesson;
 use lab::session::Session;
+use lab::timeline::Timeline;
 use sim::{Span, Time};
 use worker_api::frame::Position;
 use worker_api::{
     Mark, MarkKind, NEW_CLUSTER, PaceSegment, Reply, Request, RunSource, ScenarioGroup, SentenceKind, View,
 };
 
-use crate::pacing::{played, timeline, too_slow_segment};
+use crate::pacing::too_slow_segment;
 
 const MAX_WAIT_MS: u64 = 5_000;
 
@@ -84,44 +86,35 @@ fn shows_effect(engine: &dyn Engine, since: Position) -> bool {
         || engine.frame().operations.iter().any(|operation| operation.completed_at.is_some_and(is_recent))
 }
 
+/// Checks that no segment of a scenario is too slow, and that its first relevant event comes within five seconds.
+///
 /// The first relevant event is the effect of the first command from the start position on. If the scenario starts at
 /// a given time, it is any event from then on, or the calls between services if it has no command at all.
-///
-/// The two checks share a test because playing every scenario is slow.
-#[test]
-fn the_first_relevant_event_comes_within_five_seconds_and_no_segment_drags() {
+pub fn pacing_failures(name: &str, text: &str, playback: &Playback, timeline: &mut Timeline) -> Vec<String> {
     let mut failures = Vec::new();
-    for system in SYSTEMS {
-        for (name, text) in system.scenarios() {
-            let mut fail = |problem: String| failures.push(format!("{}/{name}: {problem}", system.name()));
-            let playback = played(system.name(), name);
-            let pacing = playback.engine.pacing();
-            let segments = pacing.segments(playback.end.time);
-            if let Some(segment) = too_slow_segment(&segments) {
-                fail(format!("{segment:?} takes too long"));
-            }
-            let (start, field) = (lesson(name, text, &playback, pacing).start, system::start_field(text));
-            let starts_at_a_time = field.is_some_and(|field| field == "boot" || Span::parse(field).is_some());
-            let is_command = |words| playback.schedule.iter().any(|entry| entry.command.to_string().starts_with(words));
-            if !starts_at_a_time && !field.is_none_or(is_command) {
-                fail(format!("the start {field:?} names no command"));
-            }
-            let first_command = playback.schedule.iter().find(|entry| entry.at >= start && !starts_at_a_time);
-            let mut timeline = timeline(&playback);
-            let mut shows_effect_after = |wait_ms: u64| {
-                timeline.seek(Position { time: time_after(&segments, start.time, wait_ms), seq: u32::MAX }, u64::MAX);
-                shows_effect(timeline.engine(), first_command.map_or(start, |entry| entry.at))
-                    || playback.schedule.is_empty()
-                        && timeline.engine().frame().stats.calls.iter().any(|(_, count)| *count > 0)
-            };
-            if !shows_effect_after(MAX_WAIT_MS) {
-                let wait = (MAX_WAIT_MS..4 * MAX_WAIT_MS).step_by(500).find(|wait_ms| shows_effect_after(*wait_ms));
-                let line = first_command.map(|entry| entry.command.to_string());
-                fail(format!("start {field:?}, effect of {line:?} after {wait:?} ms"));
-            }
-        }
+    let pacing = playback.engine.pacing();
+    let segments = pacing.segments(playback.end.time);
+    if let Some(segment) = too_slow_segment(&segments) {
+        failures.push(format!("{segment:?} takes too long"));
     }
-    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    let (start, field) = (lesson(name, text, playback, pacing).start, system::start_field(text));
+    let starts_at_a_time = field.is_some_and(|field| field == "boot" || Span::parse(field).is_some());
+    let is_command = |words| playback.schedule.iter().any(|entry| entry.command.to_string().starts_with(words));
+    if !starts_at_a_time && !field.is_none_or(is_command) {
+        failures.push(format!("the start {field:?} names no command"));
+    }
+    let first_command = playback.schedule.iter().find(|entry| entry.at >= start && !starts_at_a_time);
+    let mut shows_effect_after = |wait_ms: u64| {
+        timeline.seek(Position { time: time_after(&segments, start.time, wait_ms), seq: u32::MAX }, u64::MAX);
+        shows_effect(timeline.engine(), first_command.map_or(start, |entry| entry.at))
+            || playback.schedule.is_empty() && timeline.engine().frame().stats.calls.iter().any(|(_, count)| *count > 0)
+    };
+    if !shows_effect_after(MAX_WAIT_MS) {
+        let wait = (MAX_WAIT_MS..4 * MAX_WAIT_MS).step_by(500).find(|wait_ms| shows_effect_after(*wait_ms));
+        let line = first_command.map(|entry| entry.command.to_string());
+        failures.push(format!("start {field:?}, effect of {line:?} after {wait:?} ms"));
+    }
+    failures
 }
 
 #[test]

@@ -48,7 +48,12 @@ mod timeline;
 mod why;
 mod zones;
 
-/// The size of a search: `long` under `cargo xtask test --all`, which sets the variable, and `short` otherwise.
+/// Whether the tests run under `cargo xtask test --all`, which sets the variable.
+fn is_long_test() -> bool {
+    std::env::var_os("NETSPLIT_LONG_FUZZING").is_some()
+}
+
+/// The size of a search: `long` in the long test, and `short` otherwise.
 fn search_size(short: u64, long: u64) -> u64 {
-    if std::env::var_os("NETSPLIT_LONG_FUZZING").is_some() { long } else { short }
+    if is_long_test() { long } else { short }
 }

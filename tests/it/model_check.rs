@@ -4,6 +4,18 @@ use catalogue::{SYSTEMS, find_model_checker};
 use engine::model_check::{Limits, ModelCheckReport};
 use engine::system::{System, model_check_settings};
 
+use crate::search_size;
+
+/// The delivery order, the connection model and the number of resets. The first three cover every value of each.
+const NETWORKS: [(&str, &str, u32); 6] = [
+    ("fifo", "given", 1),
+    ("set", "given", 0),
+    ("unordered", "handshake", 1),
+    ("fifo", "given", 0),
+    ("fifo", "handshake", 0),
+    ("unordered", "given", 0),
+];
+
 fn model_check(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -> ModelCheckReport {
     let system = find_model_checker(system.name()).expect("a known system");
     let settings = model_check_settings(system, options).expect("known options");
@@ -13,16 +25,9 @@ fn model_check(system: &dyn System, options: &[(&str, &str)], limits: &Limits) -
 #[test]
 fn memoized_steps_match_the_kernel() {
     for system in SYSTEMS {
-        for (delivery, connections, resets) in [
-            ("fifo", "given", 0),
-            ("unordered", "given", 0),
-            ("set", "given", 0),
-            ("fifo", "handshake", 0),
-            ("fifo", "given", 1),
-            ("unordered", "handshake", 1),
-        ] {
+        for &(delivery, connections, resets) in &NETWORKS[..search_size(3, 6) as usize] {
             let limits = Limits {
-                states: crate::search_size(400, 1_500),
+                states: search_size(200, 1_500),
                 operations: 2,
                 crashes: 1,
                 resets,
@@ -44,9 +49,10 @@ fn memoized_steps_match_the_kernel() {
 #[test]
 fn the_report_is_the_same_for_any_number_of_threads() {
     for system in SYSTEMS {
-        for (delivery, bug) in [("fifo", None), ("unordered", None), ("fifo", system.seeded_bugs().first())] {
+        let cases = [("fifo", system.seeded_bugs().first()), ("unordered", None), ("fifo", None)];
+        for &(delivery, bug) in &cases[..search_size(1, 3) as usize] {
             let limits = Limits {
-                states: crate::search_size(300, 1_000),
+                states: search_size(300, 1_000),
                 operations: 2,
                 crashes: 1,
                 resets: 1,
@@ -60,9 +66,11 @@ fn the_report_is_the_same_for_any_number_of_threads() {
             if let Some(bug) = bug {
                 settings.set_bug(bug, true);
             }
-            let [one, two, three] = [1, 2, 3].map(|jobs| system.model_check(&settings, &limits, jobs, &mut |_| {}));
-            assert_eq!(one, two, "{} {delivery}", system.name());
-            assert_eq!(one, three, "{} {delivery}", system.name());
+            let report = |jobs| system.model_check(&settings, &limits, jobs, &mut |_| {});
+            let single_threaded = report(1);
+            for jobs in 2..=search_size(2, 3) as usize {
+                assert_eq!(single_threaded, report(jobs), "{} {delivery} with {jobs} jobs", system.name());
+            }
         }
     }
 }

@@ -19,7 +19,7 @@ const GOLDEN_SCENARIOS: [(&str, &str); 5] = [
     ("lock_queue", "paused_holder"),
 ];
 
-pub fn played(system: &str, name: &str) -> Playback {
+fn played(system: &str, name: &str) -> Playback {
     let system = catalogue::find(system).expect("a system");
     let text = system::scenario(system, name).expect("a scenario");
     catalogue::play(&Script::parse(text).expect("parses"), RecordOptions::default()).expect("plays")
@@ -42,8 +42,8 @@ fn table(played: &Playback) -> String {
         let duration = segment.until.since(from).to_string();
         let here = format!("{:.2} s", f64::from(segment.screen_ms) / 1e3);
         let kind = match (segment.is_burst, segment.is_idle) {
-            (true, _) => "beat",
-            (_, true) => "silence",
+            (true, _) => "burst",
+            (_, true) => "idle",
             _ => "",
         };
         let line = format!(
@@ -115,7 +115,7 @@ pub fn too_slow_segment(segments: &[PaceSegment]) -> Option<&PaceSegment> {
 
 /// Timeouts of seconds and elections of milliseconds are both watchable without changing the speed.
 #[test]
-fn nothing_takes_too_long_to_watch() {
+fn no_segment_exceeds_its_screen_time_limit() {
     for (system, name) in GOLDEN_SCENARIOS {
         let played = played(system, name);
         for segment in segments(&played) {

@@ -4,9 +4,14 @@
 use std::collections::BTreeSet;
 
 use catalogue::SYSTEMS;
+use engine::play::Playback;
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Settings};
 use engine::{Engine, PropertyStatus, play};
+use lab::timeline::Timeline;
+
+use crate::lessons::pacing_failures;
+use crate::pacing::timeline;
 
 /// Plays a script to its end, whether or not its expectations hold.
 fn play_to_end(text: &str) -> Box<dyn Engine> {
@@ -51,40 +56,53 @@ fn each_seeded_bug_causes_the_violation_in_its_scenario() {
     }
 }
 
+/// Asserts determinism, and that recording for the UI does not change a run.
+fn assert_headless_run_is_equal(script: &Script, recorded: &Playback, location: &str) {
+    let final_state = |engine: &dyn Engine| {
+        let identity = (engine.trace_hash(), engine.fingerprint(), engine.position(), engine.event_count());
+        (identity, engine.properties(), engine.milestone_counts(), engine.ok_count(), engine.check_history())
+    };
+    let options = RecordOptions { hash: true, headless: true, ..RecordOptions::default() };
+    let headless = catalogue::play(script, options).expect("plays");
+    assert_ne!(recorded.engine.trace_hash(), 0, "{location}");
+    assert_eq!(final_state(recorded.engine.as_ref()), final_state(headless.engine.as_ref()), "{location}");
+}
+
+/// Asserts that the schedule which a script recorded gives the same run.
+fn assert_schedule_replays(timeline: &mut Timeline, recorded: &Playback, location: &str) {
+    timeline.seek(recorded.end, u64::MAX);
+    assert_eq!(timeline.engine().fingerprint(), recorded.engine.fingerprint(), "{location}");
+    assert_eq!(timeline.engine().event_count(), recorded.engine.event_count(), "{location}");
+}
+
+/// These checks share a test because playing every scenario is slow.
 #[test]
-fn every_invariant_is_exercised_by_a_scenario() {
+fn scenarios_are_deterministic_and_well_paced_and_exercise_every_invariant() {
+    let mut failures = Vec::new();
     for system in SYSTEMS {
         let (mut invariants, mut exercised) = (BTreeSet::new(), BTreeSet::new());
-        for property in system.scenarios().iter().flat_map(|(_, text)| play_to_end(text).properties()) {
-            invariants.extend((property.expectation != sim::Expectation::Eventually).then_some(property.name));
-            exercised.extend((property.times_exercised > 0).then_some(property.name));
-        }
-        let never: Vec<&&str> = invariants.difference(&exercised).collect();
-        assert!(never.is_empty(), "{}: no scenario exercises {never:?}", system.name());
-    }
-}
-
-/// Checks determinism, and that recording for the UI does not change a run.
-#[test]
-fn a_headless_run_has_the_same_trace_and_state() {
-    for system in SYSTEMS {
         for (name, text) in system.scenarios() {
-            let final_state = |headless: bool| {
-                let script = Script::parse(text).expect("parses");
-                let engine =
-                    catalogue::play(&script, RecordOptions { hash: true, headless, ..RecordOptions::default() })
-                        .expect("plays")
-                        .engine;
-                assert_ne!(engine.trace_hash(), 0, "{name}");
-                let identity = (engine.trace_hash(), engine.fingerprint(), engine.position(), engine.event_count());
-                (identity, engine.properties(), engine.milestone_counts(), engine.ok_count(), engine.check_history())
-            };
-            assert_eq!(final_state(false), final_state(true), "{}/{name}", system.name());
+            let location = format!("{}/{name}", system.name());
+            let script = Script::parse(text).expect("parses");
+            let options = RecordOptions { hash: true, ..RecordOptions::default() };
+            let recorded = catalogue::play(&script, options).expect("plays");
+            let mut timeline = timeline(&recorded);
+            let pacing = pacing_failures(name, text, &recorded, &mut timeline);
+            failures.extend(pacing.iter().map(|failure| format!("{location}: {failure}")));
+            assert_schedule_replays(&mut timeline, &recorded, &location);
+            assert_headless_run_is_equal(&script, &recorded, &location);
+            for property in recorded.engine.properties() {
+                invariants.extend((property.expectation != sim::Expectation::Eventually).then_some(property.name));
+                exercised.extend((property.times_exercised > 0).then_some(property.name));
+            }
         }
+        let never = invariants.difference(&exercised);
+        failures.extend(never.map(|name| format!("{}: no scenario exercises {name}", system.name())));
     }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// The stage fits two columns of legend lines of this length (see src/web/page/stage/legend.rs).
+/// The stage fits two columns of legend lines of this length.
 const MAX_LEGEND_CHARS: usize = 23;
 
 #[test]

@@ -89,7 +89,7 @@ fn standard_words_of_either_language_find_their_scenario_in_both_menus() {
 fn a_scenario_is_the_best_match_for_its_own_title() {
     for language in ["en", "zh-Hans"] {
         let menu = menu(language);
-        for scenario in menu.iter().flat_map(|system| &system.scenarios) {
+        for scenario in menu.iter().flat_map(|system| &system.scenarios).step_by(crate::search_size(5, 1) as usize) {
             let best = search(&menu, &scenario.title).first().map(|(_, best)| &best.title);
             assert_eq!(best, Some(&scenario.title));
         }

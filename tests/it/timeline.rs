@@ -21,21 +21,6 @@ fn snapshot(timeline: &Timeline) -> (u64, Frame) {
 }
 
 #[test]
-fn a_recorded_schedule_replays_the_script_it_came_from() {
-    for system in SYSTEMS {
-        for (name, text) in system.scenarios() {
-            let script = Script::parse(text).expect("parses");
-            let played = catalogue::play(&script, RecordOptions::default()).expect("plays");
-            let mut timeline =
-                Timeline::new(played.system.start(&played.settings, RecordOptions::default()), played.schedule.clone());
-            timeline.seek(played.end, u64::MAX);
-            assert_eq!(timeline.engine().fingerprint(), played.engine.fingerprint(), "{name}");
-            assert_eq!(timeline.engine().event_count(), played.engine.event_count(), "{name}");
-        }
-    }
-}
-
-#[test]
 fn seeking_equals_replaying_from_the_start() {
     for system in SYSTEMS {
         let (name, text) = system.scenarios()[0];
@@ -140,7 +125,7 @@ fn first_workload() -> &'static str {
 }
 
 #[test]
-fn settings_are_those_of_the_script() {
+fn settings_come_from_the_script() {
     let script = Script::parse(&format!("system {}\nseed 9\noption latency 3ms\n", SYSTEMS[0].name())).expect("parses");
     let (_, settings) = catalogue::settings(&script).expect("valid settings");
     assert_eq!((settings.seed, settings.text("latency")), (9, "3ms"));

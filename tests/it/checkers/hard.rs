@@ -21,9 +21,10 @@ fn check(generator: &HistoryGenerator, entries: Vec<HistoryEntry>) -> CheckRepor
     .expect("the model supports all operations")
 }
 
+/// Checks a valid and a corrupted history for the first seed, and in the long test for every seed.
 #[track_caller]
 fn assert_within_budget(generator: &HistoryGenerator, seeds: std::ops::Range<u64>, budget: u64) {
-    for seed in seeds {
+    for seed in seeds.take(crate::search_size(1, u64::MAX) as usize) {
         for (good, verdict) in [(true, Verdict::Holds), (false, Verdict::Violated)] {
             let entries = generator.generate(seed);
             let start = std::time::Instant::now();
