@@ -1,5 +1,5 @@
-// Starts the binary for figures, exports and the course. The names of the style sheets and workers change with each
-// build, so they are taken from index.html; that keeps the addresses of these pages stable.
+// Starts the binary for figures, exports and the course. The shared styles, and the names of the workers, which change
+// with each build, are taken from index.html; that keeps the addresses of these pages stable.
 const at = (name) => new URL(name, import.meta.url);
 const figure = document.getElementById("figure");
 
@@ -10,7 +10,7 @@ if (figure && window.name === "netsplit-figure") {
   new ResizeObserver(report).observe(figure);
   // Reports once the run has loaded, so that the next figure finds the downloads in the browser's cache.
   new MutationObserver((_, observer) => {
-    if (!figure.querySelector(".pins, [role=alert]")) return;
+    if (!figure.querySelector(".hit-targets, [role=alert]")) return;
     observer.disconnect();
     parent.postMessage({ isLoaded: true }, "*");
   }).observe(figure, { childList: true, subtree: true });
@@ -22,13 +22,11 @@ try {
   const index = new DOMParser().parseFromString(await response.text(), "text/html");
   const site = index.getElementById("site");
   document.body.append(site);
-  const sheets = [...index.querySelectorAll("link[rel=stylesheet]")].map((link) => document.importNode(link));
-  const styled = sheets.map((link) => new Promise((resolve, reject) => Object.assign(link, { onload: resolve, onerror: reject })));
-  document.querySelector("link[rel=stylesheet]").before(...sheets);
+  document.querySelector("link[rel=stylesheet]").before(...index.querySelectorAll("head > style"));
   const folder = site.dataset.published ?? ".";
-  // Download the wasm file while the script and the style sheets load.
+  // Download the wasm file while the script loads.
   const program = fetch(at(`${folder}/figure_bg.wasm`));
-  const [{ default: init }] = await Promise.all([import(at(`${folder}/figure.js`)), ...styled]);
+  const { default: init } = await import(at(`${folder}/figure.js`));
   await init({ module_or_path: program });
 } catch (error) {
   console.error(error);

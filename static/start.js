@@ -9,7 +9,7 @@ try {
   // The first picture shows the opening scenario, which the two-run view, the manual and a live cluster do not have.
   const query = new URLSearchParams(location.search);
   if (/^#both(=|$)/.test(location.hash) || query.has("manual") || query.has("live")) {
-    document.getElementById("first").remove();
+    document.getElementById("first-picture").remove();
   }
   const { default: init } = await import(at(names.js));
   await init({ module_or_path: at(names.wasm) });

@@ -43,6 +43,7 @@ mod search;
 mod session;
 mod sources;
 mod string_tables;
+mod styles;
 mod systems;
 mod timeline;
 mod why;

@@ -198,7 +198,7 @@ impl<'a> Brush<'a> {
     pub fn outlined_text(&self, text: &str, at: Point, font: Font, colour: &str, align: Align) {
         self.set_font(font);
         self.set_align(align);
-        self.canvas.set_stroke_style_str(&self.palette.paper);
+        self.canvas.set_stroke_style_str(&self.palette.background);
         self.canvas.set_line_width(4.0);
         self.canvas.text(Op::StrokeText, text, at, self.extent(text, at, font, align));
         self.text(text, at, font, colour, align);

@@ -356,7 +356,7 @@ impl Layers<'_> {
         if hidden > 0 {
             let at = point(layout.width / 2.0, layout.height - 12.0);
             let text = fill(options.strings.more_in_flight, &[&hidden]);
-            brush.outlined_text(&text, at, brush.palette.sans(400, 12.0), &brush.palette.ink2, Align::Centre);
+            brush.outlined_text(&text, at, brush.palette.sans(400, 12.0), &brush.palette.text_secondary, Align::Centre);
         }
         if !options.is_moving && !layout.is_large_cluster() {
             draw_direction_arrows(brush, layout, &frame.in_flight, now);
@@ -378,7 +378,7 @@ impl Layers<'_> {
             frame.in_flight.iter().filter(|message| message.view.shape != Shape::Routine && !is_joined(message))
         {
             if let Some(path) = layout.lane(message.from, message.to) {
-                brush.polyline(&path, &brush.palette.ink3, 1.2);
+                brush.polyline(&path, &brush.palette.text_muted, 1.2);
             }
         }
         brush.solid();

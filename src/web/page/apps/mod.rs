@@ -27,7 +27,8 @@ pub fn mount(root: Element) -> Mounted {
     } else if fragment::side_by_side().is_some() {
         Mounted::render::<SideBySideApp>(root, ())
     } else {
-        let first_picture = gloo::utils::document().get_element_by_id("first").map(|picture| picture.outer_html());
+        let first_picture =
+            gloo::utils::document().get_element_by_id("first-picture").map(|picture| picture.outer_html());
         Mounted::render::<App>(root, AppProps { first_picture: first_picture.unwrap_or_default().into() })
     };
     mounted.then(pool::clear)

@@ -24,7 +24,7 @@ pub fn import_dialog(
         }
         _ => (ImportStrings::of(strings).title.to_owned(), form(strings, outcome, on_intent)),
     };
-    ("import", title, body)
+    ("import-dialog", title, body)
 }
 
 fn place(files: &[File], file: u32, line: u32) -> String {
@@ -53,7 +53,7 @@ fn form(strings: &'static Strings, outcome: Option<&ImportOutcome>, on_intent: &
     let error = outcome.and_then(|outcome| {
         let ImportError { file, diagnostic, .. } = outcome.reply.as_ref().err()?;
         Some(html! {
-            <div class="problem" role="alert">
+            <div class="diagnostic" role="alert">
                 <code>{ place(&outcome.files, *file, diagnostic.line) }</code>
                 <span>{ diagnostic.message.as_str() }</span>
                 <em>{ diagnostic.hint.as_str() }</em>
@@ -65,11 +65,11 @@ fn form(strings: &'static Strings, outcome: Option<&ImportOutcome>, on_intent: &
             { error }
             <p>{ own.introduction }</p>
             <textarea ref={field} rows="10" aria-label={own.paste_here} spellcheck="false" autocapitalize="off" wrap="off" />
-            <p class="dim">{ own.privacy }</p>
-            <div class="panel-actions">
-                <label class="outlined opener">{ icon("download") }{ own.choose_files }
-                    <input type="file" class="unseen" multiple=true onchange={choose} /></label>
-                <button class="primary" onclick={submit}>{ own.import }</button>
+            <p class="muted">{ own.privacy }</p>
+            <div class="dialog-actions">
+                <label class="button-outlined file-button">{ icon("download") }{ own.choose_files }
+                    <input type="file" class="visually-hidden" multiple=true onchange={choose} /></label>
+                <button class="button-primary" onclick={submit}>{ own.import }</button>
             </div>
         </>
     }
@@ -78,7 +78,7 @@ fn form(strings: &'static Strings, outcome: Option<&ImportOutcome>, on_intent: &
 fn account(strings: &'static Strings, outcome: &ImportOutcome, import: &Import, on_intent: &Callback<Intent>) -> Html {
     let own = ImportStrings::of(strings);
     let place = |setting: &SettingName| place(&outcome.files, setting.file, setting.line);
-    let heading = |title: &str, count: usize| html! { <h3>{ title }<span class="dim">{ count }</span></h3> };
+    let heading = |title: &str, count: usize| html! { <h3>{ title }<span class="muted">{ count }</span></h3> };
     let toggle_sessions = {
         let (files, with_sessions) = (outcome.files.clone(), !outcome.with_sessions);
         on_intent.reform(move |_| Intent::ImportFiles { files: files.clone(), with_sessions })
@@ -98,15 +98,15 @@ fn account(strings: &'static Strings, outcome: &ImportOutcome, import: &Import, 
             }
             if !import.ignored.is_empty() {
                 { heading(own.ignored, import.ignored.len()) }
-                <p class="dim">{ own.ignored_note }</p>
+                <p class="muted">{ own.ignored_note }</p>
                 <ul class="import-ignored">{ for import.ignored.iter().map(|setting| html! { <li title={place(setting)}>{ &setting.name }</li> }) }</ul>
             }
-            <div class="panel-actions">
+            <div class="dialog-actions">
                 if import.has_session_model {
                     <label><input type="checkbox" checked={outcome.with_sessions} onchange={toggle_sessions} />{ own.with_sessions }</label>
                 }
-                <button class="outlined" onclick={Intent::TogglePanel(Panel::Assess).on_click(on_intent)}>{ own.assess }</button>
-                <button class="primary" onclick={Intent::ClosePanel.on_click(on_intent)}>{ own.show_cluster }</button>
+                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Assess).on_click(on_intent)}>{ own.assess }</button>
+                <button class="button-primary" onclick={Intent::ClosePanel.on_click(on_intent)}>{ own.show_cluster }</button>
             </div>
         </>
     }

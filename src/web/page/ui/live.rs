@@ -24,23 +24,23 @@ pub fn indicator(state: &AppState, on_intent: &Callback<Intent>) -> Option<Html>
             ("", fill(own.behind, &[&lag_text(progress.edge.since(now))]), Some(own.go_live))
         }
         LiveStatus::Connected if is_far_behind(now, progress) => ("", own.catching_up.to_owned(), None),
-        LiveStatus::Connected => ("on", own.live.to_owned(), None),
-        LiveStatus::RecordingStopped => ("off", own.recording_stopped.to_owned(), None),
-        LiveStatus::Disconnected => ("off", own.disconnected.to_owned(), Some(own.reconnect)),
-        LiveStatus::Copied => ("off", own.copy.to_owned(), Some(own.go_live)),
+        LiveStatus::Connected => ("connected", own.live.to_owned(), None),
+        LiveStatus::RecordingStopped => ("ended", own.recording_stopped.to_owned(), None),
+        LiveStatus::Disconnected => ("ended", own.disconnected.to_owned(), Some(own.reconnect)),
+        LiveStatus::Copied => ("ended", own.copy.to_owned(), Some(own.go_live)),
     };
     let details = || Intent::TogglePanel(Panel::Live).on_click(on_intent);
     // One button in every state, so that it keeps the focus.
     let onclick = if action.is_some() { Intent::GoLive.on_click(on_intent) } else { details() };
     Some(html! {
         <>
-            <h2 class="unseen">{ own.title }</h2>
+            <h2 class="visually-hidden">{ own.title }</h2>
             <button class={format!("live-state {class}")} {onclick} title={own.summary(live.status)}>
                 <i aria-hidden="true"></i><span>{ label }</span>
                 if let Some(action) = action { <b>{ action }</b> }
             </button>
             if !live.status.is_over() {
-                <button class="plain live-endpoints" aria-label={own.endpoints} aria-haspopup="dialog" onclick={details()}>{ icon("plug") }<span>{ own.endpoints }</span></button>
+                <button class="button-plain live-endpoints" aria-label={own.endpoints} aria-haspopup="dialog" onclick={details()}>{ icon("plug") }<span>{ own.endpoints }</span></button>
             }
         </>
     })
@@ -68,7 +68,7 @@ pub fn panel(strings: &'static Strings, live: &LiveState, on_intent: &Callback<I
         let all = endpoints.iter().map(|endpoint| &endpoint.address).join(",");
         html! {
             <section>
-                <h3 class="line-head">{ title }<span class="spread"></span>{ copy_button(own, own.copy_all.to_owned(), all, own.copy_all.into()) }</h3>
+                <h3 class="section-header">{ title }<span class="spacer"></span>{ copy_button(own, own.copy_all.to_owned(), all, own.copy_all.into()) }</h3>
                 <ul>{ for endpoints.iter().map(|endpoint| row(&endpoint.member, &endpoint.address)) }</ul>
             </section>
         }
@@ -80,7 +80,7 @@ pub fn panel(strings: &'static Strings, live: &LiveState, on_intent: &Callback<I
             if !live.status.is_over() {
                 { for live.endpoints.chunk_by(|one, other| one.client == other.client).map(group) }
                 <section>
-                    <h3 class="line-head">{ own.control }</h3>
+                    <h3 class="section-header">{ own.control }</h3>
                     <ul>{ row("", url.split('?').next().unwrap_or_default().trim_end_matches('/')) }</ul>
                 </section>
                 { script_actions(strings, on_intent) }
@@ -99,14 +99,14 @@ fn copy_button(own: &'static LiveStrings, name: String, text: String, label: Htm
             }
         });
     });
-    html! { <button class="plain" aria-label={name.clone()} title={name} {onclick}>{ icon("copy") }{ label }</button> }
+    html! { <button class="button-plain" aria-label={name.clone()} title={name} {onclick}>{ icon("copy") }{ label }</button> }
 }
 
 fn script_actions(strings: &'static Strings, on_intent: &Callback<Intent>) -> Html {
     html! {
         <div class="live-actions">
-            <button class="outlined" onclick={Intent::CopyLiveRun.on_click(on_intent)}>{ icon("branch") }{ LiveStrings::of(strings).edit_copy }</button>
-            <a class="outlined" download="script.txt" href={cluster::SCRIPT_URL}>{ icon("download") }{ strings.download_script }</a>
+            <button class="button-outlined" onclick={Intent::CopyLiveRun.on_click(on_intent)}>{ icon("branch") }{ LiveStrings::of(strings).edit_copy }</button>
+            <a class="button-outlined" download="script.txt" href={cluster::SCRIPT_URL}>{ icon("download") }{ strings.download_script }</a>
         </div>
     }
 }

@@ -176,17 +176,17 @@ pub fn draw_label(brush: &Brush, layout: &Layout, label: &Label, area: Area, ali
         let base = top + 14.0;
         match row {
             LabelRow::Role(text) => {
-                let colour = if label.down { &palette.ink3 } else { &palette.ink };
+                let colour = if label.down { &palette.text_muted } else { &palette.text };
                 brush.outlined_text(text, point(x, base), role_font(brush, layout), colour, align);
             }
             LabelRow::Detail(text) => {
-                brush.outlined_text(text, point(x, base), detail_font(brush), &palette.ink2, align)
+                brush.outlined_text(text, point(x, base), detail_font(brush), &palette.text_secondary, align)
             }
             LabelRow::Positions(node) => draw_positions(brush, node, point(left, base)),
             LabelRow::Tally(tally, count_text) => draw_tally(brush, tally, count_text, point(left, top + size.y / 2.0)),
             LabelRow::Disk(log) => draw_disk(brush, log, point(left, top + size.y / 2.0)),
             LabelRow::Timer(text) => {
-                brush.outlined_text(text, point(x, base), detail_font(brush), &palette.ink3, align)
+                brush.outlined_text(text, point(x, base), detail_font(brush), &palette.text_muted, align)
             }
         }
         top += size.y;
@@ -201,7 +201,7 @@ pub fn draw_label(brush: &Brush, layout: &Layout, label: &Label, area: Area, ali
             Align::Right => x.max(width),
             Align::Centre => x.min(layout.width - width / 2.0).max(width / 2.0),
         };
-        brush.outlined_text(timer, point(x, y), detail_font(brush), &palette.ink3, align);
+        brush.outlined_text(timer, point(x, y), detail_font(brush), &palette.text_muted, align);
     }
 }
 
@@ -258,7 +258,7 @@ pub fn underline_terms(brush: &Brush, lines: &[LabelLine], glossary: &Glossary) 
     for LabelLine { area, .. } in lines.iter().filter(|line| line.definition(glossary).is_some()) {
         let y = area.y + 17.5;
         let line = Segment { a: point(area.x, y), b: point(area.x + area.w, y) };
-        brush.line(line, &brush.palette.ink4, 1.0);
+        brush.line(line, &brush.palette.text_faint, 1.0);
     }
     brush.solid();
 }
@@ -366,7 +366,13 @@ fn draw_positions(brush: &Brush, node: &NodeFrame, at: Point) {
         }
         brush.stroke(colour, 1.5);
         brush.solid();
-        brush.outlined_text(text, point(left + MARKER_PX + MARKER_GAP_PX, at.y), font, &palette.ink2, Align::Left);
+        brush.outlined_text(
+            text,
+            point(left + MARKER_PX + MARKER_GAP_PX, at.y),
+            font,
+            &palette.text_secondary,
+            Align::Left,
+        );
         left += MARKER_PX + MARKER_GAP_PX + brush.measure(text, font) + POSITION_GAP_PX;
     }
 }
@@ -402,7 +408,7 @@ fn draw_disk(brush: &Brush, log: &LogView, at: Point) {
         let tint = palette.tint(cell.epoch);
         let width = cell_width(brush, &cell.label);
         brush.rounded_rect(left, at.y - 9.0, width, 18.0, 2.5);
-        brush.fill(&palette.paper);
+        brush.fill(&palette.background);
         if cell.state == CellState::Volatile {
             brush.dash(&[3.0, 2.2]);
         }

@@ -22,11 +22,11 @@ pub fn draw_dot(brush: &Brush, placement: &NodePlacement, node: &NodeFrame, styl
     let down = node.health.is_down();
     if style.in_violation {
         brush.circle(placement.at, radius + 5.0);
-        brush.stroke(&palette.bad, 2.4);
+        brush.stroke(&palette.violation, 2.4);
     }
     if style.selected {
         brush.circle(placement.at, radius + 8.0);
-        brush.stroke(&palette.ink, 1.6);
+        brush.stroke(&palette.text, 1.6);
     }
     let is_leader = matches!(node.view.role_style, RoleStyle::Leader | RoleStyle::UnconfirmedLeader);
     brush.circle(placement.at, radius);
@@ -82,7 +82,7 @@ pub fn draw_dot(brush: &Brush, placement: &NodePlacement, node: &NodeFrame, styl
         _ => (Align::Centre, at.y + 9.0),
     };
     let behind = if node.view.has_stale_epoch && !down { " ▼" } else { "" };
-    let colour = if down { &palette.ink3 } else { &palette.ink };
+    let colour = if down { &palette.text_muted } else { &palette.text };
     brush.outlined_text(&format!("{}{behind}", node.name), point(at.x, y), font, colour, align);
 }
 
@@ -116,7 +116,7 @@ pub fn draw_merged(
     let size = glyph_size(layout);
     if selected {
         brush.circle(at, size * 0.95 + 3.0);
-        brush.stroke(&brush.palette.ink, 1.6);
+        brush.stroke(&brush.palette.text, 1.6);
     }
     draw_glyph(brush, at, direction, size, &message.view, message.bytes);
     if count > 1 && message.view.shape != Shape::Routine {
@@ -125,7 +125,7 @@ pub fn draw_merged(
             &format!("×{count}"),
             beside,
             brush.palette.mono(500, 10.0),
-            &brush.palette.ink2,
+            &brush.palette.text_secondary,
             Align::Left,
         );
     }

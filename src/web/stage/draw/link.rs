@@ -79,14 +79,14 @@ fn draw_single_line(brush: &Brush, layout: &Layout, link: &LinkFrame, style: &Li
     let Some(axis) = layout.link_path(link.a, link.b) else { return };
     let open = matches!(link.state, LinkState::Open | LinkState::HalfOpen);
     let colour = match open || style.is_busy {
-        true if style.is_busy => &brush.palette.ink2,
-        true if layout.pattern == LayoutPattern::Service || style.is_pooled => &brush.palette.line2,
-        true => &brush.palette.ink3,
-        false => &brush.palette.line,
+        true if style.is_busy => &brush.palette.text_secondary,
+        true if layout.pattern == LayoutPattern::Service || style.is_pooled => &brush.palette.border_strong,
+        true => &brush.palette.text_muted,
+        false => &brush.palette.border,
     };
     let width = if layout.screen == Screen::Projector { 1.5 } else { 1.1 };
     if style.is_followed {
-        brush.polyline(&axis, &brush.palette.ink, width + 1.0);
+        brush.polyline(&axis, &brush.palette.text, width + 1.0);
     } else {
         brush.polyline(&axis, colour, width);
     }
@@ -107,20 +107,20 @@ fn draw_lane(
         let stub = stub_length(layout).min(path.length() * 0.4);
         let (end, direction) = path.locate(stub);
         if layout.placements.len() <= MAX_NODES_WITH_GHOST_LINES || style.is_highlighted {
-            brush.polyline(&path.slice(stub + 14.0 * scale, path.length() - 4.0), &palette.ghost, 1.0);
+            brush.polyline(&path.slice(stub + 14.0 * scale, path.length() - 4.0), &palette.track, 1.0);
         }
-        brush.polyline(&path.slice(0.0, stub), &palette.ink2, 1.5 * scale);
+        brush.polyline(&path.slice(0.0, stub), &palette.text_secondary, 1.5 * scale);
         let right = direction.right();
         brush.canvas.set_line_cap("butt");
         let bar = Segment { a: end.plus(right, -5.0 * scale), b: end.plus(right, 5.0 * scale) };
-        brush.line(bar, &palette.ink, 2.4 * scale);
+        brush.line(bar, &palette.text, 2.4 * scale);
         return;
     }
     let live = matches!(state, LinkState::Open | LinkState::HalfOpen);
     let colour = match (style.is_highlighted || style.is_followed, live || style.is_busy) {
-        (true, _) => &palette.ink,
-        (false, true) => &palette.lane,
-        (false, false) => &palette.line2,
+        (true, _) => &palette.text,
+        (false, true) => &palette.link,
+        (false, false) => &palette.border_strong,
     };
     let slow = lane.extra_delay > Span::ZERO || lane.bandwidth.is_some();
     let width = if slow { 3.0 } else { 1.3 } * scale;
@@ -154,7 +154,7 @@ pub fn draw_impairments(brush: &Brush, layout: &Layout, links: &[LinkFrame]) {
             };
             let Some(area) = [0.42, 0.6, 0.27, 0.75].into_iter().map(area_at).find(is_free) else { continue };
             let at = area.centre();
-            brush.outlined_text(&text, point(at.x, at.y + 4.0), font, &brush.palette.ink2, Align::Centre);
+            brush.outlined_text(&text, point(at.x, at.y + 4.0), font, &brush.palette.text_secondary, Align::Centre);
             taken.push(area);
         }
     }
@@ -194,6 +194,6 @@ pub fn connectionless_links(layout: &Layout, frame: &Frame) -> Vec<(NodeId, Node
 
 pub fn draw_connectionless_links(brush: &Brush, layout: &Layout, frame: &Frame) {
     for path in connectionless_links(layout, frame).into_iter().filter_map(|(a, b)| layout.link_path(a, b)) {
-        brush.polyline(&path, &brush.palette.line2, 1.0);
+        brush.polyline(&path, &brush.palette.border_strong, 1.0);
     }
 }

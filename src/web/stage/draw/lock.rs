@@ -29,23 +29,23 @@ pub fn draw_key(brush: &Brush, at: Point, scale: f64, certainty: Certainty) {
     let hole = point(at.x - 8.8 * scale, at.y);
     outline(brush, at, scale);
     if certainty == Certainty::Settled {
-        brush.fill(&palette.ink);
+        brush.fill(&palette.text);
     } else {
-        brush.fill(&palette.paper);
+        brush.fill(&palette.background);
         if certainty == Certainty::Uncertain {
             outline(brush, at, scale);
-            brush.hatch(at, KEY_LENGTH_PX * scale / 2.0, &palette.ink3, 3.4 * scale);
+            brush.hatch(at, KEY_LENGTH_PX * scale / 2.0, &palette.text_muted, 3.4 * scale);
         } else {
             brush.dash(&[2.6, 2.2]);
         }
         outline(brush, at, scale);
-        brush.stroke(&palette.ink, 1.4);
+        brush.stroke(&palette.text, 1.4);
         brush.solid();
     }
     brush.circle(hole, 2.0 * scale);
-    brush.fill(&palette.paper);
+    brush.fill(&palette.background);
     if certainty != Certainty::Settled {
-        brush.stroke(&palette.ink, 1.1);
+        brush.stroke(&palette.text, 1.1);
     }
 }
 
@@ -56,9 +56,9 @@ pub fn draw_countdown(brush: &Brush, at: Point, radius: f64, gauge: &Gauge, now:
     }
     let left = gauge.ends_at.since(now).0 as f64 / gauge.span.0 as f64;
     brush.circle(at, radius);
-    brush.stroke(&brush.palette.line, 1.0);
+    brush.stroke(&brush.palette.border, 1.0);
     brush.remaining_arc(at, radius, left);
-    let colour = if left < 0.1 { &brush.palette.ink } else { &brush.palette.ink4 };
+    let colour = if left < 0.1 { &brush.palette.text } else { &brush.palette.text_faint };
     brush.stroke(colour, if left < 0.1 { 4.0 } else { 2.6 });
 }
 
@@ -85,7 +85,13 @@ pub fn draw_lock_state(brush: &Brush, layout: &Layout, placement: &NodePlacement
             (placement.at.x - width / 2.0, placement.at.y - placement.half_size.y - (12.0 + 17.0 * row as f64) * scale)
         };
         draw_key(brush, point(left + KEY_LENGTH_PX * scale / 2.0, y), scale, belief.certainty);
-        brush.outlined_text(&text, point(left + KEY_LENGTH_PX * scale + 8.0, y + 4.0), font, &palette.ink, Align::Left);
+        brush.outlined_text(
+            &text,
+            point(left + KEY_LENGTH_PX * scale + 8.0, y + 4.0),
+            font,
+            &palette.text,
+            Align::Left,
+        );
     }
     let beside = point(placement.at.x - placement.half_size.x - 22.0 * scale, placement.at.y);
     let lease = lease(node);
@@ -106,7 +112,7 @@ pub fn draw_lock_state(brush: &Brush, layout: &Layout, placement: &NodePlacement
                 18.0 * scale,
                 0.8,
             );
-            brush.fill(&palette.ink);
+            brush.fill(&palette.text);
         }
     }
 }
@@ -153,8 +159,8 @@ fn draw_queue_position(brush: &Brush, at: Point, position: usize, scale: f64) {
     let palette = brush.palette;
     let half = 12.0 * scale;
     brush.rounded_rect(at.x - half, at.y - half, 2.0 * half, 2.0 * half, 3.0);
-    brush.fill(&palette.paper);
-    brush.stroke(&palette.ink2, 1.4);
+    brush.fill(&palette.background);
+    brush.stroke(&palette.text_secondary, 1.4);
     let font = palette.mono(500, 13.0 * scale.max(0.85));
-    brush.text(&position.to_string(), point(at.x, at.y + 4.5), font, &palette.ink, Align::Centre);
+    brush.text(&position.to_string(), point(at.x, at.y + 4.5), font, &palette.text, Align::Centre);
 }

@@ -26,16 +26,16 @@ pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Opt
     let name_pitch = MIN_NAME_PITCH_PX + if membership.members >= 100 { 7.0 } else { 0.0 };
     // In the order of `MemberStatus`. The widths tell them apart without colour.
     let signs = [
-        (&palette.line2, 1.0),
+        (&palette.border_strong, 1.0),
         (&palette.down_fill, 1.0),
         (&palette.warning, 0.5),
-        (&palette.ink4, 0.25),
+        (&palette.text_faint, 0.25),
         (&palette.critical, 0.8),
     ];
     canvas.begin_path();
     canvas.rect(area.x, area.y, area.w, area.h);
     brush.fill(&palette.ok_fill);
-    brush.text(&membership.title, point(area.x, area.y - 18.0), palette.sans(600, 12.0), &palette.ink, Align::Left);
+    brush.text(&membership.title, point(area.x, area.y - 18.0), palette.sans(600, 12.0), &palette.text, Align::Left);
     let below = |sign: u16| {
         point(area.x + f64::from(sign % 3) * area.w / 3.0, area.y + area.h + 7.0 + f64::from(sign / 3) * 14.0)
     };
@@ -49,14 +49,14 @@ pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Opt
     }
     let ring = |corner: Point, size: f64| {
         brush.circle(point(corner.x + size / 2.0, corner.y + size / 2.0), (size * 0.4).max(4.0));
-        brush.stroke(&palette.ink, 1.8);
+        brush.stroke(&palette.text, 1.8);
     };
     ring(below(MemberStatus::Refuting as u16), 10.0);
     for along in runs(MemberStatus::Refuting as u16).map(|run| f64::from(run.row) * cell) {
         ring(point(area.x + along, area.y + along), cell);
     }
     for (sign, text) in (0..).zip(&membership.legend) {
-        brush.text(text, point(below(sign).x + 14.0, below(sign).y + 9.0), font, &palette.ink2, Align::Left);
+        brush.text(text, point(below(sign).x + 14.0, below(sign).y + 9.0), font, &palette.text_secondary, Align::Left);
     }
     canvas.begin_path();
     canvas.rect(area.x, area.y, area.w, area.h);
@@ -64,11 +64,11 @@ pub fn draw_matrix(brush: &Brush, layout: &Layout, frame: &Frame, selection: Opt
         bar(id, 0, cell, area.h);
         canvas.rect(area.x, area.y + f64::from(id) * cell, area.w, cell);
     }
-    brush.stroke(&palette.ink3, 1.0);
+    brush.stroke(&palette.text_muted, 1.0);
     let label_stride = [1, 5, 25, 50].into_iter().find(|stride| cell * f64::from(*stride) >= name_pitch).unwrap_or(100);
     for node in frame.nodes.iter().take(membership.members.into()).filter(|node| (node.id.0 + 1) % label_stride == 0) {
         let middle = (f64::from(node.id.0) + 0.5) * cell;
-        brush.text(&node.name, point(area.x + middle, area.y - 4.0), font, &palette.ink3, Align::Centre);
-        brush.text(&node.name, point(area.x - 4.0, area.y + middle + 3.5), font, &palette.ink3, Align::Right);
+        brush.text(&node.name, point(area.x + middle, area.y - 4.0), font, &palette.text_muted, Align::Centre);
+        brush.text(&node.name, point(area.x - 4.0, area.y + middle + 3.5), font, &palette.text_muted, Align::Right);
     }
 }

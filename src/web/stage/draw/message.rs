@@ -47,7 +47,7 @@ pub fn draw_in_flight(brush: &Brush, layout: &Layout, message: &InFlightMessage,
     }
     if selected {
         brush.circle(at, size * 0.95 + 3.0);
-        brush.stroke(&brush.palette.ink, 1.6);
+        brush.stroke(&brush.palette.text, 1.6);
     }
     draw_glyph(brush, at, direction, size, &message.view, message.bytes);
 }
@@ -57,7 +57,7 @@ pub fn draw_glyph(brush: &Brush, at: Point, direction: Point, size: f64, tag: &M
     let tint = palette.tint(tag.epoch);
     let fill = match tag.fill {
         Fill::Request => &tint.pale,
-        Fill::Reply { .. } => &palette.paper,
+        Fill::Reply { .. } => &palette.background,
         Fill::Committed => &tint.solid,
     };
     let half = size / 2.0;
@@ -66,7 +66,7 @@ pub fn draw_glyph(brush: &Brush, at: Point, direction: Point, size: f64, tag: &M
         Shape::Routine => {
             brush.circle(at, (size * 0.17).max(2.0));
             if matches!(tag.fill, Fill::Reply { positive: false }) {
-                brush.fill(&palette.paper);
+                brush.fill(&palette.background);
                 brush.stroke(&tint.line, 1.4);
             } else {
                 brush.fill(&tint.line);
@@ -119,7 +119,7 @@ pub fn draw_direction_arrows(brush: &Brush, layout: &Layout, messages: &[InFligh
         let tip = at.plus(direction, glyph_size(layout) * 0.75 + 6.0);
         let (back, aside) = (tip.plus(direction, -4.0), direction.right());
         brush.path(&[back.plus(aside, 3.5), tip, back.plus(aside, -3.5)], false);
-        brush.stroke(&brush.palette.ink2, 1.4);
+        brush.stroke(&brush.palette.text_secondary, 1.4);
     }
 }
 
@@ -156,7 +156,7 @@ pub fn draw_names(brush: &Brush, layout: &Layout, messages: &[InFlightMessage], 
         if hides_a_node || named.iter().any(|(_, _, other)| other.gap(&area) < 2.0) {
             continue;
         }
-        brush.outlined_text(label, base, font, &palette.ink2, align);
+        brush.outlined_text(label, base, font, &palette.text_secondary, align);
         named.push((at, label, area));
     }
 }
@@ -178,7 +178,7 @@ pub fn draw_queue_counts(brush: &Brush, layout: &Layout, messages: &[InFlightMes
             &text,
             point(at.x, at.y + 4.0),
             brush.palette.mono(500, 11.0),
-            &brush.palette.ink2,
+            &brush.palette.text_secondary,
             Align::Centre,
         );
     }

@@ -31,11 +31,11 @@ pub fn draw_node(
     let scale = layout.scale();
     if style.in_violation {
         outline_path(brush, placement, 11.5 * scale);
-        brush.stroke(&brush.palette.bad, 3.0 * scale.max(0.8));
+        brush.stroke(&brush.palette.violation, 3.0 * scale.max(0.8));
     }
     if style.selected {
         outline_path(brush, placement, 16.0 * scale);
-        brush.stroke(&brush.palette.ink, 1.6 * scale.max(0.8));
+        brush.stroke(&brush.palette.text, 1.6 * scale.max(0.8));
     }
     match node.health {
         Health::Up | Health::Paused => draw_running(brush, layout, placement, node, now),
@@ -59,23 +59,23 @@ pub fn draw_status(brush: &Brush, at: Point, radius: f64, status: Status) {
         Status::Ok => &palette.ok,
         Status::Warning => &palette.warning,
         Status::Critical => &palette.critical,
-        _ => &palette.ink4,
+        _ => &palette.text_faint,
     };
     brush.circle(at, radius);
     brush.fill(colour);
-    brush.stroke(&palette.paper, (radius * 0.22).min(1.5));
+    brush.stroke(&palette.background, (radius * 0.22).min(1.5));
     let (arm, width) = (radius * 0.4, radius * 0.24);
     match status {
-        Status::Ok => brush.check_mark(at, arm * 1.15, &palette.paper, width),
-        Status::Critical => brush.cross(at, arm, &palette.paper, width),
+        Status::Ok => brush.check_mark(at, arm * 1.15, &palette.background, width),
+        Status::Critical => brush.cross(at, arm, &palette.background, width),
         Status::Warning => brush.text(
             "!",
             point(at.x, at.y + radius * 0.55),
             palette.sans(800, radius * 1.5),
-            &palette.paper,
+            &palette.background,
             Align::Centre,
         ),
-        _ => brush.minus(at, arm, &palette.paper, width),
+        _ => brush.minus(at, arm, &palette.background, width),
     }
 }
 
@@ -107,16 +107,16 @@ fn draw_running(brush: &Brush, layout: &Layout, placement: &NodePlacement, node:
     let palette = brush.palette;
     let tint = palette.tint(node.view.epoch);
     let server = placement.kind == NodeKind::Server;
-    let rim = if server { &tint.line } else { &palette.ink2 };
+    let rim = if server { &tint.line } else { &palette.text_secondary };
     outline_path(brush, placement, 0.0);
-    brush.fill(&palette.paper);
+    brush.fill(&palette.background);
     if node.health == Health::Paused {
         outline_path(brush, placement, 0.0);
         brush.with_alpha(0.5, || {
             brush.hatch(
                 placement.at,
                 placement.half_size.x.max(placement.half_size.y),
-                &palette.line2,
+                &palette.border_strong,
                 5.0 * scale.max(0.7),
             )
         });
@@ -130,7 +130,7 @@ fn draw_running(brush: &Brush, layout: &Layout, placement: &NodePlacement, node:
     match node.view.role_style {
         _ if placement.kind == NodeKind::Instance && node.view.load.is_none() => {
             brush.dash(&[3.0, 3.0]);
-            brush.stroke(&palette.ink3, 1.4);
+            brush.stroke(&palette.text_muted, 1.4);
         }
         RoleStyle::Looking => {
             brush.canvas.set_line_cap("round");
@@ -140,7 +140,7 @@ fn draw_running(brush: &Brush, layout: &Layout, placement: &NodePlacement, node:
         }
         RoleStyle::Observer => brush.stroke(rim, 1.2 * scale.max(0.8)),
         RoleStyle::Joining(fraction) => {
-            brush.stroke(&palette.ghost, 2.2 * scale);
+            brush.stroke(&palette.track, 2.2 * scale);
             brush.remaining_arc(placement.at, placement.half_size.x, f64::from(fraction) / 100.0);
             brush.stroke(rim, 3.6 * scale);
         }
@@ -181,7 +181,7 @@ fn draw_running(brush: &Brush, layout: &Layout, placement: &NodePlacement, node:
     };
     let at = point(placement.at.x, placement.at.y + size * 0.36 + drop);
     let is_dark = node.view.load.is_some_and(|load| load.queued > 0);
-    let colour = if is_dark { &palette.paper } else { &palette.ink };
+    let colour = if is_dark { &palette.background } else { &palette.text };
     brush.text(&node.name, at, palette.sans(650, size), colour, Align::Centre);
 }
 
@@ -197,7 +197,7 @@ fn draw_role(brush: &Brush, placement: &NodePlacement, node: &NodeFrame, tint: &
         for side in [-1.0, 1.0] {
             let x = above.x + side * 3.2 * scale;
             brush.rounded_rect(x - 1.5 * scale, above.y - 6.0 * scale, 3.0 * scale, 12.0 * scale, 0.5);
-            brush.fill(&palette.ink);
+            brush.fill(&palette.text);
         }
     }
     match node.view.role_style {
@@ -243,13 +243,13 @@ fn draw_gauge(brush: &Brush, placement: &NodePlacement, gauge: &Gauge, now: Time
     let left = gauge.ends_at.since(now).0 as f64 / gauge.span.0 as f64;
     let radius = placement.half_size.x + 7.0 * scale.max(0.7);
     brush.circle(placement.at, radius);
-    brush.stroke(&brush.palette.line, 1.0);
+    brush.stroke(&brush.palette.border, 1.0);
     brush.remaining_arc(placement.at, radius, left);
     let palette = brush.palette;
     if left < 0.1 {
-        brush.stroke(&palette.ink, 5.0 * scale.max(0.6));
+        brush.stroke(&palette.text, 5.0 * scale.max(0.6));
     } else {
-        brush.stroke(&palette.ink4, 2.6 * scale.max(0.7));
+        brush.stroke(&palette.text_faint, 2.6 * scale.max(0.7));
     }
 }
 
@@ -260,13 +260,13 @@ fn draw_inbox(brush: &Brush, placement: &NodePlacement, count: u32, scale: f64) 
     let pitch = away * (size + 1.5);
     for i in 0..count.min(3) {
         brush.rounded_rect(start.x + f64::from(i) * pitch - size / 2.0, start.y - size / 2.0, size, size, 1.5);
-        brush.fill(&palette.paper);
-        brush.stroke(&palette.ink3, 1.3);
+        brush.fill(&palette.background);
+        brush.stroke(&palette.text_muted, 1.3);
     }
     if count > 3 {
         let align = if away < 0.0 { Align::Right } else { Align::Left };
         let at = point(start.x + 2.6 * pitch, start.y + 4.0);
-        brush.outlined_text(&format!("×{count}"), at, palette.mono(500, 11.0), &palette.ink2, align);
+        brush.outlined_text(&format!("×{count}"), at, palette.mono(500, 11.0), &palette.text_secondary, align);
     }
 }
 
@@ -314,7 +314,7 @@ fn draw_down(brush: &Brush, layout: &Layout, placement: &NodePlacement, node: &N
         _ => 17.0 * scale.clamp(0.6, 1.3),
     };
     let at = point(placement.at.x + if client { size / 2.0 } else { 0.0 }, placement.at.y + size * 0.36 + drop);
-    brush.text(&node.name, at, palette.sans(600, size), &palette.ink3, Align::Centre);
+    brush.text(&node.name, at, palette.sans(600, size), &palette.text_muted, Align::Centre);
 }
 
 fn instance_font_size(placement: &NodePlacement) -> f64 {
@@ -334,8 +334,11 @@ fn draw_epoch_chip(brush: &Brush, layout: &Layout, placement: &NodePlacement, la
     let palette = brush.palette;
     let down = node.health.is_down();
     let tint = palette.tint(node.view.epoch);
-    let (line, text, pale) =
-        if down { (&palette.down, &palette.ink3, &palette.down_fill) } else { (&tint.line, &tint.text, &tint.pale) };
+    let (line, text, pale) = if down {
+        (&palette.down, &palette.text_muted, &palette.down_fill)
+    } else {
+        (&tint.line, &tint.text, &tint.pale)
+    };
     let font = palette.mono(600, 11.5 * scale);
     let label_width = brush.measure(label, font);
     let arrow = if node.view.has_stale_epoch && !down { 9.0 * scale } else { 0.0 };

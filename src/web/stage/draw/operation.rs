@@ -74,7 +74,7 @@ pub fn draw_operations(brush: &Brush, bubbles: &OperationBubbles, selected: Opti
         draw_outcome(brush, at(i), operation.outcome, 7.5);
         if selected {
             brush.circle(at(i), 10.5);
-            brush.stroke(&brush.palette.ink, 1.6);
+            brush.stroke(&brush.palette.text, 1.6);
         }
     }
     if *overflow > 0 {
@@ -84,7 +84,7 @@ pub fn draw_operations(brush: &Brush, bubbles: &OperationBubbles, selected: Opti
         }
         let (x, align) = if *has_text { (x + 26.0, Align::Left) } else { (x, Align::Centre) };
         let font = brush.palette.mono(500, if *has_text { 12.0 } else { 11.0 });
-        brush.outlined_text(&format!("+{overflow}"), point(x, y + 4.0), font, &brush.palette.ink2, align);
+        brush.outlined_text(&format!("+{overflow}"), point(x, y + 4.0), font, &brush.palette.text_secondary, align);
     }
 }
 
@@ -112,23 +112,26 @@ fn draw_bubble(brush: &Brush, at: Point, max_width: f64, operation: &OperationFr
     let y = at.y - h / 2.0;
     let unknown = operation.outcome == Outcome::Indeterminate;
     brush.rounded_rect(at.x, y, w, h, 12.0);
-    brush.fill(&palette.paper);
+    brush.fill(&palette.background);
     if unknown {
         brush.rounded_rect(at.x, y, w, h, 12.0);
-        brush.with_alpha(0.7, || brush.hatch(point(at.x + w / 2.0, at.y), w / 2.0, &palette.line2, 6.0));
+        brush.with_alpha(0.7, || brush.hatch(point(at.x + w / 2.0, at.y), w / 2.0, &palette.border_strong, 6.0));
         brush.rounded_rect(at.x + 24.0, at.y - 8.5, w - 33.0, 17.0, 3.0);
-        brush.fill(&palette.paper);
+        brush.fill(&palette.background);
         brush.dash(&[3.5, 2.5]);
     }
     brush.rounded_rect(at.x, y, w, h, 12.0);
-    brush.stroke(if operation.outcome == Outcome::Pending || unknown { &palette.ink3 } else { &palette.ink2 }, 1.4);
+    brush.stroke(
+        if operation.outcome == Outcome::Pending || unknown { &palette.text_muted } else { &palette.text_secondary },
+        1.4,
+    );
     brush.solid();
     if selected {
         brush.rounded_rect(at.x - 3.5, y - 3.5, w + 7.0, h + 7.0, 15.5);
-        brush.stroke(&palette.ink, 1.6);
+        brush.stroke(&palette.text, 1.6);
     }
     draw_outcome(brush, point(at.x + 14.0, at.y), operation.outcome, 7.0);
-    brush.text(&text, point(at.x + 26.0, at.y + 4.2), font, &palette.ink, Align::Left);
+    brush.text(&text, point(at.x + 26.0, at.y + 4.2), font, &palette.text, Align::Left);
 }
 
 fn caption(operation: &OperationFrame) -> String {
@@ -173,21 +176,21 @@ fn draw_outcome(brush: &Brush, at: Point, outcome: Outcome, radius: f64) {
     match outcome {
         Outcome::Pending => {
             brush.circle(at, radius * 0.72);
-            brush.stroke(&palette.ink2, 1.6);
+            brush.stroke(&palette.text_secondary, 1.6);
         }
         Outcome::Ok => {
             brush.circle(at, radius);
-            brush.fill(&palette.ink);
-            brush.check_mark(at, radius * 0.48, &palette.on_ink, 1.7);
+            brush.fill(&palette.text);
+            brush.check_mark(at, radius * 0.48, &palette.text_inverse, 1.7);
         }
-        Outcome::Failed => brush.cross(at, radius * 0.55, &palette.ink, 2.2),
+        Outcome::Failed => brush.cross(at, radius * 0.55, &palette.text, 2.2),
         Outcome::Indeterminate => {
             brush.circle(at, radius + 0.4);
-            brush.fill(&palette.paper);
+            brush.fill(&palette.background);
             brush.dash(&[2.6, 2.0]);
-            brush.stroke(&palette.ink2, 1.3);
+            brush.stroke(&palette.text_secondary, 1.3);
             brush.solid();
-            brush.text("?", point(at.x, at.y + 4.0), palette.sans(600, 11.0), &palette.ink, Align::Centre);
+            brush.text("?", point(at.x, at.y + 4.0), palette.sans(600, 11.0), &palette.text, Align::Centre);
         }
     }
     brush.canvas.set_line_cap("butt");

@@ -36,10 +36,10 @@ pub fn draw_side(brush: &Brush, layout: &Layout, side: &NodeGroup, clients: &[&N
 fn fill_and_stroke(brush: &Brush, layout: &Layout, side: &NodeGroup) {
     let palette = brush.palette;
     if side.can_progress {
-        brush.fill(&palette.wash);
+        brush.fill(&palette.background_subtle);
     }
     let scale = layout.scale().max(0.8);
-    brush.stroke(&palette.ink3, if side.can_progress { 1.6 } else { 1.2 } * scale);
+    brush.stroke(&palette.text_muted, if side.can_progress { 1.6 } else { 1.2 } * scale);
 }
 
 /// Returns the side whose servers a client can reach. If it reaches several, returns the one that lists it as a member.
@@ -91,9 +91,9 @@ fn draw_tags(brush: &Brush, layout: &Layout, tag: &str, side: &NodeGroup, client
     for placement in clients.iter().filter(|_| layout.pattern != LayoutPattern::Columns) {
         let Area { y, h, .. } = tag_area(placement);
         brush.rounded_rect(placement.at.x - w / 2.0, y, w, h, h / 2.0);
-        brush.fill(&palette.paper);
-        brush.stroke(&palette.ink3, if side.can_progress { 1.4 } else { 1.0 });
-        brush.text(tag, point(placement.at.x, y + h / 2.0 + 4.0), font, &palette.ink, Align::Centre);
+        brush.fill(&palette.background);
+        brush.stroke(&palette.text_muted, if side.can_progress { 1.4 } else { 1.0 });
+        brush.text(tag, point(placement.at.x, y + h / 2.0 + 4.0), font, &palette.text, Align::Centre);
     }
 }
 
@@ -127,11 +127,11 @@ pub fn draw_side_label(
     let (x, y) = (at.x - w / 2.0, at.y - h / 2.0);
     avoid.push(Area { x, y, w, h });
     brush.rounded_rect(x, y, w, h, h / 2.0);
-    brush.fill(&palette.paper);
-    brush.stroke(&palette.ink3, if side.can_progress { 1.6 } else { 1.2 });
+    brush.fill(&palette.background);
+    brush.stroke(&palette.text_muted, if side.can_progress { 1.6 } else { 1.2 });
     let base = at.y + size * 0.36;
-    brush.text(&head, point(x + 12.0, base), bold, &palette.ink, Align::Left);
-    let tail_colour = if side.can_progress { &palette.ink } else { &palette.ink2 };
+    brush.text(&head, point(x + 12.0, base), bold, &palette.text, Align::Left);
+    let tail_colour = if side.can_progress { &palette.text } else { &palette.text_secondary };
     brush.text(tail, point(x + 12.0 + head_width, base), tail_font, tail_colour, Align::Left);
 }
 

@@ -33,10 +33,10 @@ pub fn draw_peer_status(brush: &Brush, axis: Segment, status: PeerStatus, tint: 
 fn draw_vote(brush: &Brush, axis: Segment, vote: Vote, scale: f64) {
     let palette = brush.palette;
     brush.path(&leaf(axis, HALF_WIDTH_PX * scale), true);
-    brush.fill(if vote == Vote::Granted { &palette.ink } else { &palette.paper });
-    brush.stroke(&palette.ink, 1.4);
+    brush.fill(if vote == Vote::Granted { &palette.text } else { &palette.background });
+    brush.stroke(&palette.text, 1.4);
     if vote == Vote::Rejected {
-        brush.cross(middle(axis), 2.5 * scale, &palette.ink, 1.4);
+        brush.cross(middle(axis), 2.5 * scale, &palette.text, 1.4);
     }
 }
 
@@ -56,7 +56,7 @@ fn draw_progress(brush: &Brush, axis: Segment, progress: FollowerProgress, tint:
     match progress {
         FollowerProgress::Probe => {
             brush.circle(at, 3.6 * scale);
-            brush.fill(&brush.palette.paper);
+            brush.fill(&brush.palette.background);
             brush.stroke(&tint.line, 1.5);
         }
         FollowerProgress::Replicate => {

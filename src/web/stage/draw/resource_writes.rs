@@ -23,7 +23,7 @@ pub fn draw_resource_writes(brush: &Brush, layout: &Layout, placement: &NodePlac
             &writes.title,
             point(left, top - 12.0),
             palette.sans(400, 12.0),
-            &palette.ink3,
+            &palette.text_muted,
             Align::Left,
         );
     }
@@ -35,12 +35,12 @@ pub fn draw_resource_writes(brush: &Brush, layout: &Layout, placement: &NodePlac
     let Some((i, description)) = annotated.filter(|_| !layout.is_compact) else { return };
     let middle = left + WRITE_PITCH_PX * i as f64 + WRITE_SIZE_PX.0 / 2.0;
     let (a, b) = (point(middle, top + WRITE_SIZE_PX.1 + 4.0), point(middle, top + WRITE_SIZE_PX.1 + 16.0));
-    brush.line(Segment { a, b }, &palette.ink3, 1.0);
+    brush.line(Segment { a, b }, &palette.text_muted, 1.0);
     let font = palette.sans(500, 12.5);
     let half = brush.measure(description, font) / 2.0;
     let x = middle.max(left + half - 8.0).min(layout.width - half - 8.0);
     let bad = shown[i].admission == Admission::Violation;
-    let colour = if bad { &palette.bad } else { &palette.ink };
+    let colour = if bad { &palette.violation } else { &palette.text };
     brush.outlined_text(description, point(x, top + WRITE_SIZE_PX.1 + 30.0), font, colour, Align::Centre);
 }
 
@@ -78,22 +78,22 @@ fn draw_write(brush: &Brush, at: Point, write: &ResourceWrite, scale: f64) {
     brush.rounded_rect(at.x, at.y, w, h, 2.5);
     match write.admission {
         Admission::Accepted => {
-            brush.fill(&palette.ink2);
-            brush.text(&write.label, text_at, font, &palette.paper, Align::Centre);
+            brush.fill(&palette.text_secondary);
+            brush.text(&write.label, text_at, font, &palette.background, Align::Centre);
         }
         Admission::Rejected => {
-            brush.fill(&palette.paper);
-            brush.stroke(&palette.ink3, 1.4);
-            brush.text(&write.label, text_at, font, &palette.ink3, Align::Centre);
+            brush.fill(&palette.background);
+            brush.stroke(&palette.text_muted, 1.4);
+            brush.text(&write.label, text_at, font, &palette.text_muted, Align::Centre);
             brush.canvas.set_line_cap("round");
-            brush.cross(point(at.x + w - 1.0, at.y), 4.5 * scale, &palette.ink, 2.2);
+            brush.cross(point(at.x + w - 1.0, at.y), 4.5 * scale, &palette.text, 2.2);
             brush.canvas.set_line_cap("butt");
         }
         Admission::Violation => {
-            brush.fill(&palette.bad);
-            brush.text(&write.label, text_at, font, &palette.bad_on, Align::Centre);
+            brush.fill(&palette.violation);
+            brush.text(&write.label, text_at, font, &palette.on_violation, Align::Centre);
             brush.rounded_rect(at.x - 3.0, at.y - 3.0, w + 6.0, h + 6.0, 4.5);
-            brush.stroke(&palette.bad, 1.6);
+            brush.stroke(&palette.violation, 1.6);
         }
     }
 }

@@ -34,7 +34,7 @@ pub fn draw_side_tables(
         if layout.has_several_servers() {
             let title_width = brush.measure(&fill(strings.lock_of, &[&queue.resource]), brush.palette.sans(500, 13.0));
             let (at, font) = (point(at.x + title_width + 6.0, at.y), brush.palette.sans(400, 12.0));
-            brush.outlined_text(&format!("· {}", node.name), at, font, &brush.palette.ink3, Align::Left);
+            brush.outlined_text(&format!("· {}", node.name), at, font, &brush.palette.text_muted, Align::Left);
         }
     }
 }

@@ -14,22 +14,22 @@ fn diamond(brush: &Brush, at: Point, radius: f64) {
 pub fn draw_status_badge(brush: &Brush, at: Point, radius: f64, certainty: Certainty) {
     let palette = brush.palette;
     diamond(brush, at, radius);
-    brush.fill(if certainty == Certainty::Settled { &palette.ink } else { &palette.paper });
+    brush.fill(if certainty == Certainty::Settled { &palette.text } else { &palette.background });
     match certainty {
-        Certainty::Settled => brush.check_mark(at, radius * 0.42, &palette.on_ink, 1.8),
+        Certainty::Settled => brush.check_mark(at, radius * 0.42, &palette.text_inverse, 1.8),
         Certainty::Uncertain => {
             let left = [(0.0, -radius), (0.0, radius), (-radius, 0.0)].map(|(x, y)| point(at.x + x, at.y + y));
             brush.path(&left, true);
-            brush.fill(&palette.ink);
+            brush.fill(&palette.text);
             let right = [(0.0, -radius), (radius, 0.0), (0.0, radius)].map(|(x, y)| point(at.x + x, at.y + y));
             brush.path(&right, true);
-            brush.hatch(at, radius, &palette.ink3, 3.6);
+            brush.hatch(at, radius, &palette.text_muted, 3.6);
         }
-        Certainty::Rejected => brush.cross(at, radius * 0.34, &palette.ink, 1.8),
+        Certainty::Rejected => brush.cross(at, radius * 0.34, &palette.text, 1.8),
         Certainty::Waiting => brush.dash(&[2.6, 2.2]),
         Certainty::InProgress => {}
     }
     diamond(brush, at, radius);
-    brush.stroke(&palette.ink, 1.5);
+    brush.stroke(&palette.text, 1.5);
     brush.solid();
 }

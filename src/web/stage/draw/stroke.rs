@@ -9,17 +9,17 @@ pub fn draw_stroke(brush: &Brush, line: &[Point], is_cut: bool) {
     brush.canvas.set_line_cap("round");
     if is_cut {
         brush.path(line, false);
-        brush.stroke(&palette.paper, 5.0);
+        brush.stroke(&palette.background, 5.0);
         brush.path(line, false);
-        brush.stroke(&palette.ink, 1.8);
+        brush.stroke(&palette.text, 1.8);
         brush.circle(*tip, 3.2);
-        brush.fill(&palette.ink);
+        brush.fill(&palette.text);
     } else {
         brush.path(line, true);
-        brush.with_alpha(0.06, || brush.fill(&palette.ink));
+        brush.with_alpha(0.06, || brush.fill(&palette.text));
         brush.path(line, true);
         brush.dash(&[5.0, 4.0]);
-        brush.stroke(&palette.ink, 1.4);
+        brush.stroke(&palette.text, 1.4);
         brush.solid();
     }
     brush.canvas.set_line_cap("butt");

@@ -43,19 +43,19 @@ pub fn tally_size(brush: &Brush, tally: &Tally, text: &str) -> Point {
 /// `at` is the middle of the tally's left edge.
 pub fn draw_tally(brush: &Brush, tally: &Tally, text: &str, at: Point) {
     let palette = brush.palette;
-    brush.outlined_text(text, point(at.x, at.y + 4.4), font(brush), &palette.ink, Align::Left);
+    brush.outlined_text(text, point(at.x, at.y + 4.4), font(brush), &palette.text, Align::Left);
     let start = at.x + brush.measure(text, font(brush)) + TEXT_GAP_PX + DOT_RADIUS_PX;
     let mut votes = tally.votes.iter().map(|(_, vote)| *vote).collect_vec();
     votes.sort_by_key(|vote| vote_order(*vote));
     for (i, vote) in votes.into_iter().enumerate() {
         let dot = point(start + i as f64 * DOT_PITCH_PX, at.y);
         brush.circle(dot, DOT_RADIUS_PX);
-        brush.fill(if vote == Vote::Granted { &palette.ink } else { &palette.paper });
-        brush.stroke(&palette.ink2, 1.3);
+        brush.fill(if vote == Vote::Granted { &palette.text } else { &palette.background });
+        brush.stroke(&palette.text_secondary, 1.3);
         if vote == Vote::Rejected {
-            brush.cross(dot, DOT_RADIUS_PX * 0.45, &palette.ink2, 1.2);
+            brush.cross(dot, DOT_RADIUS_PX * 0.45, &palette.text_secondary, 1.2);
         }
     }
     let x = start + (f64::from(tally.needed) - 0.5) * DOT_PITCH_PX;
-    brush.line(Segment { a: point(x, at.y - 9.5), b: point(x, at.y + 9.5) }, &palette.ink, 1.8);
+    brush.line(Segment { a: point(x, at.y - 9.5), b: point(x, at.y + 9.5) }, &palette.text, 1.8);
 }

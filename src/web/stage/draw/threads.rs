@@ -57,7 +57,7 @@ pub fn draw_threads(brush: &Brush, layout: &Layout, node: &NodeFrame, strings: &
     let Some(placement) = layout.placement(node.id) else { return };
     let foot = point(placement.at.x, placement.at.y + placement.half_size.y + 4.0);
     for (thread, card) in node.view.threads.iter().zip(thread_cards(layout, placement, node)) {
-        brush.line(Segment { a: foot, b: point(card.centre().x, card.y) }, &brush.palette.line2, 1.0);
+        brush.line(Segment { a: foot, b: point(card.centre().x, card.y) }, &brush.palette.border_strong, 1.0);
         draw_card(brush, layout, thread, card, strings);
     }
 }
@@ -66,25 +66,25 @@ fn draw_card(brush: &Brush, layout: &Layout, thread: &ThreadView, card: Area, st
     let palette = brush.palette;
     let (size, pitch) = text_metrics(layout);
     brush.rounded_rect(card.x, card.y, card.w, card.h, 6.0);
-    brush.fill(&palette.paper);
-    brush.stroke(if thread.current.is_some() { &palette.ink2 } else { &palette.line2 }, 1.2);
+    brush.fill(&palette.background);
+    brush.stroke(if thread.current.is_some() { &palette.text_secondary } else { &palette.border_strong }, 1.2);
     let padding = size * 0.7;
     let write = |text: &str, top: f64, font: Font, colour: &str| {
         let text = ellipsized(brush, text, font, card.w - 2.0 * padding);
         brush.text(&text, point(card.x + padding, top + pitch * 0.72), font, colour, Align::Left);
     };
     let mut top = card.y + GAP_PX / 2.0;
-    write(&fill(strings.thread_named, &[&thread.title]), top, palette.sans(600, size), &palette.ink);
+    write(&fill(strings.thread_named, &[&thread.title]), top, palette.sans(600, size), &palette.text);
     top += pitch;
     if card.h > HEAD_LINES as f64 * pitch {
         let font = palette.sans(400, size - 1.0);
         let clauses = thread.state.splitn(HEAD_LINES - 1, [',', '，']);
         for (clause, line) in clauses.zip(0..) {
-            write(clause.trim(), top + pitch * 0.85 * f64::from(line), font, &palette.ink2);
+            write(clause.trim(), top + pitch * 0.85 * f64::from(line), font, &palette.text_secondary);
         }
         top += (HEAD_LINES - 1) as f64 * pitch;
         let rule = Segment { a: point(card.x, top), b: point(card.x + card.w, top) };
-        brush.line(rule, &palette.line, 1.0);
+        brush.line(rule, &palette.border, 1.0);
         top += GAP_PX / 2.0;
     }
     let rows = ((card.y + card.h - top) / pitch) as usize;
@@ -93,12 +93,12 @@ fn draw_card(brush: &Brush, layout: &Layout, thread: &ThreadView, card: Area, st
     for (index, line) in thread.lines.iter().enumerate().skip(first).take(rows) {
         if index == next {
             brush.rounded_rect(card.x + 3.0, top, card.w - 6.0, pitch, 3.0);
-            brush.fill(&palette.ink);
+            brush.fill(&palette.text);
         }
         let colour = match index.cmp(&next) {
-            std::cmp::Ordering::Less => &palette.ink3,
-            std::cmp::Ordering::Equal => &palette.on_ink,
-            std::cmp::Ordering::Greater => &palette.ink,
+            std::cmp::Ordering::Less => &palette.text_muted,
+            std::cmp::Ordering::Equal => &palette.text_inverse,
+            std::cmp::Ordering::Greater => &palette.text,
         };
         write(line, top, palette.mono(400, size), colour);
         top += pitch;

@@ -80,9 +80,9 @@ pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, dash_offset: 
     for (rates, width) in [(1..10, 1.5), (10..100, 3.5), (100..1_000, 6.0), (1_000..u32::MAX, 9.0)] {
         trace(rates, |traffic| traffic.rate);
         let width = if layout.is_compact { width * 0.6 } else { width };
-        brush.stroke(&palette.line2, width);
+        brush.stroke(&palette.border_strong, width);
         brush.dash(&[0.1, 20.9]);
-        brush.stroke(&palette.ink3, (width * 0.7).max(1.8));
+        brush.stroke(&palette.text_muted, (width * 0.7).max(1.8));
         brush.solid();
     }
     brush.canvas.set_line_cap("butt");
@@ -108,7 +108,7 @@ pub fn draw_load(brush: &Brush, placement: &NodePlacement, load: &Load) {
     brush.canvas.clip();
     brush.canvas.begin_path();
     brush.canvas.rect(placement.at.x - w, placement.at.y + h - level, 2.0 * w, level);
-    brush.fill(if load.queued > 0 { &palette.ink2 } else { &palette.line2 });
+    brush.fill(if load.queued > 0 { &palette.text_secondary } else { &palette.border_strong });
 }
 
 /// Draws one square per queued request, or two squares and a count if they do not fit.
@@ -124,10 +124,10 @@ pub fn draw_waiting(brush: &Brush, placement: &NodePlacement, load: &Load) {
     for index in 0..shown {
         brush.canvas.rect(left + pitch * f64::from(index), top, size, size);
     }
-    brush.fill(&brush.palette.ink);
+    brush.fill(&brush.palette.text);
     if shown < load.queued {
         let at = point(left + 2.0 * pitch + 1.0, top + 6.0);
         let font = brush.palette.mono(600, 10.0);
-        brush.text(&load.queued.to_string(), at, font, &brush.palette.ink, Align::Left);
+        brush.text(&load.queued.to_string(), at, font, &brush.palette.text, Align::Left);
     }
 }

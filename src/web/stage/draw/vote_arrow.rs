@@ -35,6 +35,6 @@ pub fn draw_vote_arrow(brush: &Brush, layout: &Layout, axis: Segment) {
     let (left, right) = (axis.a.plus(direction.right(), -half), axis.a.plus(direction.right(), half));
     let notch = axis.a.plus(direction, half * 0.55);
     brush.path(&[left, axis.b, right, notch], true);
-    brush.fill(&brush.palette.ink);
-    brush.stroke(&brush.palette.ink, 1.0);
+    brush.fill(&brush.palette.text);
+    brush.stroke(&brush.palette.text, 1.0);
 }

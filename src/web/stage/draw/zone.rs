@@ -19,12 +19,12 @@ pub fn draw_regions(brush: &Brush, layout: &Layout, frame: &Frame, selected: Opt
         if is_down(frame, zone) {
             brush.dash(&[5.0, 5.0]);
         } else {
-            brush.with_alpha(0.55, || brush.fill(&palette.wash));
+            brush.with_alpha(0.55, || brush.fill(&palette.background_subtle));
         }
         if selected == Some(index) {
-            brush.stroke(&palette.ink, 1.5);
+            brush.stroke(&palette.text, 1.5);
         } else {
-            brush.stroke(&palette.line2, 1.0);
+            brush.stroke(&palette.border_strong, 1.0);
         }
         brush.solid();
     }
@@ -35,13 +35,13 @@ pub fn draw_zone_labels(brush: &Brush, layout: &Layout, frame: &Frame, selected:
     for ((region, zone), index) in layout.regions.iter().zip(&frame.zones).zip(0..) {
         let (Area { x, y, w, h }, is_selected) = (region.label, selected == Some(index));
         brush.rounded_rect(x, y, w, h, 6.0);
-        brush.fill(if is_selected { &palette.ink } else { &palette.paper });
+        brush.fill(if is_selected { &palette.text } else { &palette.background });
         brush.stroke(
-            if is_selected || options.hover == Some(Hit::Zone(index)) { &palette.ink } else { &palette.ink4 },
+            if is_selected || options.hover == Some(Hit::Zone(index)) { &palette.text } else { &palette.text_faint },
             1.0,
         );
         let max_chars = ((w - 2.0 * LABEL_PADDING_PX) / LABEL_CHAR_PX + 0.5) as usize;
-        let colour = if is_selected { &palette.on_ink } else { &palette.ink };
+        let colour = if is_selected { &palette.text_inverse } else { &palette.text };
         let at = point(x + w / 2.0, y + h / 2.0 + 4.2);
         let name =
             if zone.name.len() == 1 { zone_title(zone, options.strings) } else { shortened(&zone.name, max_chars) };
@@ -54,9 +54,9 @@ pub fn draw_zone_labels(brush: &Brush, layout: &Layout, frame: &Frame, selected:
         let (font, centre) = (palette.sans(500, size), area.centre());
         let w = brush.measure(&text, font) + size;
         brush.rounded_rect(centre.x - w / 2.0, area.y, w, area.h, area.h / 2.0);
-        brush.fill(&palette.paper);
-        brush.stroke(&palette.line2, 1.0);
-        brush.text(&text, point(centre.x, centre.y + size * 0.36), font, &palette.ink2, Align::Centre);
+        brush.fill(&palette.background);
+        brush.stroke(&palette.border_strong, 1.0);
+        brush.text(&text, point(centre.x, centre.y + size * 0.36), font, &palette.text_secondary, Align::Centre);
     }
 }
 

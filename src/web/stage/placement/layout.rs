@@ -492,7 +492,7 @@ impl Layout {
 pub fn magnification(screen: Screen, width: f64) -> f64 {
     match screen {
         Screen::Projector => (width / PROJECTOR_WIDTH_PX).max(0.5),
-        // Must match style.css.
+        // Must match the zoom in `static/styles/layout.css`.
         Screen::LargeDesktop => 1.2,
         Screen::Desktop | Screen::Phone => 1.0,
     }

@@ -13,10 +13,10 @@ use crate::placement::layout::Screen;
 /// Returns a reference to a CSS variable, with a system colour as the fallback until the theme is set.
 fn colour(name: &str) -> String {
     let fallback = match name {
-        "--sans" | "--mono" => return format!("var({name})"),
-        "--paper" | "--wash" | "--down-fill" | "--on-ink" => "Canvas",
-        "--line" | "--line2" | "--lane" | "--ghost" => "GrayText",
-        name if name.ends_with(['f', 'n']) => "Canvas",
+        "--font-sans" | "--font-mono" => return format!("var({name})"),
+        "--color-bg-subtle" | "--color-text-inverse" => "Canvas",
+        "--color-border" | "--color-border-strong" | "--color-network-link" | "--color-track" => "GrayText",
+        name if name.ends_with("-bg") || name.starts_with("--color-on-") => "Canvas",
         _ => "CanvasText",
     };
     format!("var({name},{fallback})")
@@ -56,7 +56,7 @@ mod tests {
         for name in ["n1", "n2", "n3", "c1"] {
             assert!(drawn.contains(&format!(">{name}</text>")), "{name} is missing in {drawn}");
         }
-        assert!(!drawn.contains("NaN") && drawn.contains("var(--ink,CanvasText)"));
+        assert!(!drawn.contains("NaN") && drawn.contains("var(--color-text,CanvasText)"));
         assert_eq!(
             drawn.matches("<path").count() + drawn.matches("<text").count(),
             drawn.matches("/>").count() + drawn.matches("</text>").count()

@@ -125,10 +125,10 @@ fn Share(ShareProps { strings, initial }: &ShareProps) -> Html {
     let form = Form { own, settings: &settings, on_change: &on_change, on_use_playhead: &on_use_playhead };
     html! {
         <>
-            <header class="share-head">
+            <header class="share-header">
                 <h1>{ strings.embed_or_export }</h1>
                 if enclosing_dialog().is_some() {
-                    <button class="plain" aria-label={strings.close} title="Esc" onclick={|_| close_dialog()}>{ icon("cross") }</button>
+                    <button class="button-plain" aria-label={strings.close} title="Esc" onclick={|_| close_dialog()}>{ icon("cross") }</button>
                 }
             </header>
             <main class="share-body">
@@ -141,7 +141,7 @@ fn Share(ShareProps { strings, initial }: &ShareProps) -> Html {
                     <fieldset disabled={*is_busy}>
                         <legend><h2>{ own.range }</h2></legend>
                         { form.common() }
-                        if let Err(error) = &*parsed { <p class="problem" role="alert"><span>{ with_code(error) }</span></p> }
+                        if let Err(error) = &*parsed { <p class="diagnostic" role="alert"><span>{ with_code(error) }</span></p> }
                     </fieldset>
                     <Downloads {strings} driver={(*driver).clone().filter(|_| parsed.is_ok())} range={range.unwrap_or_default()} {on_busy} />
                     <fieldset disabled={*is_busy}>
@@ -203,9 +203,9 @@ fn Snippet(SnippetProps { strings, attributes, title, height, is_valid }: &Snipp
         <>
             <textarea class="share-snippet" ref={field} readonly=true rows="4" aria-label={own.snippet} value={text} />
             <div class="share-row">
-                <div class="segments" role="group" aria-label={own.format}>{ format(false, own.script_tag) }{ format(true, "iframe") }</div>
+                <div class="segmented-control" role="group" aria-label={own.format}>{ format(false, own.script_tag) }{ format(true, "iframe") }</div>
                 <span></span>
-                <button class="primary" disabled={!is_valid} onclick={on_copy}>{ icon("copy") }{ own.copy }</button>
+                <button class="button-primary" disabled={!is_valid} onclick={on_copy}>{ icon("copy") }{ own.copy }</button>
             </div>
             <p class="share-status" role="status">{ status }</p>
         </>

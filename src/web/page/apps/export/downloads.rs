@@ -97,14 +97,14 @@ pub fn Downloads(DownloadsProps { strings, driver, range, on_busy }: &DownloadsP
             <h2>{ own.export }</h2>
             <div class="share-row">
                 <span>{ own.image }</span>
-                <button class="outlined" disabled={is_off} onclick={save_image("png")}>{ icon("download") }{ fill(own.save, &[&"PNG"]) }</button>
-                <button class="outlined" disabled={is_off} onclick={save_image("svg")}>{ icon("download") }{ fill(own.save, &[&"SVG"]) }</button>
+                <button class="button-outlined" disabled={is_off} onclick={save_image("png")}>{ icon("download") }{ fill(own.save, &[&"PNG"]) }</button>
+                <button class="button-outlined" disabled={is_off} onclick={save_image("svg")}>{ icon("download") }{ fill(own.save, &[&"SVG"]) }</button>
             </div>
             <div class="share-row">
                 <span>{ own.animation }</span>
                 { select(&width, own.width, GIF_WIDTHS, " px") }
                 { select(&speed, strings.speed, GIF_SPEEDS, "×") }
-                <button class="outlined" disabled={is_off} onclick={save_or_cancel_gif}>
+                <button class="button-outlined" disabled={is_off} onclick={save_or_cancel_gif}>
                     if percent.is_some() { { icon("cross") }{ own.cancel } } else { { icon("download") }{ fill(own.save, &[&"GIF"]) } }
                 </button>
             </div>

@@ -23,7 +23,7 @@ const STAGE_HEIGHT: f64 = 500.0;
 const HEIGHT: f64 = 560.0;
 const MARGIN: f64 = 20.0;
 const LINE_HEIGHT: f64 = 21.0;
-/// The families and files of the `@font-face` rules in style.css.
+/// The families and files of the `@font-face` rules in `static/styles/fonts.css`.
 const FONTS: [(&str, &str); 2] = [("Inter", "fonts/inter.woff2"), ("JetBrains Mono", "fonts/jetbrains-mono.woff2")];
 
 /// Paints pictures in the document's theme. It keeps the transitions between consecutive frames.
@@ -43,15 +43,15 @@ impl Composer {
     fn paint(&mut self, canvas: &dyn Canvas, view: &SharedView, options: &RenderOptions, elapsed_ms: f64) {
         self.painter.paint(canvas, &view.frame, options, elapsed_ms);
         let (brush, palette) = (Brush::new(canvas, &self.palette), &self.palette);
-        brush.text(&clock_text(view), point(MARGIN, 34.0), palette.mono(500, 18.0), &palette.ink, Align::Left);
-        brush.canvas.set_fill_style_str(&palette.wash);
+        brush.text(&clock_text(view), point(MARGIN, 34.0), palette.mono(500, 18.0), &palette.text, Align::Left);
+        brush.canvas.set_fill_style_str(&palette.background_subtle);
         brush.canvas.fill_rect(0.0, STAGE_HEIGHT, WIDTH, HEIGHT - STAGE_HEIGHT);
         let (font, caption) = (palette.sans(500, 16.0), current_caption(view).replace('`', ""));
         let lines = wrap(&caption, |line| brush.measure(line, font) <= WIDTH - 2.0 * MARGIN);
         let top = (STAGE_HEIGHT + HEIGHT - LINE_HEIGHT * lines.len() as f64) / 2.0;
         for (line, row) in lines.iter().zip(1..) {
             let baseline = top + LINE_HEIGHT * f64::from(row) - 5.0;
-            brush.text(line, point(WIDTH / 2.0, baseline), font, &palette.ink, Align::Centre);
+            brush.text(line, point(WIDTH / 2.0, baseline), font, &palette.text, Align::Centre);
         }
     }
 }
@@ -96,7 +96,7 @@ impl Raster {
         // The painter clears the stage, so the background goes in afterwards, behind everything.
         self.canvas.context.save();
         let _ = self.canvas.context.set_global_composite_operation("destination-over");
-        self.canvas.context.set_fill_style_str(&self.composer.palette.paper);
+        self.canvas.context.set_fill_style_str(&self.composer.palette.background);
         self.canvas.context.fill_rect(0.0, 0.0, WIDTH, HEIGHT);
         self.canvas.context.restore();
     }
@@ -131,7 +131,7 @@ pub async fn svg(view: &SharedView, options: &RenderOptions) -> Option<String> {
          fill=\"none\" stroke-linejoin=\"round\" role=\"img\"><title>{}</title><style>{style}</style>\
          <rect width=\"{WIDTH}\" height=\"{HEIGHT}\" fill=\"{}\"/>{elements}</svg>\n",
         escape_markup(current_caption(view)),
-        composer.palette.paper,
+        composer.palette.background,
     ))
 }
 

@@ -121,7 +121,7 @@ impl Form<'_> {
                 <label for={name}>{ label }</label>
                 <div class="share-time">
                     { self.input(name, "2.5s") }
-                    <button class="outlined" aria-label={description.clone()} title={description} onclick={self.on_use_playhead.reform(move |_| name)}>{ icon("target") }</button>
+                    <button class="button-outlined" aria-label={description.clone()} title={description} onclick={self.on_use_playhead.reform(move |_| name)}>{ icon("target") }</button>
                 </div>
             </div>
         }

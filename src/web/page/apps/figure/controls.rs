@@ -40,7 +40,7 @@ impl Controls<'_> {
         // `aria-disabled` lets a button keep the focus when it stops applying.
         let button = |symbol: &str, label: &'static str, intent: Intent, is_disabled: bool| {
             html! {
-                <button class="fig-button" aria-label={label} title={label} aria-disabled={(is_off || is_disabled).then_some("true")} onclick={intent.on_click(on_intent)}>
+                <button class="figure-button" aria-label={label} title={label} aria-disabled={(is_off || is_disabled).then_some("true")} onclick={intent.on_click(on_intent)}>
                     { icon(symbol) }<span>{ label }</span>
                 </button>
             }
@@ -53,13 +53,13 @@ impl Controls<'_> {
         let script_button = |button: &ScriptButton| {
             let refusal = controller.refusal(&button.lines);
             html! {
-                <button class="fig-button custom" aria-disabled={(is_off || refusal.is_some()).then_some("true")} title={refusal.unwrap_or_else(|| button.lines.clone())}
+                <button class="figure-button custom" aria-disabled={(is_off || refusal.is_some()).then_some("true")} title={refusal.unwrap_or_else(|| button.lines.clone())}
                     onclick={Intent::RunCommand(button.lines.clone()).on_click(on_intent)}>{ &button.label }</button>
             }
         };
         html! {
-            <div class="fig-controls">
-                <button class="fig-play" aria-label={label} title={label} aria-disabled={is_off.then_some("true")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(symbol) }</button>
+            <div class="figure-controls">
+                <button class="figure-play" aria-label={label} title={label} aria-disabled={is_off.then_some("true")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(symbol) }</button>
                 { button("end", own.step, Intent::PlayBurst, progress.is_at_end) }
                 if !props.is_challenge {
                     { button("start", own.reset, Intent::ResetScene, false) }
@@ -67,7 +67,7 @@ impl Controls<'_> {
                         { button("undo", strings.undo, Intent::Undo, progress.moves == 0) }
                     }
                 }
-                <div class="fig-custom">
+                <div class="figure-custom">
                     { for spec.buttons.iter().map(script_button) }
                     if let (Some(switch), Some(view)) = (&spec.switch, &state.view) { { setting_switch(strings, switch, &view.run, on_intent) } }
                     if spec.shows(ExtraView::Command) { <CommandField {strings} on_intent={on_intent.clone()} /> }
@@ -88,7 +88,7 @@ fn full_page_link(own: &FigureStrings, driver: &Rc<Driver>) -> Html {
         }
     });
     html! {
-        <a class="fig-button open" href="./" target="_blank" rel="noopener" aria-label={own.open_full_page} title={own.open_full_page}
+        <a class="figure-button open" href="./" target="_blank" rel="noopener" aria-label={own.open_full_page} title={own.open_full_page}
             onpointerdown={update.reform(Event::from)} onfocus={update.reform(Event::from)} onclick={update.reform(Event::from)}>
             <span>{ "Netsplit" }</span>
             <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d="M9 3h4v4M13 3 7.5 8.5M11.5 9.5V13H3V4.5h3.5" /></svg>
@@ -143,7 +143,7 @@ fn setting_switch(strings: &Strings, switch: &SettingSwitch, run: &RunInfo, on_i
         html! { <button aria-pressed={if is_current { "true" } else { "false" }} onclick={Intent::ChangeSetting(line).on_click(on_intent)}>{ label }</button> }
     };
     html! {
-        <div class="fig-switch" role="group" aria-label={title.clone()}>
+        <div class="figure-switch" role="group" aria-label={title.clone()}>
             <span aria-hidden="true">{ title }</span><div>{ for choices.into_iter().map(button) }</div>
         </div>
     }
@@ -170,9 +170,9 @@ fn CommandField(CommandFieldProps { strings, on_intent }: &CommandFieldProps) ->
         })
     };
     html! {
-        <form class="fig-command" onsubmit={on_submit}>
+        <form class="figure-command" onsubmit={on_submit}>
             <input ref={field} aria-label={strings.command} placeholder={strings.command_hint} autocapitalize="off" autocomplete="off" spellcheck="false" />
-            <button class="fig-button custom" type="submit">{ strings.send }</button>
+            <button class="figure-button custom" type="submit">{ strings.send }</button>
         </form>
     }
 }
@@ -200,12 +200,12 @@ pub fn ActionRow(ActionRowProps { strings, name, actions, on_intent }: &ActionRo
         html! { <>{ for actions.iter().enumerate().map(|(index, action)| action_button(index, action, on_intent)) }</> }
     };
     html! {
-        <div class="fig-actions" role="group" aria-label={format!("{}{}{name}", own.actions, strings.colon)}>
-            if actions.is_empty() { <p class="dim">{ own.no_actions }</p> }
+        <div class="figure-actions" role="group" aria-label={format!("{}{}{name}", own.actions, strings.colon)}>
+            if actions.is_empty() { <p class="muted">{ own.no_actions }</p> }
             { buttons(&first) }
             if !rest.is_empty() {
-                <button class="verb" aria-expanded={if *is_expanded { "true" } else { "false" }} onclick={toggle}>{ icon("dots") }{ strings.more }</button>
-                if *is_expanded { <div class="fig-more">{ buttons(&rest) }</div> }
+                <button class="action-button" aria-expanded={if *is_expanded { "true" } else { "false" }} onclick={toggle}>{ icon("dots") }{ strings.more }</button>
+                if *is_expanded { <div class="figure-more">{ buttons(&rest) }</div> }
             }
         </div>
     }

@@ -22,7 +22,7 @@ struct EmbedProps {
 fn Embed(EmbedProps { spec, strings }: &EmbedProps) -> Html {
     match spec {
         Ok(spec) => html! { <Figure spec={spec.clone()} strings={*strings} /> },
-        Err(error) => html! { <div class="fig">{ error_view(strings, error) }</div> },
+        Err(error) => html! { <div class="figure">{ error_view(strings, error) }</div> },
     }
 }
 

@@ -50,16 +50,16 @@ pub fn Extras(ExtrasProps { strings, spec, view, selection, on_intent }: &Extras
     html! {
         <>
             if !panels.is_empty() {
-                <div class="fig-extra" role="group" aria-label={strings.details} tabindex="0">
+                <div class="figure-extra" role="group" aria-label={strings.details} tabindex="0">
                     if let Some(view) = view { { for panels.iter().map(|extra| render(*extra, view)) } }
                 </div>
             }
             if spec.shows(ExtraView::Verdict) {
-                <div class="fig-verdict">
+                <div class="figure-verdict">
                     if let Some(view) = view {
                         { verdict_bar(strings, &view.frame, &on_verdict_intent) }
                         if *shows_properties {
-                            <div class="fig-properties" role="group" aria-label={strings.view_properties} tabindex="0">{ property_list(strings, view, on_intent) }</div>
+                            <div class="figure-properties" role="group" aria-label={strings.view_properties} tabindex="0">{ property_list(strings, view, on_intent) }</div>
                         }
                     }
                 </div>
@@ -71,12 +71,12 @@ pub fn Extras(ExtrasProps { strings, spec, view, selection, on_intent }: &Extras
 /// The recent sentences, newest first.
 fn narration(strings: &Strings, view: &SharedView) -> Html {
     if view.narration.is_empty() {
-        return html! { <p class="dim">{ strings.no_events }</p> };
+        return html! { <p class="muted">{ strings.no_events }</p> };
     }
     html! {
-        <ol class="fig-narration">
+        <ol class="figure-narration">
             { for view.narration.iter().rev().map(|sentence| html! {
-                <li class={(sentence.kind == SentenceKind::Violation).then_some("bad-text")}>
+                <li class={(sentence.kind == SentenceKind::Violation).then_some("violation-text")}>
                     <code>{ format!("{} s", format::timestamp(sentence.at)) }</code>
                     <span><GlossaryText text={sentence.text.to_string()} is_focusable=false /></span>
                 </li>

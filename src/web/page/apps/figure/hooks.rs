@@ -62,7 +62,7 @@ pub fn key_intent(event: &KeyboardEvent, driver: &Driver, state: &AppState) -> O
     let target = event.target()?.dyn_into::<Element>().ok()?;
     let is_within = |selector| target.closest(selector).ok().flatten().is_some();
     let (key, command) = (event.key().to_lowercase(), event.ctrl_key() || event.meta_key());
-    if is_within("input, select, .fig-extra") || event.alt_key() {
+    if is_within("input, select, .figure-extra") || event.alt_key() {
         return None;
     }
     match key.as_str() {

@@ -61,19 +61,19 @@ pub fn Timeline(TimelineProps { strings, driver, view, start, end, is_locked, on
     let leaders = timeline.leaders.iter().map(|bar| {
         let (class, symbol) = if bar.is_unconfirmed { (" unconfirmed", "crown-hollow") } else { ("", "crown") };
         html! {
-            <div class={format!("leader t{}{class}", tint_index(bar.epoch))} style={bar_style(bar.from, bar.to.unwrap_or(last))}>
+            <div class={format!("leader-bar epoch-{}{class}", tint_index(bar.epoch))} style={bar_style(bar.from, bar.to.unwrap_or(last))}>
                 { icon(symbol) }<b>{ node_name(&view.frame, bar.node) }</b><span>{ bar.epoch.map(epoch_label) }</span>
             </div>
         }
     });
     let faults = timeline.faults.iter().map(|bar| {
-        html! { <div class="fig-fault" style={bar_style(bar.from, bar.to.unwrap_or(last))}>{ fault_label(bar, strings) }</div> }
+        html! { <div class="figure-fault" style={bar_style(bar.from, bar.to.unwrap_or(last))}>{ fault_label(bar, strings) }</div> }
     });
     let seconds = |time: Time| format!("{} s", format::timestamp(time));
     html! {
         <>
-            <div class="fig-field" ref={field} style={format!("--at:{:.5};--first:{first:.5};--length:{length:.6}", axis.fraction_at(now))}>
-                <div class="fig-lanes" aria-hidden="true">
+            <div class="figure-scrubber" ref={field} style={format!("--playhead:{:.5};--range-start:{first:.5};--range-length:{length:.6}", axis.fraction_at(now))}>
+                <div class="figure-lanes" aria-hidden="true">
                     <div>
                         if has_leader_track(view) {
                             { for leaders }
@@ -86,7 +86,7 @@ pub fn Timeline(TimelineProps { strings, driver, view, start, end, is_locked, on
                 <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={format!("{:.0}", fraction(now) * SLIDER_STEPS)} disabled={*is_locked}
                     aria-label={strings.timeline} aria-valuetext={seconds(now)} oninput={on_input} />
             </div>
-            <p class="fig-ends" aria-hidden="true"><span>{ seconds(start.time) }</span><span>{ seconds(last) }</span></p>
+            <p class="figure-range" aria-hidden="true"><span>{ seconds(start.time) }</span><span>{ seconds(last) }</span></p>
         </>
     }
 }

@@ -31,7 +31,7 @@ use crate::ui::stage_view::Stage;
 use crate::ui::widgets::glossary_text::{GlossaryText, with_code};
 use crate::ui::widgets::icons::icon;
 
-const SELECTED_TARGET: &str = ".pin[aria-pressed='true']";
+const SELECTED_TARGET: &str = ".hit-target[aria-pressed='true']";
 
 /// A figure. It starts its worker when it first becomes visible, and does no work while it is off screen.
 #[component]
@@ -68,7 +68,7 @@ fn RunFigure(props: &FigureProps) -> Html {
                 on_intent.emit(intent);
             } else if event.key() == "Tab" && !event.shift_key() && is_on_selection() {
                 // The selection's actions come after all other nodes and links in the document.
-                if focus_within(&root, ".fig-actions button") {
+                if focus_within(&root, ".figure-actions button") {
                     event.prevent_default();
                 }
             }
@@ -103,23 +103,23 @@ fn RunFigure(props: &FigureProps) -> Html {
     });
     let selected = state.selection.zip(view).filter(|_| is_interactive);
     html! {
-        <figure class={classes!("fig", (!allows_cuts).then_some("no-cuts"))} ref={root} tabindex="-1" onkeydown={on_key}
+        <figure class={classes!("figure", (!allows_cuts).then_some("no-cuts"))} ref={root} tabindex="-1" onkeydown={on_key}
             onfocusin={on_focus_in} onfocusout={on_focus_out}>
-            <div class="fig-body">
-                <div class="fig-stage">
+            <div class="figure-body">
+                <div class="figure-stage">
                     <Stage driver={driver.clone()} view={state.view.clone()} label_version={driver.label_version()} selection={state.selection}
                         is_playing={state.is_playing} speed={state.speed} {strings} is_narrow=true is_starting={view.is_none() && progress.error.is_none()}
                         first_picture={None::<AttrValue>} tool={state.tool} arrangement={state.arrangement.clone()} hint={None} has_previous_run=false
                         name={AttrValue::from(stage_name)} projected=false on_intent={on_intent.clone()} />
                     if view.is_some() && is_interactive && progress.moves == 0 && selected.is_none() && !props.is_challenge {
-                        <p class="fig-hint">{ own.select_hint }</p>
+                        <p class="figure-hint">{ own.select_hint }</p>
                     }
                     if let Some(error) = &progress.error { { error_view(strings, error) } }
                 </div>
-                <div class="fig-line">
+                <div class="figure-status">
                     if let Some(notice) = &state.notice {
-                        <p class="fig-notice" role="alert"><span>{ with_code(&notice.text) }</span></p>
-                        <button class="fig-button sign" aria-label={strings.dismiss} onclick={on_dismiss}>{ icon("cross") }</button>
+                        <p class="figure-notice" role="alert"><span>{ with_code(&notice.text) }</span></p>
+                        <button class="figure-button icon-only" aria-label={strings.dismiss} onclick={on_dismiss}>{ icon("cross") }</button>
                     } else if let Some((selection, view)) = selected {
                         <ActionRow {strings} name={selection.to_text(&view.frame)} actions={offered(view, selection)} on_intent={on_intent.clone()} />
                     } else if let Some(view) = view {
@@ -129,7 +129,7 @@ fn RunFigure(props: &FigureProps) -> Html {
                 <Extras {strings} spec={spec.clone()} view={state.view.clone()} selection={state.selection} on_intent={on_intent.clone()} />
             </div>
             if spec.shows(ExtraView::Timeline) {
-                <div class="fig-timeline">
+                <div class="figure-timeline">
                     if let Some(view) = view {
                         <Timeline {strings} driver={driver.clone()} view={view.clone()} start={progress.start} end={progress.end}
                             is_locked={props.is_locked} on_intent={on_intent.clone()} />
@@ -176,7 +176,7 @@ fn use_intents(controller: &Rc<Controller>, root: &NodeRef) -> Callback<Intent> 
             let deselects = matches!(intent, Intent::RunCommand(_) | Intent::Select(None));
             controller.handle(intent);
             if deselects {
-                let selector = ".fig-actions, .snip, .port";
+                let selector = ".figure-actions, .cut-button, .link-port";
                 if focused_element().is_some_and(|focused| focused.closest(selector).ok().flatten().is_some()) {
                     focus_within(&root, SELECTED_TARGET);
                 }
@@ -192,12 +192,12 @@ fn newest_sentence(view: &SharedView) -> Html {
     let is_violation = newest.kind == SentenceKind::Violation;
     let text = if is_violation { newest.text.to_string() } else { current_caption(view).to_owned() };
     html! {
-        <p class={classes!("fig-sentence", is_violation.then_some("bad-text"))}>
+        <p class={classes!("figure-sentence", is_violation.then_some("violation-text"))}>
             if is_violation { { icon("warning") } }<span><GlossaryText {text} is_focusable=false /></span>
         </p>
     }
 }
 
 pub fn error_view(strings: &Strings, error: &str) -> Html {
-    html! { <div class="fig-error" role="alert"><b>{ FigureStrings::of(strings).cannot_show }</b><p>{ with_code(error) }</p></div> }
+    html! { <div class="figure-error" role="alert"><b>{ FigureStrings::of(strings).cannot_show }</b><p>{ with_code(error) }</p></div> }
 }

@@ -110,7 +110,7 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
                     _ => Disclosure::Whole,
                 };
                 html! {
-                    <div class="essay-figure" {id}>
+                    <div class="article-figure" {id}>
                         <ChapterFigure figure={figure.clone()} {disclosure} strings={course.strings} theme_revision={course.theme_revision} />
                     </div>
                 }
@@ -119,7 +119,7 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
             Block::Pause if answer.is_some() => html! { <div class="step-passed" {id} tabindex="-1"></div> },
             Block::Pause => html! {
                 <p class="step">
-                    <button class="primary" onclick={pass(index).reform(|_| 0)}>{ words.go_on }</button>
+                    <button class="button-primary" onclick={pass(index).reform(|_| 0)}>{ words.go_on }</button>
                     <span>{ fill(words.step_of, &[&(given.len() + 1), &step_count]) }</span>
                 </p>
             },
@@ -135,12 +135,12 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
     };
     let position = course.chapters().iter().position(|entry| Some(entry.name.as_str()) == name);
     html! {
-        <article class="essay">
-            <p class="kicker">{ position.map_or(words.own_file.to_owned(), |index| fill(words.chapter_of, &[&(index + 1), &course.chapters().len()])) }</p>
+        <article class="article">
+            <p class="eyebrow">{ position.map_or(words.own_file.to_owned(), |index| fill(words.chapter_of, &[&(index + 1), &course.chapters().len()])) }</p>
             <h1 tabindex="-1">{ chapter.title.as_str() }</h1>
             { for blocks.iter().zip(&visible).enumerate().map(block_view) }
             if is_done { { next_steps(course, position) } }
-            if !given.is_empty() { <p class="start-over"><button class="plain" onclick={start_over}>{ icon("undo") }{ words.start_over }</button></p> }
+            if !given.is_empty() { <p class="start-over"><button class="button-plain" onclick={start_over}>{ icon("undo") }{ words.start_over }</button></p> }
         </article>
     }
 }
@@ -156,8 +156,8 @@ fn prediction_view(
     let choice_view = |(index, choice): (usize, &course::Choice)| {
         let is_chosen = answer == Some(index);
         let (class, mark, note) = match (answer.is_some(), choice.is_right) {
-            (true, true) => ("choice right", icon("check"), Some(words.what_happens)),
-            (true, false) if is_chosen => ("choice wrong", icon("cross"), Some(words.your_answer)),
+            (true, true) => ("choice correct", icon("check"), Some(words.what_happens)),
+            (true, false) if is_chosen => ("choice incorrect", icon("cross"), Some(words.your_answer)),
             _ => ("choice", html! { { char::from(b'A' + (index % 26) as u8).to_string() } }, None),
         };
         let onclick = answer.is_none().then(|| on_answer.reform(move |_| index));
@@ -172,8 +172,8 @@ fn prediction_view(
     let right = prediction.choices.iter().find(|choice| choice.is_right);
     html! {
         <div class="prediction" role="group" aria-labelledby={id.to_owned()}>
-            <p class="kicker">{ words.predict }</p>
-            <div class="prose question" id={id.to_owned()}>{ rendered(&prediction.question_html) }</div>
+            <p class="eyebrow">{ words.predict }</p>
+            <div class="prose" id={id.to_owned()}>{ rendered(&prediction.question_html) }</div>
             <div class="choices">{ for prediction.choices.iter().enumerate().map(choice_view) }</div>
             <div class="prose feedback" role="status">
                 if let Some(chosen) = chosen {
@@ -227,7 +227,7 @@ fn ChapterFigure(ChapterFigureProps { figure, disclosure, strings, theme_revisio
         Ok(spec) => html! {
             <Figure spec={spec.clone()} strings={*strings} theme_revision={*theme_revision} is_challenge={is_asking} is_locked={is_asking && figure.ask == figure.start} />
         },
-        Err(message) => html! { <p class="problem" role="alert">{ format!("{}: {message}", figure.name) }</p> },
+        Err(message) => html! { <p class="diagnostic" role="alert">{ format!("{}: {message}", figure.name) }</p> },
     }
 }
 

@@ -31,29 +31,29 @@ pub(super) fn ContentsPage(ContentsProps { course }: &ContentsProps) -> Html {
     let has_begun = solved > 0 || chapters.iter().any(|chapter| progress.reading(&chapter.name).is_some());
     let next = chapters.iter().zip(1..).find(|(chapter, _)| !progress.is_done(&chapter.name));
     html! {
-        <div class="essay">
+        <div class="article">
             <h1 tabindex="-1">{ words.title }</h1>
-            <p class="lede">{ words.introduction }</p>
+            <p class="lead">{ words.introduction }</p>
             <p class="course-start">
                 if let Some((chapter, number)) = next {
-                    <a class="primary" href={chapter_href(&chapter.name)}>
+                    <a class="button-primary" href={chapter_href(&chapter.name)}>
                         { fill(if has_begun { words.continue_with } else { words.start_with }, &[&number]) }{ icon("forward") }
                     </a>
                 }
                 <span>{ fill(words.totals, &[&done, &chapters.len(), &solved, &challenges().count()]) }</span>
             </p>
-            if progress.has_unreadable { <p class="aside" role="note">{ words.unreadable_progress }</p> }
-            if progress.is_unsaved { <p class="aside" role="note">{ words.unsaved_progress }</p> }
+            if progress.has_unreadable { <p class="footnote" role="note">{ words.unreadable_progress }</p> }
+            if progress.is_unsaved { <p class="footnote" role="note">{ words.unsaved_progress }</p> }
             <ol class="chapters">
                 { for chapters.iter().zip(1..).map(|(chapter, number)| chapter_item(course, chapter, number)) }
             </ol>
-            <section class="teachers">
+            <section class="teacher-tools">
                 <h2>{ words.for_teachers }</h2>
                 <p>{ words.teaching }</p>
                 <p>
-                    <label class="outlined">
+                    <label class="button-outlined">
                         { words.open_file }
-                        <input class="unseen" type="file" multiple=true onchange={open_files} />
+                        <input class="visually-hidden" type="file" multiple=true onchange={open_files} />
                     </label>
                     <a href={format!("./{}", crate::platform::manual::url("teaching"))}>{ words.teaching_manual }</a>
                 </p>

@@ -121,11 +121,11 @@ fn LearnApp() -> Html {
         <>
             <header class="learn-bar">
                 <nav aria-label="Netsplit">
-                    <a class="plain learn-logo" href="./">{ crate::ui::panels::logo() }{ "Netsplit" }</a>
-                    <a class="plain" href="#learn">{ icon("menu") }{ words.contents }</a>
+                    <a class="button-plain learn-logo" href="./">{ crate::ui::panels::logo() }{ "Netsplit" }</a>
+                    <a class="button-plain" href="#learn">{ icon("menu") }{ words.contents }</a>
                 </nav>
-                <button class="plain" lang={strings.other().language_tag} onclick={toggle_language}>{ strings.other_language }</button>
-                <button class="plain" aria-label={strings.theme} title={strings.theme} onclick={toggle_theme}>{ icon("theme") }</button>
+                <button class="button-plain" lang={strings.other().language_tag} onclick={toggle_language}>{ strings.other_language }</button>
+                <button class="button-plain" aria-label={strings.theme} title={strings.theme} onclick={toggle_theme}>{ icon("theme") }</button>
             </header>
             <main>{ for [page] }</main>
         </>
@@ -148,17 +148,17 @@ fn placeholder(course: &Course, reply: Option<&CourseReply>) -> Html {
 fn failure(course: &Course, error: &Diagnostic) -> Html {
     let words = course.words();
     html! {
-        <div class="essay">
+        <div class="article">
             <h1 tabindex="-1">{ words.cannot_open }</h1>
             { problem(words, error) }
-            <p><a class="outlined" href="#learn">{ words.contents }</a></p>
+            <p><a class="button-outlined" href="#learn">{ words.contents }</a></p>
         </div>
     }
 }
 
 fn problem(words: &LearnStrings, error: &Diagnostic) -> Html {
     html! {
-        <div class="problem" role="alert">
+        <div class="diagnostic" role="alert">
             if error.line > 0 { <b>{ fill(words.line, &[&error.line]) }</b> }
             <span>{ with_code(&error.message) }</span>
             if !error.hint.is_empty() { <em>{ with_code(&error.hint) }</em> }

@@ -121,7 +121,7 @@ pub fn use_incident_download(driver: &Rc<Driver>, state: &UseReducerHandle<AppSt
     let (driver, state) = (driver.clone(), state.clone());
     use_effect_with(state.screenshots.clone(), move |screenshots| {
         if let (Some(screenshots), Some(palette)) = (screenshots, driver.palette()) {
-            presenting::download_incident(&state, &palette.paper, screenshots);
+            presenting::download_incident(&state, &palette.background, screenshots);
             state.dispatcher().dispatch(StateAction::SetScreenshots(None));
         }
     });

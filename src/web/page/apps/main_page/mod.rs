@@ -94,7 +94,7 @@ pub fn App(props: &AppProps) -> Html {
                 diagnostic={state.field_error.clone()} {time_controls} drawer={state.drawer} {is_narrow} on_intent={on_intent.clone()} />
             { toast(strings, state.notice.as_ref(), state.worker_status, &on_intent) }
             <Tooltip />
-            <p class="dropping" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ strings.drop_kinds }</span></p>
+            <p class="drop-overlay" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ strings.drop_kinds }</span></p>
             <LiveRegion {strings} view={view.filter(|_| !shows_recording)} is_playing={state.is_playing} />
         </div>
         </ContextProvider<Glossary>>

@@ -52,9 +52,9 @@ pub fn SideBySideApp() -> Html {
     let systems = panes.each_ref().map(|pane| pane.state.view.as_ref().map(|view| view.run.system.clone()));
     let glossary = use_memo((systems, state.catalog.as_ref().map(Rc::as_ptr)), |_| state.glossary());
     let class = match (state.is_presenting, *is_table) {
-        (_, true) => "app pair with-table",
-        (true, _) => "app pair projected",
-        _ => "app pair",
+        (_, true) => "app side-by-side with-table",
+        (true, _) => "app side-by-side projected",
+        _ => "app side-by-side",
     };
     let on_switch = {
         let (is_table, sync) = (is_table.setter(), sync.clone());
@@ -74,7 +74,7 @@ pub fn SideBySideApp() -> Html {
             { top_bar(strings, own_strings, &controller, *is_table, &on_switch, &on_intent[0]) }
             { body }
             <Tooltip />
-            <p class="dropping" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ own_strings.drop_kinds }</span></p>
+            <p class="drop-overlay" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ own_strings.drop_kinds }</span></p>
         </div>
         </ContextProvider<Glossary>>
     }
@@ -122,7 +122,7 @@ fn two_runs(
     let views = panes[0].state.view.clone().zip(panes[1].state.view.clone());
     html! {
         <>
-            <main class="runs">{ pane(0) }{ pane(1) }</main>
+            <main class="panes">{ pane(0) }{ pane(1) }</main>
             { diff_table(strings, own_strings, difference, labels.each_ref().map(|label| label.as_str()), &on_intent[0]) }
             <footer class="dock">
                 { playback_controls(strings, controller, is_narrow, &on_intent[0]) }

@@ -124,7 +124,7 @@ fn violations_cell(own_strings: &SideBySideStrings, row: &Row) -> Html {
         _ => fill(own_strings.violated_in, &[&violated, &all]),
     };
     let example = first_violation(&row.runs).linearizability.failing_operation.clone();
-    html! { <td class={(violated > 0).then_some("bad-text")} title={example} data-label={own_strings.violations}><a href={row.violation_link.clone()}>{ label }</a></td> }
+    html! { <td class={(violated > 0).then_some("violation-text")} title={example} data-label={own_strings.violations}><a href={row.violation_link.clone()}>{ label }</a></td> }
 }
 
 /// A cell's own heading, for narrow windows, where each row is a card.
@@ -147,7 +147,7 @@ fn measure_label(own_strings: &SideBySideStrings, measure: Measure) -> String {
 fn table_row(own_strings: &SideBySideStrings, row: &Row, labels: &ChartRow<'_>) -> Html {
     let cell = |(measure, link): (Measure, &String)| {
         let is_bad = measure == Measure::LostWrites && measure.spread(&row.runs).max > Some(0);
-        html! { <td class={is_bad.then_some("bad-text")} data-label={measure_label(own_strings, measure)}><a href={link.clone()}>{ measure.format(&row.runs, own_strings.never) }</a></td> }
+        html! { <td class={is_bad.then_some("violation-text")} data-label={measure_label(own_strings, measure)}><a href={link.clone()}>{ measure.format(&row.runs, own_strings.never) }</a></td> }
     };
     html! {
         <tr>
@@ -191,11 +191,11 @@ pub fn cap_table(services: &AppServices, own_strings: &'static SideBySideStrings
         false => fill(own_strings.measuring, &[&table.seeds_done, &DEFAULT_SEEDS]),
     };
     html! {
-        <main class="partition" tabindex="0">
+        <main class="cap-comparison" tabindex="0">
             <h2>{ own_strings.cap_comparison }</h2>
-            <p class="dim">{ own_strings.table_note }</p>
-            <p role="status" class="dim">{ status }</p>
-            <div class="wide"><table>
+            <p class="muted">{ own_strings.table_note }</p>
+            <p role="status" class="muted">{ status }</p>
+            <div class="table-scroll"><table>
                 { table_head(own_strings) }
                 <tbody>{ for table.rows.iter().zip(&rows).map(|(row, labels)| table_row(own_strings, row, labels)) }</tbody>
             </table></div>
@@ -203,7 +203,7 @@ pub fn cap_table(services: &AppServices, own_strings: &'static SideBySideStrings
             if let Some(chart) = chart {
                 <figure>
                     <div role="img" aria-label={own_strings.chart_label}>{ Html::from_html_unchecked(chart.into()) }</div>
-                    <figcaption><button class="outlined" onclick={save}>{ icon("download") }{ own_strings.save_chart }</button></figcaption>
+                    <figcaption><button class="button-outlined" onclick={save}>{ icon("download") }{ own_strings.save_chart }</button></figcaption>
                 </figure>
             }
         </main>

@@ -40,9 +40,9 @@ pub fn diff_table(
     let is_identical = difference
         .is_some_and(|difference| difference.first_divergence.is_none() && difference.call_divergence.is_none());
     html! {
-        <section class="differs" tabindex="0" aria-label={strings.differences}>
-            { table.unwrap_or_else(|| html! { <p class="dim">{ own_strings.comparing }</p> }) }
-            if is_identical { <p class="dim">{ own_strings.no_difference }if difference.is_some_and(|difference| difference.milestone_divergence.is_none()) { { " " }{ strings.identical_runs_hint } }</p> }
+        <section class="diff-table" tabindex="0" aria-label={strings.differences}>
+            { table.unwrap_or_else(|| html! { <p class="muted">{ own_strings.comparing }</p> }) }
+            if is_identical { <p class="muted">{ own_strings.no_difference }if difference.is_some_and(|difference| difference.milestone_divergence.is_none()) { { " " }{ strings.identical_runs_hint } }</p> }
         </section>
     }
 }
@@ -54,7 +54,7 @@ fn divergence_columns(
     on_intent: &Callback<Intent>,
 ) -> Vec<Column> {
     let seek_button = |time: Time, label: String| {
-        html! { <button class="when" onclick={Intent::Seek(Position { time, seq: u32::MAX }).on_click(on_intent)}>{ label }</button> }
+        html! { <button class="timestamp" onclick={Intent::Seek(Position { time, seq: u32::MAX }).on_click(on_intent)}>{ label }</button> }
     };
     let end = |end: &Option<OperationResult>| {
         let Some(end) = end else { return html! { <b>{ own_strings.not_invoked }</b> } };
@@ -96,7 +96,7 @@ fn summary_columns(strings: &Strings, own_strings: &SideBySideStrings, differenc
     let has_operations = difference.summaries.iter().any(|summary| summary.operations != [0; 3]);
     let side = |side: &SideSummary| {
         let members = side.members.join(" ");
-        html! { <><span class="who" title={members.clone()}>{ members }</span>{ outcome_counts(strings, side.operations) }</> }
+        html! { <><span class="row-label" title={members.clone()}>{ members }</span>{ outcome_counts(strings, side.operations) }</> }
     };
     let columns = [
         column(own_strings.successful_requests, &|summary| {
@@ -110,14 +110,14 @@ fn summary_columns(strings: &Strings, own_strings: &SideBySideStrings, differenc
         }),
         column(own_strings.writes_lost, &|summary| {
             let (lost, all) = summary.lost_writes.filter(|(_, all)| *all > 0)?;
-            Some(html! { <span class={(lost > 0).then_some("bad-text")}>{ format!("{lost} / {all}") }</span> })
+            Some(html! { <span class={(lost > 0).then_some("violation-text")}>{ format!("{lost} / {all}") }</span> })
         }),
         column(own_strings.stale_reads, &|summary| {
             (summary.reads.total > 0).then(|| stale_reads(own_strings, summary.reads).into())
         }),
         column(own_strings.invariants_violated, &|summary| {
             (!summary.violated.is_empty())
-                .then(|| html! { <span class="bad-text">{ summary.violated.join("; ") }</span> })
+                .then(|| html! { <span class="violation-text">{ summary.violated.join("; ") }</span> })
         }),
     ];
     columns.into_iter().flatten().collect()
@@ -130,7 +130,7 @@ fn outcome_counts(strings: &Strings, operations: [u32; 3]) -> Html {
         (Outcome::Indeterminate, strings.indeterminate_count),
     ];
     let count = |((kind, label), count): ((Outcome, &'static str), u32)| {
-        html! { <span class="ended" title={label}><span class="unseen">{ label }</span>{ outcome_glyph(kind) }{ count }</span> }
+        html! { <span class="ended" title={label}><span class="visually-hidden">{ label }</span>{ outcome_glyph(kind) }{ count }</span> }
     };
     kinds.into_iter().zip(operations).map(count).collect()
 }

@@ -94,26 +94,26 @@ impl Pane {
             let settings = other.view.as_ref().map(|other| differing_settings(&view.run, &other.run)).unwrap_or_default();
             let standalone_link = format!("#{}", pack_run(&state.script, view.frame.at));
             html! {
-                <header class="half-head">
-                    <button class="plain" onclick={Intent::TogglePanel(Panel::Menu).on_click(on_intent)} title={strings.scenarios}>
-                        { icon("menu") }<b>{ view.run.title.as_str() }</b><span class="dim">{ view.run.caption.as_str() }</span>
+                <header class="pane-header">
+                    <button class="button-plain" onclick={Intent::TogglePanel(Panel::Menu).on_click(on_intent)} title={strings.scenarios}>
+                        { icon("menu") }<b>{ view.run.title.as_str() }</b><span class="muted">{ view.run.caption.as_str() }</span>
                     </button>
                     { for settings.into_iter().map(|setting| html! { <code>{ setting }</code> }) }
-                    <span class="spread"></span>
-                    <button class="plain" aria-label={strings.options} title={strings.options} onclick={Intent::TogglePanel(Panel::Settings).on_click(on_intent)}>{ icon("sliders") }</button>
-                    <a class="plain" href={standalone_link} aria-label={own_strings.open_separately} title={own_strings.open_separately}>{ icon("drawer") }</a>
+                    <span class="spacer"></span>
+                    <button class="button-plain" aria-label={strings.options} title={strings.options} onclick={Intent::TogglePanel(Panel::Settings).on_click(on_intent)}>{ icon("sliders") }</button>
+                    <a class="button-plain" href={standalone_link} aria-label={own_strings.open_separately} title={own_strings.open_separately}>{ icon("drawer") }</a>
                 </header>
             }
         });
         let title = view.map(|view| view.run.title.as_str()).unwrap_or_default();
         html! {
-            <section class="half" aria-label={self.accessible_name(own_strings, side, title)}>
-                { header.unwrap_or_else(|| html! { <header class="half-head"></header> }) }
+            <section class="pane" aria-label={self.accessible_name(own_strings, side, title)}>
+                { header.unwrap_or_else(|| html! { <header class="pane-header"></header> }) }
                 <Stage driver={driver.clone()} view={state.view.clone()} label_version={driver.label_version()} selection={state.selection} is_playing={state.is_playing}
                     speed={state.speed} {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={None::<AttrValue>} tool={state.tool}
                     arrangement={state.arrangement.clone()} hint={None} has_previous_run=false name={self.accessible_name(own_strings, side, strings.stage)} projected={is_presenting} on_intent={on_intent.clone()} />
                 // Only system-specific metrics are here. The common ones are in the table of differences.
-                if let Some(view) = view.filter(|view| !view.frame.stats.metrics.is_empty()) { <div class="half-foot">{ readout(strings, view, is_narrow) }</div> }
+                if let Some(view) = view.filter(|view| !view.frame.stats.metrics.is_empty()) { <div class="pane-footer">{ readout(strings, view, is_narrow) }</div> }
                 { toast(strings, state.notice.as_ref(), state.worker_status, on_intent) }
                 <Overlay {strings} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()}
                     view={state.view.clone()} diagnostic={state.field_error.clone()} {time_controls} drawer={None} {is_narrow} is_side_by_side=true on_intent={on_intent.clone()} />

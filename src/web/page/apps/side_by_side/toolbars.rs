@@ -32,19 +32,19 @@ pub fn top_bar(
         Callback::from(move |_| controller.save())
     };
     html! {
-        <header class="bar">
+        <header class="top-bar">
             <a class="logo" href={fragment::path()}>{ "Netsplit" }</a><h1>{ own_strings.title }</h1>
-            <div class="segments" role="group" aria-label={own_strings.title}>{ tab(false, own_strings.two_runs) }{ tab(true, own_strings.cap_comparison) }</div>
+            <div class="segmented-control" role="group" aria-label={own_strings.title}>{ tab(false, own_strings.two_runs) }{ tab(true, own_strings.cap_comparison) }</div>
             if !is_table { { example_select(own_strings, controller) } }
-            <span class="spread"></span>
+            <span class="spacer"></span>
             if !is_table {
-                <button class="plain" aria-label={own_strings.save} title={own_strings.save} onclick={save}>{ icon("download") }</button>
-                <button class="plain" aria-label={strings.share} onclick={Intent::Share.on_click(on_intent)}>{ icon("share") }<span>{ strings.share }</span></button>
-                <button class="plain" aria-label={strings.present} onclick={Intent::TogglePresenting.on_click(on_intent)} title={format!("{} (P)", strings.present)}>{ icon("present") }<span>{ strings.present }</span></button>
+                <button class="button-plain" aria-label={own_strings.save} title={own_strings.save} onclick={save}>{ icon("download") }</button>
+                <button class="button-plain" aria-label={strings.share} onclick={Intent::Share.on_click(on_intent)}>{ icon("share") }<span>{ strings.share }</span></button>
+                <button class="button-plain" aria-label={strings.present} onclick={Intent::TogglePresenting.on_click(on_intent)} title={format!("{} (P)", strings.present)}>{ icon("present") }<span>{ strings.present }</span></button>
             }
-            <button class="plain" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
-            <button class="plain" aria-label={strings.theme} title={strings.theme} onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }</button>
-            <button class="plain" aria-label={strings.keys} title={strings.keys} onclick={Intent::TogglePanel(Panel::Shortcuts).on_click(on_intent)}><kbd>{ "?" }</kbd></button>
+            <button class="button-plain" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
+            <button class="button-plain" aria-label={strings.theme} title={strings.theme} onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }</button>
+            <button class="button-plain" aria-label={strings.keys} title={strings.keys} onclick={Intent::TogglePanel(Panel::Shortcuts).on_click(on_intent)}><kbd>{ "?" }</kbd></button>
         </header>
     }
 }
@@ -67,7 +67,7 @@ fn example_select(own_strings: &'static SideBySideStrings, controller: &Rc<Contr
         fragment::navigate_to_pair(&event.target_unchecked_into::<HtmlSelectElement>().value())
     });
     html! {
-        <select class="until" aria-label={own_strings.examples} onchange={choose}>
+        <select class="run-until" aria-label={own_strings.examples} onchange={choose}>
             <option value="" disabled=true selected=true>{ own_strings.examples }</option>
             { for url::examples().into_iter().map(option) }
         </select>
@@ -81,28 +81,28 @@ pub fn playback_controls(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let button = |name: &'static str, label: &'static str, keys: &'static str, intent: Intent| {
-        html! { <button class="round" aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button> }
+        html! { <button class="icon-button" aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button> }
     };
     let (play_icon, play) =
         if controller.sync.is_playing() { ("pause", strings.pause) } else { ("play", strings.play) };
     let state = &controller.panes[0].state;
     let heal = Intent::RunCommand("heal".into()).on_click(on_intent);
     html! {
-        <div class="transport" role="toolbar" aria-label={strings.timeline}>
+        <div class="playback-controls" role="toolbar" aria-label={strings.timeline}>
             { button("start", strings.to_start, "Home", Intent::SeekToStart) }
             { button("mark-back", strings.previous_marker, "Alt ←", Intent::StepMark { forward: false }) }
             { button("back", strings.previous_step, "←", Intent::StepBurst { forward: false }) }
-            <button class="play" aria-label={play} title={format!("{play} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(play_icon) }</button>
+            <button class="play-button" aria-label={play} title={format!("{play} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(play_icon) }</button>
             { button("forward", strings.next_step, "→", Intent::StepBurst { forward: true }) }
             { button("mark-forward", strings.next_marker, "Alt →", Intent::StepMark { forward: true }) }
             { button("end", strings.to_end, "End", Intent::SeekToEnd) }
             if !is_narrow {
                 { playback_mode_selector(strings, state.speed, on_intent) }
                 { scale_selector(strings, state.scale, on_intent) }
-                <span class="spread"></span>
-                <button class="outlined" onclick={heal}>{ icon("mend") }{ strings.heal_all }</button>
+                <span class="spacer"></span>
+                <button class="button-outlined" onclick={heal}>{ icon("mend") }{ strings.heal_all }</button>
                 if state.is_presenting {
-                    <button class="round" aria-label={strings.exit_presentation} title={format!("{} (Esc)", strings.exit_presentation)} onclick={Intent::TogglePresenting.on_click(on_intent)}>{ icon("cross") }</button>
+                    <button class="icon-button" aria-label={strings.exit_presentation} title={format!("{} (Esc)", strings.exit_presentation)} onclick={Intent::TogglePresenting.on_click(on_intent)}>{ icon("cross") }</button>
                 }
             }
         </div>

@@ -95,13 +95,13 @@ impl Playhead {
         let ratio = (self.pixel_ratio.get() * self.zoom.get()).max(0.25);
         let snap = |x: f64| (x * ratio).round() / ratio;
         let fraction = axis.playhead_at(now);
-        self.slider.set_style("--at", format!("{fraction:.5}"));
+        self.slider.set_style("--playhead", format!("{fraction:.5}"));
         let x = snap(fraction * width);
         let (near, far) = (x + snap(1.0), snap(((x / VEIL_STEP_PX).floor() + 1.5) * VEIL_STEP_PX));
         self.line.set_style("transform", format!("translateX({x:.3}px)"));
         self.near_veil.set_style("transform", format!("translateX({near:.3}px)scaleX({:.3})", far - near));
         self.far_veil.set_style("transform", format!("translateX({far:.3}px)"));
-        self.flag.set_style("--room", format!("{:.0}px", (width - x).min(FLAG_REACH_PX)));
+        self.flag.set_style("--space-right", format!("{:.0}px", (width - x).min(FLAG_REACH_PX)));
         self.flag.set_text(format!("{} s", format::timestamp(now)));
     }
 }

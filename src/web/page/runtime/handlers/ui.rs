@@ -15,8 +15,8 @@ use crate::platform::{storage, theme};
 /// The zoom factor of one key press.
 const ZOOM_STEP: f64 = 1.25;
 /// Matches the containers of the buttons that disappear with the selection.
-const ACTIONS_SELECTOR: &str = ".halo, .verb-row, .snip, .port, .inspector-head";
-const SELECTED_TARGET_SELECTOR: &str = ".pin[aria-pressed='true']";
+const ACTIONS_SELECTOR: &str = ".action-menu, .action-row, .cut-button, .link-port, .inspector-header";
+const SELECTED_TARGET_SELECTOR: &str = ".hit-target[aria-pressed='true']";
 
 impl Handler<'_> {
     pub(super) fn select(&self, selection: Option<Selection>) {

@@ -80,7 +80,7 @@ pub fn Assess(props: &AssessProps) -> Html {
             return html! {
                 <div class="assess-refusal" role="alert">
                     <p><b>{ diagnostic.message.replace('`', "") }</b></p><p>{ diagnostic.hint.as_str() }</p>
-                    <button class="outlined" onclick={choose}>{ own.choose_system }</button>
+                    <button class="button-outlined" onclick={choose}>{ own.choose_system }</button>
                 </div>
             };
         }
@@ -105,9 +105,9 @@ pub fn Assess(props: &AssessProps) -> Html {
                 <span role="status">{ status }</span>
                 <progress aria-label={own.title} value={done.to_string()} max={total.max(1).to_string()} />
                 if !is_done {
-                    <button class="outlined" onclick={move |_| assessor().set_stopped(!is_stopped)}>{ if is_stopped { own.resume } else { own.stop } }</button>
+                    <button class="button-outlined" onclick={move |_| assessor().set_stopped(!is_stopped)}>{ if is_stopped { own.resume } else { own.stop } }</button>
                 }
-                <button class="outlined" disabled={done == 0} onclick={save}>{ icon("download") }{ own.save }</button>
+                <button class="button-outlined" disabled={done == 0} onclick={save}>{ icon("download") }{ own.save }</button>
             </div>
             if let Some(report) = state.report.as_ref() {
                 <div class="resilience">
@@ -154,7 +154,7 @@ fn SweepControls(props: &SweepProps) -> Html {
                     <input type="range" max={(report.sweep.len() - 1).to_string()} value={index.to_string()} aria-label={value.option.clone()} aria-valuetext={value.value.clone()} oninput={choose} /></label>
                 <label><span>{ own.pause }<b>{ &pause_text }</b></span>
                     <input type="range" max={(PAUSES_MS.len() - 1).to_string()} value={pause_index.to_string()} aria-label={own.pause} aria-valuetext={pause_text.clone()} oninput={preview_pause} onchange={apply_pause} /></label>
-                <button class="outlined" disabled={!value.is_valid || index == report.current_value as usize} onclick={apply_value}>{ own.assess_with }</button>
+                <button class="button-outlined" disabled={!value.is_valid || index == report.current_value as usize} onclick={apply_value}>{ own.assess_with }</button>
             </div>
             <div>{ rendered(&value.chart) }</div>
         </div>

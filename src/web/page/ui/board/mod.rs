@@ -1,4 +1,4 @@
-//! The board: a system's own tables, trees, logs and rings, next to the stage. Its styles are in `static/board.css`.
+//! The board: a system's own tables, trees, logs and rings, next to the stage. Its styles are in `static/styles/board`.
 //!
 //! On a wide window it is a column. With a drawer open or on a narrow window, a button lays it over the stage.
 
@@ -46,7 +46,7 @@ pub fn Board(props: &BoardProps) -> Html {
     let (symbol, label) = if *is_open { (icon("back"), strings.cluster) } else { (table_icon(), first.title.as_str()) };
     html! {
         <>
-            <button class="board-toggle outlined" onclick={toggle} aria-expanded={if *is_open { "true" } else { "false" }} aria-controls="board">
+            <button class="board-toggle button-outlined" onclick={toggle} aria-expanded={if *is_open { "true" } else { "false" }} aria-controls="board">
                 { symbol }<span>{ label }</span>
             </button>
             <aside id="board" class={classes!("board", is_open.then_some("open"))} aria-label={strings.system_state} tabindex="0">
@@ -83,7 +83,7 @@ fn section(context: &Context, section: &Section, heights: &mut RowHighWater) -> 
     };
     html! {
         <div class="board-section" role="group" aria-label={section.title.to_string()}>
-            <div class="board-head">
+            <div class="board-header">
                 <h2><GlossaryText text={section.title.to_string()} is_focusable=false /></h2>
                 <span title={section.note.to_string()}>{ section.note.as_str() }</span>
             </div>
@@ -115,7 +115,7 @@ impl Context<'_> {
         };
         let class = classes!(
             "board-node",
-            format!("t{}", tint_index(node.view.epoch)),
+            format!("epoch-{}", tint_index(node.view.epoch)),
             (node.health != Health::Up).then_some("stopped"),
             (self.selection == Some(selection)).then_some("selected"),
         );

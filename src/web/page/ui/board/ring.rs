@@ -13,7 +13,7 @@ use super::strings::BoardStrings;
 /// The positions in a full turn.
 const TURN: u32 = 1 << 16;
 const RADIUS: f64 = 62.0;
-/// The number of colours in `board.css`.
+/// The number of colours in `static/styles/board/ring.css`.
 const COLOURS: u16 = 8;
 
 pub fn ring(context: &Context, ring: &HashRing) -> Html {
@@ -81,7 +81,7 @@ fn point(position: u32, radius: f64) -> String {
 
 /// A node keeps its colour when others join or leave.
 fn colour(node: NodeId) -> String {
-    format!("owner{}", node.0 % COLOURS)
+    format!("owner-{}", node.0 % COLOURS)
 }
 
 #[cfg(test)]

@@ -28,7 +28,7 @@ pub fn table(context: &Context, columns: &[Text], rows: &[TableRow], placeholder
             if !columns.is_empty() { <thead><tr>{ for columns.iter().enumerate().map(header) }</tr></thead> }
             <tbody>
                 { for rows.iter().map(|table_row| row(context, table_row, width)) }
-                if rows.is_empty() { <tr><td class="dim" style="grid-column:1/-1">{ if placeholder.is_empty() { "–" } else { placeholder.as_str() } }</td></tr> }
+                if rows.is_empty() { <tr><td class="muted" style="grid-column:1/-1">{ if placeholder.is_empty() { "–" } else { placeholder.as_str() } }</td></tr> }
             </tbody>
         </table>
     }
@@ -76,7 +76,7 @@ fn cell(context: &Context, cell: &Cell) -> Html {
             html! { <span class="board-nodes">{ for ids.iter().map(|id| context.node_button(*id)) }</span> }
         }
         Cell::Epoch(epoch) => {
-            html! { <b class={format!("chip t{}", tint_index(Some(*epoch)))}>{ epoch_label(*epoch) }</b> }
+            html! { <b class={format!("epoch-chip epoch-{}", tint_index(Some(*epoch)))}>{ epoch_label(*epoch) }</b> }
         }
         Cell::Countdown { ends_at, span } => {
             let left = ends_at.since(context.frame.at.time);
@@ -111,7 +111,7 @@ fn status_label(context: &Context, status: Status, label: &Text) -> Html {
     html! {
         <b class={classes!("board-status", status_class(status))} title={label.to_string()}>
             <svg width="12" height="12" viewBox="0 0 12 12" aria-hidden="true"><path d={path} /></svg>
-            if label.is_empty() { <i class="unseen">{ BoardStrings::of(context.strings).status(status) }</i> } else { <span>{ label.as_str() }</span> }
+            if label.is_empty() { <i class="visually-hidden">{ BoardStrings::of(context.strings).status(status) }</i> } else { <span>{ label.as_str() }</span> }
         </b>
     }
 }

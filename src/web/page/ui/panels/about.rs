@@ -18,13 +18,13 @@ pub fn about_panel(
     view: Option<&SharedView>,
 ) -> Html {
     let Some((system, scenario)) = catalog.zip(view).and_then(|(catalog, view)| find_cards(catalog, view)) else {
-        return html! { <p class="dim">{ strings.no_glossary }</p> };
+        return html! { <p class="muted">{ strings.no_glossary }</p> };
     };
     html! {
         <>
             if let Some(scenario) = scenario { <p class="about"><GlossaryText text={scenario.caption.to_string()} /></p> }
             <h3>{ system.title.as_str() }</h3>
-            <p class="dim"><GlossaryText text={system.summary.to_string()} /></p>
+            <p class="muted"><GlossaryText text={system.summary.to_string()} /></p>
             { system_manual_link(strings, system) }
         </>
     }

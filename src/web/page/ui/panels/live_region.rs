@@ -45,7 +45,7 @@ pub fn LiveRegion(props: &LiveRegionProps) -> Html {
             }));
         });
     }
-    html! { <p class="unseen" role="status" aria-live="polite">{ (*announcement).clone() }</p> }
+    html! { <p class="visually-hidden" role="status" aria-live="polite">{ (*announcement).clone() }</p> }
 }
 
 /// Returns the announcement for a paused run: the time, the leader, the verdict and the newest sentence.

@@ -30,7 +30,7 @@ pub fn LogCells(props: &LogCellsProps) -> Html {
     let before = log.offset + hidden as u64;
     let tracker = tracker.borrow();
     if log.cells.is_empty() && tracker.truncated.is_empty() && log.snapshot.is_empty() {
-        return html! { <p class="dim">{ strings.log_empty }</p> };
+        return html! { <p class="muted">{ strings.log_empty }</p> };
     }
     let pointer_labels = |i: usize| {
         let labels: Vec<&str> = log
@@ -42,22 +42,22 @@ pub fn LogCells(props: &LogCellsProps) -> Html {
         if labels.is_empty() {
             return Html::default();
         }
-        html! { <span class="pointer"><i></i>{ for labels.into_iter().map(|label| html! { <em>{ label }</em> }) }</span> }
+        html! { <span class="log-pointer"><i></i>{ for labels.into_iter().map(|label| html! { <em>{ label }</em> }) }</span> }
     };
     html! {
-        <div class="cells">
+        <div class="log-cells">
             if hidden == 0 && !log.snapshot.is_empty() {
-                <span class="before snapshot">{ fill(strings.log_snapshot, &[&log.snapshot]) }</span>
+                <span class="earlier-entries snapshot">{ fill(strings.log_snapshot, &[&log.snapshot]) }</span>
             } else if before > 0 {
-                <span class="before">{ fill(strings.log_before, &[&before]) }</span>
+                <span class="earlier-entries">{ fill(strings.log_before, &[&before]) }</span>
             }
             <ol>
                 { for log.cells.iter().enumerate().skip(hidden).map(|(i, cell)| html! {
                     <li key={i}>{ log_cell(strings, cell, lost_writes) }{ pointer_labels(i) }</li>
                 }) }
                 { for tracker.truncated.iter().enumerate().map(|(i, cell)| html! {
-                    <li class="falls" aria-hidden="true" key={format!("fell {}", cell.label)} style={format!("--nth:{i}")}>
-                        <span class={format!("cell t{} truncated", tint_index(cell.epoch))}>{ &cell.label }</span>
+                    <li class="falling" aria-hidden="true" key={format!("fell {}", cell.label)} style={format!("--index:{i}")}>
+                        <span class={format!("log-cell epoch-{} truncated", tint_index(cell.epoch))}>{ &cell.label }</span>
                     </li>
                 }) }
             </ol>
@@ -111,7 +111,7 @@ pub fn log_cell(strings: &'static Strings, cell: &LogCell, lost_writes: &[AckedW
     let is_lost = lost_writes.iter().any(|entry| entry.label == cell.label && entry.epoch == cell.epoch);
     let class = format!("{}{}", cell_class(cell), if is_lost { " lost" } else { "" });
     let title = if is_lost { format!("{} · {}", cell.title, strings.lost_write) } else { cell.title.to_string() };
-    html! { <span {class} {title}>{ &cell.label }if is_lost { <b aria-hidden="true">{ "✕" }</b><span class="unseen">{ strings.lost_write }</span> }</span> }
+    html! { <span {class} {title}>{ &cell.label }if is_lost { <b aria-hidden="true">{ "✕" }</b><span class="visually-hidden">{ strings.lost_write }</span> }</span> }
 }
 
 fn cell_class(cell: &LogCell) -> String {
@@ -122,7 +122,7 @@ fn cell_class(cell: &LogCell) -> String {
         CellState::Applied => "committed applied",
         CellState::Truncated => "truncated",
     };
-    format!("cell t{} {state}", tint_index(cell.epoch))
+    format!("log-cell epoch-{} {state}", tint_index(cell.epoch))
 }
 
 #[cfg(test)]

@@ -34,23 +34,23 @@ pub fn metric_list(view: &SharedView) -> Html {
     let (main, rest): (Vec<_>, Vec<_>) = metrics.iter().partition(|metric| metric.is_main);
     let big = |metric: &&MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
-        let class = if matches!(metric.value, MetricValue::Text(_)) { "figure said" } else { "figure" };
+        let class = if matches!(metric.value, MetricValue::Text(_)) { "metric textual" } else { "metric" };
         html! {
             <div {class}>
                 <dt class="caption">{ metric.label.as_str() }</dt>
-                <dd class="big">{ number }if !unit.is_empty() { <small>{ format!(" {unit}") }</small> }</dd>
+                <dd class="metric-value">{ number }if !unit.is_empty() { <small>{ format!(" {unit}") }</small> }</dd>
             </div>
         }
     };
     let small = |metric: &&MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
-        let class = if is_violation(metric) { "bad-text" } else { "" };
+        let class = if is_violation(metric) { "violation-text" } else { "" };
         html! { <div><dt>{ metric.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
     };
     html! {
         <>
-            <dl class="figures">{ for main.iter().map(big) }</dl>
-            if !rest.is_empty() { <dl class="figure-rows">{ for rest.iter().map(small) }</dl> }
+            <dl class="metrics">{ for main.iter().map(big) }</dl>
+            if !rest.is_empty() { <dl class="metric-rows">{ for rest.iter().map(small) }</dl> }
         </>
     }
 }
@@ -60,8 +60,8 @@ pub fn main_metric_rows(view: &SharedView, class: &'static str) -> Html {
     let main = view.frame.stats.metrics.iter().filter(|metric| metric.is_main);
     let row = |metric: &MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
-        let text_class = matches!(metric.value, MetricValue::Text(_)).then_some("said");
-        html! { <div {class}><span class="who">{ metric.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
+        let text_class = matches!(metric.value, MetricValue::Text(_)).then_some("textual");
+        html! { <div {class}><span class="row-label">{ metric.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
     };
     html! { <>{ for main.map(row) }</> }
 }

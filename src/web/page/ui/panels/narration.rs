@@ -15,8 +15,8 @@ pub fn narration(strings: &'static Strings, view: &SharedView, is_narrow: bool, 
     let last = view.narration.len().saturating_sub(1);
     html! {
         <section class="narration">
-            <div class="line-head"><span>{ strings.recent_events }</span><span class="right">{ strings.select_hint }</span></div>
-            if view.narration.is_empty() { <p class="dim">{ strings.no_events }</p> }
+            <div class="section-header"><span>{ strings.recent_events }</span><span class="section-note">{ strings.select_hint }</span></div>
+            if view.narration.is_empty() { <p class="muted">{ strings.no_events }</p> }
             <div class="sentences" tabindex={(!is_narrow).then_some("0")} role="group" aria-label={strings.recent_events}>
                 <ol>
                     { for display_order(view.narration.iter().enumerate().collect(), is_narrow).into_iter().map(|(i, sentence)| {
@@ -24,9 +24,9 @@ pub fn narration(strings: &'static Strings, view: &SharedView, is_narrow: bool, 
                         // The key must differ for identical sentences at the same time.
                         let nth = view.narration[..i].iter().filter(|other| *other == sentence).count();
                         let class = match sentence.kind {
-                            SentenceKind::Caption => "said",
+                            SentenceKind::Caption => "scripted",
                             SentenceKind::Violation => "violated",
-                            _ if i == last => "newest",
+                            _ if i == last => "latest",
                             _ => "",
                         };
                         html! {

@@ -21,18 +21,18 @@ pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback
     let strings = state.strings;
     let button = |name: &'static str, label: &'static str, keys: &'static str, intent: Intent| {
         html! {
-            <button class="round" aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button>
+            <button class="icon-button" aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button>
         }
     };
     let (play_icon, play_label) = if state.is_playing { ("pause", strings.pause) } else { ("play", strings.play) };
     let timeline = state.view.as_ref().map(|view| &view.timeline);
     let fixed_speed = state.is_following().then(|| LiveStrings::of(strings).no_speed);
     html! {
-        <div class="transport" role="toolbar" aria-label={strings.timeline}>
+        <div class="playback-controls" role="toolbar" aria-label={strings.timeline}>
             { button("start", strings.to_start, "Home", Intent::SeekToStart) }
             { button("mark-back", strings.previous_marker, "Alt ←", Intent::StepMark { forward: false }) }
             { button("back", strings.step_back, "←", Intent::StepEvents(-1)) }
-            <button class="play" aria-label={play_label} title={format!("{play_label} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(play_icon) }</button>
+            <button class="play-button" aria-label={play_label} title={format!("{play_label} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(play_icon) }</button>
             { button("forward", strings.step_forward, "→", Intent::StepEvents(1)) }
             { button("mark-forward", strings.next_marker, "Alt →", Intent::StepMark { forward: true }) }
             { button("end", strings.to_end, "End", Intent::SeekToEnd) }
@@ -41,7 +41,7 @@ pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback
                 <div class="speed-controls" aria-disabled={fixed_speed.map(|_| "true")} title={fixed_speed}>{ playback_mode_selector(strings, state.speed, on_intent) }</div>
                 { scale_selector(strings, state.scale, on_intent) }
                 { measure_button(strings, state.view.as_ref(), state.cursors, Html::default(), on_intent) }
-                <span class="spread"></span>
+                <span class="spacer"></span>
                 if let Some(timeline) = timeline.filter(|timeline| timeline.branches.len() > 1) { { branch_chips(timeline, strings, on_intent) } }
                 { fuzz_indicator(state, on_intent) }
                 { drawer_button(strings, state.drawer, state.last_drawer, on_intent) }
@@ -93,7 +93,7 @@ pub fn RunUntil(props: &RunUntilProps) -> Html {
     };
     let on_press = Callback::from(move |_: PointerEvent| *uses_keyboard.borrow_mut() = false);
     html! {
-        <select class="until" aria-label={strings.run_until} onchange={choose} onkeydown={on_key} onpointerdown={on_press}>
+        <select class="run-until" aria-label={strings.run_until} onchange={choose} onkeydown={on_key} onpointerdown={on_press}>
             <option value="" disabled=true selected=true>{ strings.run_until }</option>
             <option value="violation">{ strings.until_violation }</option>
             { for view.run.milestones.iter().map(|(name, label)| html! { <option value={name.clone()}>{ label.as_str() }</option> }) }
@@ -109,8 +109,8 @@ pub fn scale_selector(strings: &'static Strings, scale: TimeScale, on_intent: &C
     ];
     html! {
         <>
-            <span class="segments-name" aria-hidden="true">{ strings.axis }</span>
-            <div class="segments" role="group" aria-label={strings.axis} title={format!("{} (A)", strings.axis)}>
+            <span class="segmented-control-label" aria-hidden="true">{ strings.axis }</span>
+            <div class="segmented-control" role="group" aria-label={strings.axis} title={format!("{} (A)", strings.axis)}>
                 { for choices.into_iter().map(|(choice, label, note)| {
                     let pressed = if choice == scale { "true" } else { "false" };
                     html! { <button aria-pressed={pressed} title={note} onclick={Intent::SetScale(choice).on_click(on_intent)}>{ label }</button> }
@@ -129,7 +129,7 @@ pub fn measure_button(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let is_measuring = cursors.is_some();
-    let class = if name == Html::default() { "round" } else { "outlined" };
+    let class = if name == Html::default() { "icon-button" } else { "button-outlined" };
     let now = view.map_or(Time::ZERO, |view| view.frame.at.time);
     let next = (!is_measuring).then_some(Cursors { from: now, to: now });
     html! {
@@ -152,7 +152,7 @@ pub fn playback_mode_selector(strings: &'static Strings, speed: PlaybackSpeed, o
     });
     html! {
         <>
-            <div class="segments" role="group" aria-label={strings.playback_mode}>
+            <div class="segmented-control" role="group" aria-label={strings.playback_mode}>
                 { for modes.into_iter().map(|(mode, label)| {
                     let chosen = PlaybackSpeed { mode, ..speed };
                     let pressed = if speed.mode == mode { "true" } else { "false" };
@@ -210,7 +210,7 @@ fn drawer_button(
 ) -> Html {
     let view = open.unwrap_or(last);
     html! {
-        <button class="outlined drawer-button" aria-expanded={if open.is_some() { "true" } else { "false" }} onclick={Intent::ToggleDrawer(view).on_click(on_intent)}>
+        <button class="button-outlined drawer-button" aria-expanded={if open.is_some() { "true" } else { "false" }} onclick={Intent::ToggleDrawer(view).on_click(on_intent)}>
             { icon("drawer") }{ strings.drawer }<kbd aria-hidden="true">{ "1" }</kbd><span aria-hidden="true">{ "–" }</span><kbd aria-hidden="true">{ "9" }</kbd>
         </button>
     }
@@ -218,7 +218,7 @@ fn drawer_button(
 
 pub fn drawer_tabs(strings: &'static Strings, drawer: Option<DrawerView>, on_intent: &Callback<Intent>) -> Html {
     html! {
-        <div class="views" role="group" aria-label={strings.drawer}>
+        <div class="view-tabs" role="group" aria-label={strings.drawer}>
             { for DrawerView::ALL.into_iter().map(|view| {
                 let open = drawer == Some(view);
                 let title = format!("{} ({})", drawer_view_name(view, strings), view.key());

@@ -22,15 +22,15 @@ pub fn toast(
     html! {
         <div class="toasts" role="status" aria-live="polite">
             if let Some(failure) = failure {
-                <div class="toast"><span>{ failure }</span><button class="outlined" onclick={Intent::Reload.on_click(on_intent)}>{ strings.reload }</button></div>
+                <div class="toast"><span>{ failure }</span><button class="button-outlined" onclick={Intent::Reload.on_click(on_intent)}>{ strings.reload }</button></div>
             }
             if let Some(notice) = notice {
-                <div class={if matches!(notice.action, Some((_, Intent::Undo))) { "toast deed" } else { "toast" }}>
+                <div class={if matches!(notice.action, Some((_, Intent::Undo))) { "toast undoable" } else { "toast" }}>
                     <span>{ with_code(&notice.text) }if !notice.hint.is_empty() { <em>{ with_code(&notice.hint) }</em> }</span>
                     if let Some((name, intent)) = notice.action.clone() {
-                        <button class="outlined" onclick={intent.clone().on_click(on_intent)}>{ name }</button>
+                        <button class="button-outlined" onclick={intent.clone().on_click(on_intent)}>{ name }</button>
                     }
-                    <button class="plain" aria-label={strings.close} onclick={Intent::DismissNotice.on_click(on_intent)}>{ icon("cross") }</button>
+                    <button class="button-plain" aria-label={strings.close} onclick={Intent::DismissNotice.on_click(on_intent)}>{ icon("cross") }</button>
                 </div>
             }
         </div>

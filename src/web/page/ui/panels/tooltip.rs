@@ -83,7 +83,7 @@ pub fn Tooltip() -> Html {
     }
     let (style, definition) =
         content.as_ref().map(|content| (content.style.clone(), content.definition.clone())).unwrap_or_default();
-    html! { <div class="meaning" popover="manual" role="tooltip" ref={popover} {style}>{ definition }</div> }
+    html! { <div class="tooltip" popover="manual" role="tooltip" ref={popover} {style}>{ definition }</div> }
 }
 
 /// Calls a method of the Popover API if the browser has it. Otherwise the tooltip stays in the normal stacking order.

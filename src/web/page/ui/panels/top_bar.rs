@@ -29,42 +29,42 @@ pub fn top_bar(
     let system = run.map(|run| run.title.as_str());
     let share = Intent::Share.on_click(on_intent);
     let title = live_indicator.unwrap_or_else(|| html! {
-        <h2 class="title"><button class="plain" title={strings.about} aria-description={strings.about} onclick={open(Panel::About)}>{ caption }</button></h2>
+        <h2 class="title"><button class="button-plain" title={strings.about} aria-description={strings.about} onclick={open(Panel::About)}>{ caption }</button></h2>
     });
     if is_narrow {
         return html! {
-            <header class="bar">
-                <button class="plain" aria-label={strings.menu} onclick={open(Panel::Menu)}>{ icon("menu") }</button>
-                <h1 class="unseen">{ "Netsplit" }</h1>{ title }
-                <span class="spread"></span>
+            <header class="top-bar">
+                <button class="button-plain" aria-label={strings.menu} onclick={open(Panel::Menu)}>{ icon("menu") }</button>
+                <h1 class="visually-hidden">{ "Netsplit" }</h1>{ title }
+                <span class="spacer"></span>
                 if is_first_visit { { learn_offer(strings, true) } }
                 { branch_switcher(strings, view, on_intent) }
                 { cut_tool_toggle(strings, tool, on_intent) }
-                <button class="plain" aria-label={strings.share} onclick={share}>{ icon("share") }</button>
+                <button class="button-plain" aria-label={strings.share} onclick={share}>{ icon("share") }</button>
             </header>
         };
     }
     html! {
-        <header class="bar">
+        <header class="top-bar">
             <h1 class="logo">{ logo() }{ "Netsplit" }</h1>
-            <button class="plain" onclick={open(Panel::Menu)}>{ icon("menu") }{ strings.scenarios }</button>
-            { if is_first_visit { learn_offer(strings, false) } else { learn_link(strings, "plain") } }
-            <a class="plain" href={cap_url()} title={strings.cap_comparison}>{ icon("cap") }{ "CAP" }</a>
-            <span class="rule"></span>
-            { title }<span class="dim system">{ system }</span>
-            <span class="spread"></span>
+            <button class="button-plain" onclick={open(Panel::Menu)}>{ icon("menu") }{ strings.scenarios }</button>
+            { if is_first_visit { learn_offer(strings, false) } else { learn_link(strings, "button-plain") } }
+            <a class="button-plain" href={cap_url()} title={strings.cap_comparison}>{ icon("cap") }{ "CAP" }</a>
+            <span class="divider"></span>
+            { title }<span class="muted system">{ system }</span>
+            <span class="spacer"></span>
             if let Some(run) = run {
-                <span class="seed"><span class="dim">{ strings.seed }</span>{ run.seed }</span>
-                <span class="rule"></span>
+                <span class="seed"><span class="muted">{ strings.seed }</span>{ run.seed }</span>
+                <span class="divider"></span>
             }
-            <button class="plain" onclick={open(Panel::Settings)}>{ icon("sliders") }{ strings.options }</button>
-            <button class="plain" title={crate::ui::assess::AssessStrings::of(strings).title} onclick={open(Panel::Assess)}>{ icon("check") }{ crate::ui::assess::AssessStrings::of(strings).assess }</button>
-            <button class="plain" onclick={share}>{ icon("share") }{ strings.share }</button>
-            <button class="plain share-more" aria-label={strings.embed_or_export} title={strings.embed_or_export} aria-haspopup="dialog" onclick={Intent::EmbedOrExport.on_click(on_intent)}>{ icon("forward") }</button>
-            <button class="plain" onclick={Intent::TogglePresenting.on_click(on_intent)} title={format!("{} (P)", strings.present)}>{ icon("present") }{ strings.present }<kbd aria-hidden="true">{ "P" }</kbd></button>
-            <button class="plain" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
-            <button class="plain" aria-label={strings.theme} title={strings.theme} onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }</button>
-            <button class="plain" aria-label={strings.keys} title={strings.keys} onclick={open(Panel::Shortcuts)}><kbd>{ "?" }</kbd></button>
+            <button class="button-plain" onclick={open(Panel::Settings)}>{ icon("sliders") }{ strings.options }</button>
+            <button class="button-plain" title={crate::ui::assess::AssessStrings::of(strings).title} onclick={open(Panel::Assess)}>{ icon("check") }{ crate::ui::assess::AssessStrings::of(strings).assess }</button>
+            <button class="button-plain" onclick={share}>{ icon("share") }{ strings.share }</button>
+            <button class="button-plain share-more" aria-label={strings.embed_or_export} title={strings.embed_or_export} aria-haspopup="dialog" onclick={Intent::EmbedOrExport.on_click(on_intent)}>{ icon("forward") }</button>
+            <button class="button-plain" onclick={Intent::TogglePresenting.on_click(on_intent)} title={format!("{} (P)", strings.present)}>{ icon("present") }{ strings.present }<kbd aria-hidden="true">{ "P" }</kbd></button>
+            <button class="button-plain" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
+            <button class="button-plain" aria-label={strings.theme} title={strings.theme} onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }</button>
+            <button class="button-plain" aria-label={strings.keys} title={strings.keys} onclick={open(Panel::Shortcuts)}><kbd>{ "?" }</kbd></button>
         </header>
     }
 }
@@ -80,7 +80,7 @@ fn cut_tool_toggle(strings: &'static Strings, tool: Tool, on_intent: &Callback<I
         Tool::Cut => ("true", Tool::Select),
         Tool::Select => ("false", Tool::Cut),
     };
-    html! { <button class="plain" aria-pressed={pressed} aria-label={strings.tool_cut} onclick={Intent::SetTool(other).on_click(on_intent)}>{ icon("knife") }</button> }
+    html! { <button class="button-plain" aria-pressed={pressed} aria-label={strings.tool_cut} onclick={Intent::SetTool(other).on_click(on_intent)}>{ icon("knife") }</button> }
 }
 
 /// Shows the current branch if there are several. A tap switches to the next one.

@@ -15,7 +15,7 @@ pub fn controls(state: &AppState, on_intent: &Callback<Intent>) -> Html {
     let (play_icon, play) = if state.is_playing { ("pause", strings.pause) } else { ("play", strings.play) };
     let loop_pressed = if state.loop_range.is_some_and(|span| span.to.is_some()) { "true" } else { "false" };
     html! {
-        <div class="present-controls" role="toolbar" aria-label={strings.present}>
+        <div class="projector-controls" role="toolbar" aria-label={strings.present}>
             if state.presentation_step.is_some() { { button("pencil", strings.notes_window, "", Intent::Presentation(PresentationCommand::OpenNotes)) } }
             { button("mark-back", strings.previous_step, "PageUp", clicker_intent(state, false)) }
             { button(play_icon, play, "Space", Intent::PlayPause) }

@@ -34,8 +34,8 @@ pub fn projector_panels(
     html! {
         <>
             { side_panel(driver, state, view, on_intent) }
-            <section class="caption-band" aria-label={strings.recent_events}><h1 class="unseen">{ "Netsplit" }</h1>{ caption }</section>
-            <footer class="present-dock">
+            <section class="projector-caption" aria-label={strings.recent_events}><h1 class="visually-hidden">{ "Netsplit" }</h1>{ caption }</section>
+            <footer class="projector-dock">
                 <Timeline driver={driver.clone()} {strings} view={view.clone()} scale={state.scale} loop_range={state.loop_range} on_intent={on_intent.clone()} />
                 { controls(state, on_intent) }
             </footer>

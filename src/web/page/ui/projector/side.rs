@@ -26,7 +26,7 @@ pub fn side_panel(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_i
     let strings = state.strings;
     let drawer_view = state.drawer.unwrap_or(DrawerView::Logs);
     html! {
-        <aside class="side present-side">
+        <aside class="side-panel projector-side">
             { verdict_bar(strings, &view.frame, on_intent) }
             { outages(strings, &view.frame, &state.what_ifs, on_intent) }
             if let Some(query) = &state.why { { why_panel(strings, query, &view.run, on_intent) } } else { { readout(strings, view) } }
@@ -35,7 +35,7 @@ pub fn side_panel(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_i
             } else if drawer_view == DrawerView::Logs {
                 { logs(strings, view, on_intent) }
             } else {
-                <div class="present-view">{ drawer(driver, state, Some(view), drawer_view, on_intent) }</div>
+                <div class="projector-view">{ drawer(driver, state, Some(view), drawer_view, on_intent) }</div>
             }
         </aside>
     }
@@ -43,16 +43,16 @@ pub fn side_panel(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_i
 
 fn readout(strings: &'static Strings, view: &SharedView) -> Html {
     let readout = &view.frame.stats;
-    let outcome_header = |kind: Outcome, label: &'static str| html! { <th scope="col"><span class="unseen">{ label }</span>{ outcome_glyph(kind) }</th> };
+    let outcome_header = |kind: Outcome, label: &'static str| html! { <th scope="col"><span class="visually-hidden">{ label }</span>{ outcome_glyph(kind) }</th> };
     html! {
         <section class="readout">
             if readout.leaderless.is_some() && readout.metrics.is_empty() {
                 if let Some((label, period)) = leaderless_period(view, strings) {
-                    <div class="present-row"><span>{ label }</span><b>{ format::duration(period) }</b></div>
+                    <div class="projector-row"><span>{ label }</span><b>{ format::duration(period) }</b></div>
                 }
-                <div class="present-row"><span>{ leader_terms(view, strings).leader }</span><span>{ leader_name(view, strings) }</span></div>
+                <div class="projector-row"><span>{ leader_terms(view, strings).leader }</span><span>{ leader_name(view, strings) }</span></div>
             }
-            { main_metric_rows(view, "present-row") }
+            { main_metric_rows(view, "projector-row") }
             { call_counts(strings, readout) }
             if readout.operations != [0; 3] { <table>
                 <thead><tr><th>{ operations_heading(strings, readout) }</th>
@@ -80,7 +80,7 @@ fn logs(strings: &'static Strings, view: &SharedView, on_intent: &Callback<Inten
         Some(html! {
             <li class={is_down.then_some("down")} key={node.name.clone()}>
                 <button onclick={Intent::Select(Some(selection)).on_click(on_intent)}>{ &node.name }
-                    if node.view.role_style == RoleStyle::Leader { <span class={format!("crown x{}", tint_index(node.view.epoch))}>{ icon("crown") }</span> }
+                    if node.view.role_style == RoleStyle::Leader { <span class={format!("crown epoch-text-{}", tint_index(node.view.epoch))}>{ icon("crown") }</span> }
                 </button>
                 <LogCells {strings} {log} lost_writes={lost_entries.clone()} max_cells={5} at={view.frame.at} />
             </li>
@@ -88,11 +88,11 @@ fn logs(strings: &'static Strings, view: &SharedView, on_intent: &Callback<Inten
     };
     let shown = sides.iter().flatten().filter(|node| node.view.log.is_some()).count();
     if shown == 0 {
-        return html! { <div class="present-owners">{ WaitGraph::of(&view.frame).map(|stuck| stuck.render(strings)) }{ ownership_sections(view, strings) }</div> };
+        return html! { <div class="projector-ownership">{ WaitGraph::of(&view.frame).map(|stuck| stuck.render(strings)) }{ ownership_sections(view, strings) }</div> };
     }
     html! {
-        <section class="present-logs" style={format!("--rows:{shown};--sides:{}", sides.len())}>
-            <div class="present-row"><span>{ strings.view_logs }</span>if readout.voters > 0 { <span class={(readout.lost_writes > 0).then_some("bad-text")}>{ fill(strings.kept_lost, &[&readout.kept_writes, &readout.lost_writes]) }</span> }</div>
+        <section class="projector-logs" style={format!("--rows:{shown};--partitions:{}", sides.len())}>
+            <div class="projector-row"><span>{ strings.view_logs }</span>if readout.voters > 0 { <span class={(readout.lost_writes > 0).then_some("violation-text")}>{ fill(strings.kept_lost, &[&readout.kept_writes, &readout.lost_writes]) }</span> }</div>
             { for sides.into_iter().map(|side| html! { <ul>{ for side.into_iter().filter_map(row) }</ul> }) }
         </section>
     }

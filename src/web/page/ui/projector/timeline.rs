@@ -65,16 +65,16 @@ pub fn Timeline(props: &TimelineProps) -> Html {
     let shows_leader = has_leader_track(view) && actual.is_empty();
     let top = if shows_leader || !actual.is_empty() { TOP_ROW_HEIGHT } else { 0.0 };
     html! {
-        <div class="present-field" ref={field} onpointerdown={seek} aria-label={strings.timeline} role="group">
-            <div class="present-ruler">
+        <div class="projector-timeline" ref={field} onpointerdown={seek} aria-label={strings.timeline} role="group">
+            <div class="projector-ruler">
                 { for labels(&axis, *scale, width, timeline).into_iter().map(|(at, text)| html! { <span style={format!("left:{:.3}%", at * 100.0)}>{ text }</span> }) }
             </div>
             if shows_leader {
-                <div class="present-leaders">{ leader_bars(view, &axis, width, strings) }</div>
+                <div class="projector-leaders">{ leader_bars(view, &axis, width, strings) }</div>
             } else if let Some(bars) = most_relevant_row(&actual, now) {
-                <div class="present-leaders tenures">{ interval_bars(bars, now, |from, to| axis.bar_style(from, to)) }</div>
+                <div class="projector-leaders intervals">{ interval_bars(bars, now, |from, to| axis.bar_style(from, to)) }</div>
             }
-            <div class="present-faults">{ fault_bars(timeline, now, &axis, ROWS_HEIGHT - top, strings) }</div>
+            <div class="projector-faults">{ fault_bars(timeline, now, &axis, ROWS_HEIGHT - top, strings) }</div>
             if let Some(loop_range) = loop_range {
                 <div class="loop-span" style={axis.bar_style(loop_range.from, loop_range.to.unwrap_or(now).max(loop_range.from))}></div>
             }
@@ -134,15 +134,17 @@ fn fault_bars(timeline: &TimelineView, now: Time, axis: &TimeAxis, height: f64, 
     };
     let omitted = timeline.faults.len() - shown.len();
     let bar = |(fault, index): (&FaultBar, usize)| {
-        let class = classes!("fault", fault.to.is_none().then_some("lasting"));
-        let style =
-            format!("{};--row:{index};--high:{row_height:.1}", axis.bar_style(fault.from, fault.to.unwrap_or(now)));
+        let class = classes!("fault-bar", fault.to.is_none().then_some("ongoing"));
+        let style = format!(
+            "{};--row-index:{index};--row-pitch:{row_height:.1}",
+            axis.bar_style(fault.from, fault.to.unwrap_or(now))
+        );
         html! { <div {class} {style} title={fault.label.clone()}><span>{ fault_label(fault, strings) }</span></div> }
     };
     html! {
         <>
             { for shown.iter().zip(fault_rows).map(bar) }
-            if omitted > 0 { <b class="left-out">{ format!("+{omitted}") }</b> }
+            if omitted > 0 { <b class="omitted-count">{ format!("+{omitted}") }</b> }
         </>
     }
 }

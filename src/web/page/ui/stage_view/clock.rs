@@ -37,13 +37,13 @@ pub fn Clock(props: &ClockProps) -> Html {
     }
     html! {
         <div class="clock" role="timer" aria-label={strings.clock}>
-            <div class="reading">
-                <span ref={head}>{ "0.000" }</span><span class="tail" ref={tail}>{ "0" }</span><span class="unit">{ "s" }</span>
+            <div class="clock-time">
+                <span ref={head}>{ "0.000" }</span><span class="minor-digits" ref={tail}>{ "0" }</span><span class="unit">{ "s" }</span>
             </div>
             if !*is_narrow {
-                <div class="scale" aria-hidden="true">{ speed_scale() }<span class="needle" ref={needle}></span></div>
+                <div class="speed-scale" aria-hidden="true">{ speed_scale() }<span class="speed-needle" ref={needle}></span></div>
             }
-            <div class="speed"><span ref={speed_label}></span><b ref={idle_label}></b></div>
+            <div class="clock-speed"><span ref={speed_label}></span><b ref={idle_label}></b></div>
         </div>
     }
 }

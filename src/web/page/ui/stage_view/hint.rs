@@ -48,8 +48,8 @@ pub fn hint_pill(view: &SharedView, hint: Hint, strings: &'static Strings, on_in
     html! {
         <div class="hint" role="note">
             <span>{ text }</span>
-            if is_closing { <button class="outlined" onclick={Intent::TogglePanel(Panel::Menu).on_click(on_intent)}>{ strings.scenarios }</button> }
-            <button class="plain" onclick={Intent::SkipTour.on_click(on_intent)}>{ if is_closing { strings.close } else { strings.skip } }</button>
+            if is_closing { <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Menu).on_click(on_intent)}>{ strings.scenarios }</button> }
+            <button class="button-plain" onclick={Intent::SkipTour.on_click(on_intent)}>{ if is_closing { strings.close } else { strings.skip } }</button>
         </div>
     }
 }
@@ -102,6 +102,7 @@ fn px(value: f64) -> String {
 }
 
 pub fn narration_pill(view: &SharedView) -> Html {
-    let pill = |sentence: &Sentence| html! { <p class="said-pill" key={sentence.at.0}>{ sentence.text.as_str() }</p> };
+    let pill =
+        |sentence: &Sentence| html! { <p class="stage-caption" key={sentence.at.0}>{ sentence.text.as_str() }</p> };
     current_narration(view).map(pill).unwrap_or_default()
 }

@@ -126,7 +126,7 @@ pub fn Stage(props: &StageProps) -> Html {
         (Some(Hit::Link(a, b)), _) => Some((a, b)),
         _ => None,
     };
-    let class = classes!("stage", (*tool == Tool::Cut).then_some("knife"), (!is_playing).then_some("paused"));
+    let class = classes!("stage", (*tool == Tool::Cut).then_some("cutting"), (!is_playing).then_some("paused"));
     html! {
         <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={stage_ref}>
             <canvas ref={canvas_ref} aria-hidden="true"></canvas>
@@ -135,10 +135,10 @@ pub fn Stage(props: &StageProps) -> Html {
                 { Html::from_html_unchecked(first_picture.clone()) }
             }
             if *is_starting {
-                <p class="starting" role="status"><span class="sweep" aria-hidden="true"></span>{ strings.starting }</p>
+                <p class="stage-loading" role="status"><span class="loading-bar" aria-hidden="true"></span>{ strings.starting }</p>
             }
             if let Some(view) = view {
-                <div class="overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
+                <div class="stage-overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
                     { HitTargets { view, layout: &layout, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
                     // A separate list, so that its siblings keep their identity and focus when its length changes.
                     <>{ for term_tooltips(driver, &glossary) }</>
@@ -224,7 +224,7 @@ fn term_tooltips(driver: &Driver, glossary: &Glossary) -> Vec<Html> {
     let tooltip = |line: LabelLine| {
         let (definition, area) = (line.definition(glossary)?, line.area);
         let style = format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;height:{:.0}px", area.x, area.y, area.w, area.h);
-        Some(html! { <dfn class="written" tabindex="-1" data-says={definition} {style}></dfn> })
+        Some(html! { <dfn class="canvas-term" tabindex="-1" data-says={definition} {style}></dfn> })
     };
     driver.label_lines().into_iter().filter_map(tooltip).collect()
 }

@@ -14,7 +14,7 @@ pub fn learn_link(strings: &Strings, class: &'static str) -> Html {
 
 /// The more prominent link for a first visit.
 pub fn learn_offer(strings: &Strings, is_narrow: bool) -> Html {
-    if is_narrow { learn_link(strings, "primary") } else { link("primary", strings.learn_offer) }
+    if is_narrow { learn_link(strings, "button-primary") } else { link("button-primary", strings.learn_offer) }
 }
 
 fn link(class: &'static str, label: &'static str) -> Html {

@@ -117,7 +117,7 @@ fn Playfield(PlayfieldProps { course, source, moves, view }: &PlayfieldProps) ->
                 <div class="prose">{ rendered(&view.goal_html) }</div>
                 <p class="how-to">{ if view.rows.iter().any(|row| row.kind == MoveKind::Wait) { words.how_to_with_waits } else { words.how_to } }</p>
             </div>
-            <div class={if has_playback { "challenge-figure" } else { "challenge-figure is-still" }}>{ figure(course, view, &game, &attempt, &controller) }</div>
+            <div class={if has_playback { "challenge-figure" } else { "challenge-figure no-playback" }}>{ figure(course, view, &game, &attempt, &controller) }</div>
             <div class="challenge-play">
                 <div class="challenge-controls">
                     <h2 class="budget">
@@ -126,16 +126,16 @@ fn Playfield(PlayfieldProps { course, source, moves, view }: &PlayfieldProps) ->
                     </h2>
                     { move_buttons(words, view, &attempt, &controller, &field) }
                     <p class="challenge-actions">
-                        <button class="primary" onclick={act(|controller| controller.replay(true))}>{ icon("check") }{ words.check }</button>
-                        <button class="plain" aria-disabled={is_untouched.clone()} onclick={act(Controller::undo)}>{ icon("undo") }{ words.undo }</button>
-                        <button class="plain" aria-disabled={is_untouched} onclick={act(|controller| controller.play(Vec::new(), false))}>{ icon("start") }{ words.reset }</button>
-                        if game.pending > 0 { <small class="working">{ words.working }</small> }
+                        <button class="button-primary" onclick={act(|controller| controller.replay(true))}>{ icon("check") }{ words.check }</button>
+                        <button class="button-plain" aria-disabled={is_untouched.clone()} onclick={act(Controller::undo)}>{ icon("undo") }{ words.undo }</button>
+                        <button class="button-plain" aria-disabled={is_untouched} onclick={act(|controller| controller.play(Vec::new(), false))}>{ icon("start") }{ words.reset }</button>
+                        if game.pending > 0 { <small class="busy">{ words.working }</small> }
                     </p>
                     if let Some(error) = &game.error { { problem(words, error) } }
                 </div>
                 <div aria-live="polite">
                     { move_list(view, attempt.moves.iter().map(|(_, line)| line.as_str())) }
-                    if let Some(notice) = &attempt.notice { <p class="aside">{ with_code(notice) }</p> }
+                    if let Some(notice) = &attempt.notice { <p class="footnote">{ with_code(notice) }</p> }
                     if !attempt.trials.is_empty() { { verdict(words, view, &attempt, game.trial, &on_watch) } }
                 </div>
                 if (is_solved || *shows_solution) && !view.explanation_html.is_empty() {
@@ -160,7 +160,7 @@ fn kicker(course: &Course, source: &Source, view: &ChallengeView) -> Html {
     let mut chapters = course.chapters().iter();
     let chapter = chapters.find(|chapter| chapter.challenges.iter().any(|entry| Some(entry.name.as_str()) == name));
     html! {
-        <p class="kicker">
+        <p class="eyebrow">
             if let Some(chapter) = chapter { <a href={chapter_href(&chapter.name)}>{ chapter.title.as_str() }</a>{ " · " } }
             if name.is_none() { { words.own_file }{ " · " } }
             { words.level(view.level) }
@@ -213,7 +213,7 @@ fn figure(course: &Course, view: &Rc<ChallengeView>, game: &Game, attempt: &Atte
         Ok(spec) => html! {
             <Figure spec={Rc::new(spec)} strings={course.strings} theme_revision={course.theme_revision} is_challenge=true {check_move} {on_event} />
         },
-        Err(message) => html! { <p class="problem" role="alert">{ message }</p> },
+        Err(message) => html! { <p class="diagnostic" role="alert">{ message }</p> },
     }
 }
 
@@ -239,7 +239,7 @@ fn Help(HelpProps { course, view, shows_solution, is_solved, on_show, on_play }:
         }
     });
     let hint_view = |(html, number): (&String, usize)| {
-        html! { <div class="challenge-hint prose" tabindex="-1"><p class="kicker">{ fill(words.hint, &[&number]) }</p>{ rendered(html) }</div> }
+        html! { <div class="challenge-hint prose" tabindex="-1"><p class="eyebrow">{ fill(words.hint, &[&number]) }</p>{ rendered(html) }</div> }
     };
     let has_hint = *hint_count < view.hints_html.len() && !is_solved && !shows_solution;
     let next_hint = {
@@ -250,15 +250,15 @@ fn Help(HelpProps { course, view, shows_solution, is_solved, on_show, on_play }:
         <div class="challenge-help">
             <div>{ for view.hints_html.iter().zip(1..).take(*hint_count).map(hint_view) }</div>
             if has_hint {
-                <button class="outlined" onclick={next_hint}>{ icon("why") }{ fill(words.show_hint, &[&(*hint_count + 1), &view.hints_html.len()]) }</button>
+                <button class="button-outlined" onclick={next_hint}>{ icon("why") }{ fill(words.show_hint, &[&(*hint_count + 1), &view.hints_html.len()]) }</button>
             } else if *shows_solution {
                 <div class="known-solution" tabindex="-1">
                     <h2>{ words.solution }</h2>
                     { move_list(view, view.solution.iter().map(String::as_str)) }
-                    <button class="outlined" onclick={on_play.reform(|_| ())}>{ icon("play") }{ words.play_solution }</button>
+                    <button class="button-outlined" onclick={on_play.reform(|_| ())}>{ icon("play") }{ words.play_solution }</button>
                 </div>
             } else if !view.solution.is_empty() {
-                <button class="outlined" onclick={on_show.reform(|_| ())}>{ words.show_solution }</button>
+                <button class="button-outlined" onclick={on_show.reform(|_| ())}>{ words.show_solution }</button>
             }
         </div>
     }

@@ -37,7 +37,7 @@ pub fn move_buttons(
         };
         let pressed = (row.kind == MoveKind::Choice).then(|| is_played(button).to_string());
         html! {
-            <button key={button.line.as_str()} class={if row.kind == MoveKind::Wait { "outlined is-wait" } else { "outlined" }}
+            <button key={button.line.as_str()} class={if row.kind == MoveKind::Wait { "button-outlined wait-move" } else { "button-outlined" }}
                 title={obstacle.map_or(button.line.clone(), str::to_owned)} aria-label={full_label(row, button)}
                 aria-pressed={pressed} aria-disabled={obstacle.is_some().to_string()} {onclick}>
                 { button.label.as_str() }
@@ -91,7 +91,7 @@ fn typed_move(words: &LearnStrings, view: &ChallengeView, controller: &Controlle
                 <span>{ fill(words.type_a_move, &[&patterns]) }</span>
                 <input ref={field.clone()} autocapitalize="none" autocomplete="off" spellcheck="false" />
             </label>
-            <button class="outlined">{ words.add_move }</button>
+            <button class="button-outlined">{ words.add_move }</button>
         </form>
     }
 }
@@ -113,7 +113,7 @@ pub fn move_list<'a>(view: &ChallengeView, lines: impl Iterator<Item = &'a str>)
             }
         });
         let is_free = found.is_some_and(|(row, _)| row.kind == MoveKind::Wait);
-        html! { <li class={is_free.then_some("is-wait")}>if let Some(label) = label { <span>{ label }</span> }<code>{ line }</code></li> }
+        html! { <li class={is_free.then_some("wait-move")}>if let Some(label) = label { <span>{ label }</span> }<code>{ line }</code></li> }
     };
     html! { <ol class="move-list">{ for lines.map(item) }</ol> }
 }

@@ -20,7 +20,7 @@ pub fn verdict(
     on_watch: &Callback<usize>,
 ) -> Html {
     let mark = |is_met: bool| {
-        html! { <>{ icon(if is_met { "check" } else { "cross" }) }<span class="unseen">{ if is_met { words.met } else { words.not_met } }</span></> }
+        html! { <>{ icon(if is_met { "check" } else { "cross" }) }<span class="visually-hidden">{ if is_met { words.met } else { words.not_met } }</span></> }
     };
     let condition_view = |condition: &GoalCondition| {
         html! {
@@ -33,11 +33,11 @@ pub fn verdict(
     let trial_view = |(index, trial): (usize, &Trial)| {
         let label = if trial.label.is_empty() { fill(words.trial, &[&(index + 1)]) } else { trial.label.clone() };
         html! {
-            <div class="trial">
+            <div class="challenge-run">
                 if attempt.trials.len() > 1 {
                     <p>
                         <b>{ label.as_str() }</b>
-                        <button class="plain" aria-label={format!("{} {label}", words.watch)} aria-pressed={(index == watched).to_string()} onclick={on_watch.reform(move |_| index)}>{ icon("play") }{ words.watch }</button>
+                        <button class="button-plain" aria-label={format!("{} {label}", words.watch)} aria-pressed={(index == watched).to_string()} onclick={on_watch.reform(move |_| index)}>{ icon("play") }{ words.watch }</button>
                     </p>
                 }
                 <ul>{ for trial.conditions.iter().map(condition_view) }</ul>
@@ -87,7 +87,7 @@ pub fn SolutionLink(SolutionLinkProps { strings, link }: &SolutionLinkProps) -> 
     html! {
         <div class="solution-link">
             <label><span>{ words.solution_link }</span><input readonly=true value={link.clone()} onfocus={select} /></label>
-            <button class="outlined" {onclick}>{ icon("copy") }{ words.copy_link }</button>
+            <button class="button-outlined" {onclick}>{ icon("copy") }{ words.copy_link }</button>
             <small role="status">{ copied.map(|is_copied| if is_copied { words.copied } else { words.not_copied }) }</small>
         </div>
     }

@@ -60,14 +60,14 @@ pub fn BranchNameEditor(props: &BranchNameEditorProps) -> Html {
     };
     html! {
         <>
-            <button class="plain" aria-label={label.clone()} title={label} aria-expanded={if *is_open { "true" } else { "false" }} onclick={toggle}>
+            <button class="button-plain" aria-label={label.clone()} title={label} aria-expanded={if *is_open { "true" } else { "false" }} onclick={toggle}>
                 { icon("pencil") }
             </button>
             if *is_open {
-                <form class="line naming" onsubmit={submit} onkeydown={close_on_escape}>
+                <form class="input-row rename-form" onsubmit={submit} onkeydown={close_on_escape}>
                     <input ref={field} aria-label={strings.branch_name} value={branch.name.clone()} placeholder={branch_origin(branch, strings)}
                         maxlength={MAX_BRANCH_NAME_CHARS.to_string()} autocomplete="off" spellcheck="false" />
-                    <button class="outlined" aria-label={strings.save_name} title={strings.save_name}>{ icon("check") }</button>
+                    <button class="button-outlined" aria-label={strings.save_name} title={strings.save_name}>{ icon("check") }</button>
                 </form>
             }
         </>

@@ -39,7 +39,7 @@ pub fn charts(
     let playhead = axis.fraction_at(now) * BAR_COUNT as f64 * BAR_PITCH;
     let total = |series: fn(&Bucket) -> u32| bars.iter().map(series).sum::<u32>();
     let operations: [Series; 3] =
-        [("answered", |bar| bar.ok), ("refused", |bar| bar.failed), ("unknown", |bar| bar.indeterminate)];
+        [("ok", |bar| bar.ok), ("failed", |bar| bar.failed), ("indeterminate", |bar| bar.indeterminate)];
     let (ok, failed, indeterminate) = (total(operations[0].1), total(operations[1].1), total(operations[2].1));
     let operation_totals = format!(
         "{ok} {}, {failed} {}, {indeterminate} {}",
@@ -54,25 +54,25 @@ pub fn charts(
     let message_totals = format!("{} · {} {}", total(|bar| bar.messages), total(|bar| bar.routine), strings.periodic);
     let message_totals = fill(strings.in_total, &[&message_totals]);
     html! {
-        <div class="charts scroll">
+        <div class="charts scroll-area">
             { for view.frame.time_series.iter().map(|series| time_series_chart(series, &axis, playhead)) }
             if ok + failed + indeterminate > 0 || view.frame.time_series.is_empty() {
                 <figure>
-                    <figcaption class="line-head"><span>{ strings.operations }</span><span class="right">{ operation_totals.clone() }</span></figcaption>
+                    <figcaption class="section-header"><span>{ strings.operations }</span><span class="section-note">{ operation_totals.clone() }</span></figcaption>
                     { stacked_bar_chart(&bars, &operations, &axis, playhead, &operation_totals) }
                 </figure>
             }
             if !view.frame.links.is_empty() {
                 <figure>
-                    <figcaption class="line-head"><span>{ strings.messages_per_second }</span><span class="right">{ message_totals.clone() }</span></figcaption>
+                    <figcaption class="section-header"><span>{ strings.messages_per_second }</span><span class="section-note">{ message_totals.clone() }</span></figcaption>
                     { message_rate_chart(&notable, &periodic, &axis, playhead, &message_totals) }
                     <p class="caption">{ strings.logarithmic }</p>
                 </figure>
             }
             if has_leader_track(view) {
                 <figure>
-                    <figcaption class="line-head"><span>{ leader_terms(view, strings).current_gap }</span>
-                        <span class="right">{ leaderless_after_startup(&view.frame.stats).map(|span| fill(strings.after_startup, &[&format::duration(span)])) }</span></figcaption>
+                    <figcaption class="section-header"><span>{ leader_terms(view, strings).current_gap }</span>
+                        <span class="section-note">{ leaderless_after_startup(&view.frame.stats).map(|span| fill(strings.after_startup, &[&format::duration(span)])) }</span></figcaption>
                     { leaderless_chart(view, &axis, playhead, strings) }
                 </figure>
             }
@@ -146,7 +146,7 @@ fn message_rate_chart(notable: &[f64], periodic: &[f64], axis: &TimeAxis, playhe
         label,
         format!("{peak:.0}/s"),
         axis,
-        html! { <><path class="routine" d={path(periodic, 2.0)} /><path class="answered" d={path(notable, 0.0)} />{ playhead_line(playhead) }</> },
+        html! { <><path class="routine" d={path(periodic, 2.0)} /><path class="ok" d={path(notable, 0.0)} />{ playhead_line(playhead) }</> },
     )
 }
 
@@ -159,14 +159,14 @@ fn leaderless_chart(view: &SharedView, axis: &TimeAxis, playhead: f64, strings: 
     let ends = std::iter::once(Time::ZERO).chain(terms.map(|bar| bar.to.unwrap_or(known_until)));
     let gaps = ends.zip(starts).filter(|(from, to)| from < to).map(|(from, to)| {
         let (from, to) = (x_of(axis.fraction_at(from)), x_of(axis.fraction_at(to)));
-        html! { <path class="answered" d={format!("M{from:.1} 22h{:.1}v16h-{:.1}z", to - from, to - from)} /> }
+        html! { <path class="ok" d={format!("M{from:.1} 22h{:.1}v16h-{:.1}z", to - from, to - from)} /> }
     });
     let gaps: Vec<Html> = gaps.collect();
     chart(
         strings.leaderless_for,
         String::new(),
         axis,
-        html! { <><path class="base" d={format!("M0 30H{}", BAR_COUNT as f64 * BAR_PITCH)} />{ for gaps }{ playhead_line(playhead) }</> },
+        html! { <><path class="baseline" d={format!("M0 30H{}", BAR_COUNT as f64 * BAR_PITCH)} />{ for gaps }{ playhead_line(playhead) }</> },
     )
 }
 
@@ -179,18 +179,18 @@ fn seed_sweep(
 ) -> Html {
     let until = format::seconds_millis(view.frame.at.time);
     html! {
-        <section class="always">
+        <section class="seed-sweep">
             <h3>{ strings.sweep_title }</h3>
-            <p class="dim">{ fill(strings.sweep_note, &[&until]) }</p>
+            <p class="muted">{ fill(strings.sweep_note, &[&until]) }</p>
             { match outcomes {
                 Some(outcomes) if outcomes.completed < outcomes.total => html! {
                     <div class="drawer-row">
                         <progress max={outcomes.total.to_string()} value={outcomes.completed.to_string()} aria-label={strings.sweep_title}></progress>
                         <span class="mono">{ format!("{} / {}", outcomes.completed, outcomes.total) }</span>
-                        <button class="outlined" onclick={Intent::StopSampling.on_click(on_intent)}>{ strings.stop }</button>
+                        <button class="button-outlined" onclick={Intent::StopSampling.on_click(on_intent)}>{ strings.stop }</button>
                     </div>
                 },
-                _ => html! { <button class="outlined" onclick={Intent::StartSampling.on_click(on_intent)}>{ strings.sweep_start }</button> },
+                _ => html! { <button class="button-outlined" onclick={Intent::StartSampling.on_click(on_intent)}>{ strings.sweep_start }</button> },
             } }
             if let Some(outcomes) = outcomes { { outcome_distribution(strings, outcomes, on_intent) } }
         </section>
@@ -208,16 +208,16 @@ fn outcome_distribution(strings: &'static Strings, outcomes: &SeedOutcomes, on_i
                     let seed = outcome.seed;
                     let is_bad = !outcome.violated.is_empty() || outcome.has_lost_write;
                     html! {
-                        <li class={is_bad.then_some("bad")}>
-                            <span class="share" style={format!("width:{:.1}%", f64::from(outcome.count) / total * 100.0)} aria-hidden="true"></span>
+                        <li class={is_bad.then_some("violated")}>
+                            <span class="outcome-bar" style={format!("width:{:.1}%", f64::from(outcome.count) / total * 100.0)} aria-hidden="true"></span>
                             <b>{ outcome.count }</b><span>{ describe_outcome(strings, outcome) }</span>
-                            <button class="plain" onclick={Intent::ChangeSetting(format!("option jitter on\nseed {seed}")).on_click(on_intent)}>{ fill(strings.show_seed, &[&seed]) }</button>
+                            <button class="button-plain" onclick={Intent::ChangeSetting(format!("option jitter on\nseed {seed}")).on_click(on_intent)}>{ fill(strings.show_seed, &[&seed]) }</button>
                         </li>
                     }
                 }) }
             </ul>
             if let (Some(min), Some(median), Some(max)) = (quantile(0), quantile(50), quantile(100)) {
-                <p class="dim">{ fill(strings.leaderless_spread, &[&format::duration(min), &format::duration(median), &format::duration(max)]) }</p>
+                <p class="muted">{ fill(strings.leaderless_spread, &[&format::duration(min), &format::duration(median), &format::duration(max)]) }</p>
             }
         </>
     }

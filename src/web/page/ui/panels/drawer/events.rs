@@ -96,19 +96,19 @@ pub fn Events(props: &EventsProps) -> Html {
                     { for lines.map(|(i, entry)| {
                         let class = classes!(
                             "event",
-                            (entry.number > current).then_some("ahead"),
+                            (entry.number > current).then_some("future"),
                             (i == row && entry.number <= current).then_some("now"),
-                            (*event == Some(entry.number)).then_some("chosen"),
+                            (*event == Some(entry.number)).then_some("selected"),
                             entry.is_routine.then_some("routine"),
-                            (entry.kind == TraceKind::AssertionFailed).then_some("bad-text"),
+                            (entry.kind == TraceKind::AssertionFailed).then_some("violation-text"),
                         );
                         let (go_to, line) = (go_to.clone(), entry.clone());
                         html! {
                             <div {class} key={entry.number} id={option_id(entry.number)} role="option" aria-selected={if *event == Some(entry.number) { "true" } else { "false" }}
                                 aria-setsize={matching.len().to_string()} aria-posinset={(i + 1).to_string()} style={format!("top:{}px", i as f64 * ROW_HEIGHT_PX)}
                                 title={entry.text.to_string()} onclick={Callback::from(move |_| go_to(&line))}>
-                                <span class="when">{ format::timestamp(entry.at.time) }</span><b>{ node_name(&view.frame, entry.node) }</b>
-                                <span class="what">{ event_label(strings, &trace, entry) }</span><span class="dim">{ entry.text.as_str() }</span>
+                                <span class="timestamp">{ format::timestamp(entry.at.time) }</span><b>{ node_name(&view.frame, entry.node) }</b>
+                                <span class="event-name">{ event_label(strings, &trace, entry) }</span><span class="muted">{ entry.text.as_str() }</span>
                             </div>
                         }
                     }) }
@@ -162,7 +162,7 @@ fn filter_fields(
         })
     };
     html! {
-        <div class="event-fields">
+        <div class="event-filters">
             <input type="search" aria-label={strings.filter} placeholder={strings.filter} value={filter.text.clone()} oninput={on_text} />
             <select aria-label={strings.filter_node} onchange={node}>
                 <option value="" selected={filter.node.is_none()}>{ strings.all_nodes }</option>
@@ -204,9 +204,9 @@ pub fn causal_chain(
     let concurrent =
         effect.map(|effect| concurrent_faults(view, effect, chain.iter().take(MAX_CAUSES).map(|entry| entry.at.time)));
     html! {
-        <div class="why" role="group" aria-label={strings.why}>
-            <div class="line-head"><span>{ strings.why }</span>
-                <button class="plain right" onclick={Intent::SelectEvent(None).on_click(on_intent)}>{ strings.close }</button></div>
+        <div class="event-causes" role="group" aria-label={strings.why}>
+            <div class="section-header"><span>{ strings.why }</span>
+                <button class="button-plain section-note" onclick={Intent::SelectEvent(None).on_click(on_intent)}>{ strings.close }</button></div>
             <ol>
                 { for chain.into_iter().take(MAX_CAUSES).map(|entry| {
                     let (to, number) = (entry.at, entry.number);
@@ -216,18 +216,18 @@ pub fn causal_chain(
                         on_intent.emit(Intent::Seek(to));
                     });
                     html! {
-                        <li key={number}><button onclick={go_to}><span class="when">{ format::timestamp(to.time) }</span><b>{ node_name(&view.frame, entry.node) }</b>
-                            <span class="what">{ event_label(strings, trace, entry) }</span><span class="dim">{ entry.text.as_str() }</span></button></li>
+                        <li key={number}><button onclick={go_to}><span class="timestamp">{ format::timestamp(to.time) }</span><b>{ node_name(&view.frame, entry.node) }</b>
+                            <span class="event-name">{ event_label(strings, trace, entry) }</span><span class="muted">{ entry.text.as_str() }</span></button></li>
                     }
                 }) }
-                if has_more { <li class="dim">{ "…" }</li> }
+                if has_more { <li class="muted">{ "…" }</li> }
             </ol>
             { for concurrent.filter(|faults| !faults.is_empty()).map(|faults| html! {
                 <>
                     <h3 class="caption">{ strings.concurrent_faults }</h3>
                     <ul>{ for faults.into_iter().map(|bar| html! {
                         <li key={bar.entry}><button onclick={Intent::Seek(Position::at(bar.from)).on_click(on_intent)}>
-                            <span class="when">{ format::timestamp(bar.from) }</span><span class="what">{ fault_label(bar, strings) }</span></button></li>
+                            <span class="timestamp">{ format::timestamp(bar.from) }</span><span class="event-name">{ fault_label(bar, strings) }</span></button></li>
                     }) }</ul>
                 </>
             }) }

@@ -58,14 +58,14 @@ pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
     }
     .on_click(on_intent);
     html! {
-        <div class="hunt scroll">
+        <div class="fuzzer scroll-area">
             <h3>{ strings.fuzz_title }</h3>
-            <p class="dim">{ strings.fuzz_note }</p>
+            <p class="muted">{ strings.fuzz_note }</p>
             <div role="radiogroup" aria-label={strings.fuzz_subject}>
-                <label class="flaw">
+                <label class="checkbox-row">
                     <input type="radio" name="fuzz-subject" checked={job.cluster.is_some()} onchange={choose_cluster} disabled={is_running} />
                     <span>{ strings.fuzz_cluster }<small>{ fill(strings.fuzz_cluster_note, &[&view.run.title, &cluster_summary(strings, view)]) }</small></span></label>
-                <label class="flaw">
+                <label class="checkbox-row">
                     <input type="radio" name="fuzz-subject" checked={job.cluster.is_none()} onchange={choose_random} disabled={is_running} />
                     <span>{ strings.fuzz_random }<small>{ strings.fuzz_random_note }</small></span></label>
             </div>
@@ -87,7 +87,7 @@ pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
             if target.bugs.is_empty() && !bugs.is_empty() { <p class="caption">{ strings.fuzz_no_bug_note }</p> }
             <div class="drawer-row">
                 // Start and stop are one button, so that it keeps the focus.
-                <button class="primary" onclick={start_or_stop}>{ if is_running { stop_label(strings, progress.as_deref()) } else { strings.fuzz_title } }</button>
+                <button class="button-primary" onclick={start_or_stop}>{ if is_running { stop_label(strings, progress.as_deref()) } else { strings.fuzz_title } }</button>
                 if let Some(progress) = progress.as_ref().filter(|progress| !is_running && progress.job == job) { { continue_button(strings, progress, on_intent) } }
             </div>
             if let Some(progress) = progress { { progress_view(strings, progress, on_intent) } }
@@ -139,7 +139,7 @@ fn continue_button(strings: &Strings, progress: &FuzzProgress, on_intent: &Callb
     }
     let first_seed = campaign_of(progress.next_seed.saturating_sub(1)).end;
     let resume = Intent::StartFuzzing { job: progress.job.clone(), first_seed }.on_click(on_intent);
-    html! { <button class="outlined" onclick={resume}>{ fill(strings.fuzz_continue, &[&first_seed]) }</button> }
+    html! { <button class="button-outlined" onclick={resume}>{ fill(strings.fuzz_continue, &[&first_seed]) }</button> }
 }
 
 fn progress_view(strings: &'static Strings, progress: &FuzzProgress, on_intent: &Callback<Intent>) -> Html {
@@ -152,13 +152,14 @@ fn progress_view(strings: &'static Strings, progress: &FuzzProgress, on_intent: 
         FuzzStatus::Crashed => strings.fuzz_crashed.to_owned(),
         FuzzStatus::Rejected(_) => String::new(),
     };
-    let class = if matches!(progress.status, FuzzStatus::Found(_)) { "stand bad" } else { "stand" };
+    let class =
+        if matches!(progress.status, FuzzStatus::Found(_)) { "fuzzer-status violated" } else { "fuzzer-status" };
     html! {
         <>
             <p {class} role="status">{ status }</p>
             { match &progress.status {
                 FuzzStatus::Shrinking { attempts, counterexample: Some(counterexample), .. } => html! {
-                    <><p>{ counterexample.message.as_str() }</p><p class="dim mono">{ fill(strings.fuzz_size, &[&counterexample.command_count, attempts]) }</p></>
+                    <><p>{ counterexample.message.as_str() }</p><p class="muted mono">{ fill(strings.fuzz_size, &[&counterexample.command_count, attempts]) }</p></>
                 },
                 FuzzStatus::Found(counterexample) => counterexample_view(strings, counterexample, on_intent),
                 FuzzStatus::Rejected(diagnostic) => diagnostic_view(strings, diagnostic),
@@ -175,10 +176,10 @@ fn counterexample_view(strings: &Strings, counterexample: &Rc<Counterexample>, o
         Intent::OpenCounterexample(counterexample.clone()).on_click(on_intent)
     };
     html! {
-        <div class="find">
+        <div class="counterexample">
             <p>{ &counterexample.message }<code>{ &counterexample.property }</code></p>
-            <p class="dim">{ fill(strings.fuzz_reproduced, &[&counterexample.command_count, &counterexample.seed]) }</p>
-            <button class="primary" onclick={replay}>{ strings.fuzz_replay }</button>
+            <p class="muted">{ fill(strings.fuzz_reproduced, &[&counterexample.command_count, &counterexample.seed]) }</p>
+            <button class="button-primary" onclick={replay}>{ strings.fuzz_replay }</button>
         </div>
     }
 }
@@ -191,14 +192,14 @@ fn statistics(strings: &Strings, progress: &FuzzProgress) -> Html {
     let mut by_count = faults.iter().collect_vec();
     by_count.sort_by_key(|(_, count)| Reverse(**count));
     html! {
-        <dl class="rows">
+        <dl class="detail-list">
             <dt>{ strings.fuzz_runs }</dt>
             <dd>{ runs }<span class="note">{ fill(strings.fuzz_rate, &[&rate]) }{ format!(" · {:.1} s", progress.seconds) }</span></dd>
             <dt>{ strings.fuzz_effective_runs }</dt>
-            <dd>{ effective }<span class="note said">{ strings.fuzz_effective_runs_note }</span></dd>
+            <dd>{ effective }<span class="note own-line">{ strings.fuzz_effective_runs_note }</span></dd>
             if !faults.is_empty() {
                 <dt>{ strings.fuzz_faults }</dt>
-                <dd><ul class="drawn">{ for by_count.into_iter().map(|(name, count)| match strings.fault(name) {
+                <dd><ul class="sampled-options">{ for by_count.into_iter().map(|(name, count)| match strings.fault(name) {
                     Some(description) => html! { <li>{ description }{ " " }<small>{ name }</small><b>{ count }</b></li> },
                     None => html! { <li>{ name }<b>{ count }</b></li> },
                 }) }</ul></dd>
@@ -220,7 +221,7 @@ fn coverage(label: &'static str, runs_by_name: &CountsByName, strings: &Strings)
         <>
             <dt>{ label }</dt>
             <dd>{ fill(strings.of, &[&(runs_by_name.len() - missing.len()), &runs_by_name.len()]) }
-                if !missing.is_empty() { <span class="note said">{ fill(strings.fuzz_not_covered, &[&missing.join(list_separator(strings, "、"))]) }</span> }</dd>
+                if !missing.is_empty() { <span class="note own-line">{ fill(strings.fuzz_not_covered, &[&missing.join(list_separator(strings, "、"))]) }</span> }</dd>
         </>
     }
 }

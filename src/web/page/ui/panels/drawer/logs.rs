@@ -19,7 +19,7 @@ pub fn logs(strings: &'static Strings, view: &SharedView, on_intent: &Callback<I
     let replicas: Vec<(&NodeFrame, &LogView)> =
         view.frame.nodes.iter().filter_map(|node| Some((node, node.view.log.as_ref()?))).collect();
     if replicas.is_empty() {
-        return html! { <p class="dim pad">{ strings.no_logs }</p> };
+        return html! { <p class="muted padded">{ strings.no_logs }</p> };
     }
     let lost_entries = lost_writes(&view.frame);
     let end = replicas.iter().map(|(_, log)| log.offset + log.cells.len() as u64).max().unwrap_or_default();
@@ -50,21 +50,21 @@ fn log_row(
     };
     html! {
         <li key={node.name.clone()}>
-            <button class="log-head" onclick={Intent::Select(Some(selection)).on_click(on_intent)}>
-                <strong>{ &node.name }</strong><span class="dim">{ role_text(node, strings) }</span>
-                if let Some(epoch) = node.view.epoch { <span class={format!("chip t{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span> }
+            <button class="log-header" onclick={Intent::Select(Some(selection)).on_click(on_intent)}>
+                <strong>{ &node.name }</strong><span class="muted">{ role_text(node, strings) }</span>
+                if let Some(epoch) = node.view.epoch { <span class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span> }
             </button>
             if log.cells.is_empty() && log.snapshot.is_empty() {
-                <p class="dim">{ strings.log_empty }</p>
+                <p class="muted">{ strings.log_empty }</p>
             } else {
-                <ol class="aligned">
+                <ol class="aligned-log">
                     if log.offset > begin && !log.snapshot.is_empty() {
                         <li style={format!("grid-column:1/{}", log.offset - begin + 1)}>
-                            <span class="cell snapshot">{ fill(strings.log_snapshot, &[&log.snapshot]) }</span>
+                            <span class="log-cell snapshot">{ fill(strings.log_snapshot, &[&log.snapshot]) }</span>
                         </li>
                     }
                     if let Some(last) = lagging_tail {
-                        <li style="grid-column:1/5"><span class="cell snapshot">{ fill(strings.log_ends, &[&last.label]) }</span></li>
+                        <li style="grid-column:1/5"><span class="log-cell snapshot">{ fill(strings.log_ends, &[&last.label]) }</span></li>
                     }
                     { for cells.map(|(index, cell)| {
                         let column = position(index) - begin + 1;

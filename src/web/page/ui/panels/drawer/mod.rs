@@ -50,9 +50,9 @@ pub fn drawer(
     let version = driver.trace().version();
     html! {
         <section class="drawer" tabindex="-1" aria-label={drawer_view_name(drawer_view, strings)}>
-            <div class="drawer-head">
-                { drawer_tabs(strings, Some(drawer_view), on_intent) }<span class="spread"></span>
-                <button class="plain" aria-label={strings.close} title="Esc" onclick={Intent::CloseDrawer.on_click(on_intent)}>{ icon("cross") }</button>
+            <div class="drawer-header">
+                { drawer_tabs(strings, Some(drawer_view), on_intent) }<span class="spacer"></span>
+                <button class="button-plain" aria-label={strings.close} title="Esc" onclick={Intent::CloseDrawer.on_click(on_intent)}>{ icon("cross") }</button>
             </div>
             { match (drawer_view, view) {
                 (DrawerView::Script, _) if state.is_live() => crate::ui::live::script_view(strings, on_intent),
@@ -96,7 +96,7 @@ fn history_tab(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_inte
                         selected_operation={driver.operation_trace().map(|operation| (operation.id, operation.invocation.at))}
                         scale={state.scale} hides_future={state.is_presenting} on_intent={on_intent.clone()} />
                 },
-                (None, None) => html! { <p class="dim pad" role="status">{ strings.loading }</p> },
+                (None, None) => html! { <p class="muted padded" role="status">{ strings.loading }</p> },
             } }
             if !state.is_presenting { { open_history_button(strings, on_intent) } }
         </>
@@ -109,7 +109,7 @@ fn visible_history(history: &Rc<HistoryView>, state: &AppState, view: &SharedVie
 
 /// Centers the open view's tab, for screens too narrow for all tabs.
 pub fn scroll_to_open_tab() {
-    let open = gloo::utils::document().query_selector(".drawer-head [aria-pressed='true']").ok().flatten();
+    let open = gloo::utils::document().query_selector(".drawer-header [aria-pressed='true']").ok().flatten();
     let Some(open) = open.and_then(|open| open.dyn_into::<HtmlElement>().ok()) else { return };
     if let Some(tabs) = open.parent_element() {
         let first = tabs.first_element_child().and_then(|first| first.dyn_into::<HtmlElement>().ok());

@@ -10,9 +10,9 @@ use crate::ui::widgets::glossary_text::GlossaryText;
 
 pub fn property_list(strings: &'static Strings, view: &SharedView, on_intent: &Callback<Intent>) -> Html {
     if view.frame.properties.is_empty() {
-        return html! { <p class="dim pad">{ strings.no_invariants }</p> };
+        return html! { <p class="muted padded">{ strings.no_invariants }</p> };
     }
-    html! { <ul class="promises" tabindex="0" aria-label={strings.view_properties}>{ for view.frame.properties.iter().map(|property| property_row(property, future_violation(view, property), strings, on_intent)) }</ul> }
+    html! { <ul class="properties" tabindex="0" aria-label={strings.view_properties}>{ for view.frame.properties.iter().map(|property| property_row(property, future_violation(view, property), strings, on_intent)) }</ul> }
 }
 
 /// Returns a known later violation of a property that still holds at the playhead.
@@ -34,10 +34,10 @@ fn property_row(
     };
     let is_vacuous = property.times_exercised == 0;
     let (class, verdict) = match (&property.violation, is_vacuous) {
-        (Some(_), _) => ("broken", strings.property_violated),
+        (Some(_), _) => ("violated", strings.property_violated),
         (None, _) if property.unchecked_reason.is_some() => ("vacuous", strings.property_inapplicable),
         (None, true) => ("vacuous", strings.property_unexercised),
-        (None, false) => ("held", strings.property_holds),
+        (None, false) => ("holds", strings.property_holds),
     };
     let times_checked = if is_vacuous {
         strings.never_checked.to_string()
@@ -49,20 +49,20 @@ fn property_row(
             <i aria-hidden="true"></i>
             <div>
                 <p><GlossaryText text={property.description.to_string()} /></p>
-                <p class="dim"><code>{ &property.name }</code>{ format!(" · {kind} · {times_checked}") }</p>
+                <p class="muted"><code>{ &property.name }</code>{ format!(" · {kind} · {times_checked}") }</p>
                 if let Some(reason) = &property.unchecked_reason { <p>{ reason.as_str() }</p> }
                 if let Some(violation) = property.violation.as_ref().or(future) {
-                    <p class={property.violation.is_some().then_some("bad-text")}>
+                    <p class={property.violation.is_some().then_some("violation-text")}>
                         { fill(if future.is_some() { strings.violated_later } else { strings.violated_at }, &[&format::timestamp(violation.at.time)]) }
                         { strings.colon }{ &violation.message }
                     </p>
-                    <button class="outlined" onclick={{ let to = violation.at; Intent::Seek(to).on_click(on_intent) }}>
+                    <button class="button-outlined" onclick={{ let to = violation.at; Intent::Seek(to).on_click(on_intent) }}>
                         { format!("{} {} s", strings.show_violation, format::timestamp(violation.at.time)) }
                     </button>{ " " }
-                    <button class="outlined" onclick={Intent::ShowCause(violation.at).on_click(on_intent)}>{ strings.why }</button>
+                    <button class="button-outlined" onclick={Intent::ShowCause(violation.at).on_click(on_intent)}>{ strings.why }</button>
                 }
             </div>
-            <span class="verdict-word">{ verdict }</span>
+            <span class="property-status">{ verdict }</span>
         </li>
     }
 }

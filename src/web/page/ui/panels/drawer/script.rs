@@ -52,8 +52,8 @@ pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
         let (line, column) = (diagnostic.line - 1, diagnostic.column.max(1) - 1);
         html! {
             <>
-                <i class="wrong-line" style={format!("top:calc({line} * var(--row))")}></i>
-                <i class="wrong-place" style={format!("top:calc({} * var(--row) - 3px);left:calc({column} * 1ch)", line + 1)}></i>
+                <i class="error-line" style={format!("top:calc({line} * var(--row-height))")}></i>
+                <i class="error-column" style={format!("top:calc({} * var(--row-height) - 3px);left:calc({column} * 1ch)", line + 1)}></i>
             </>
         }
     });
@@ -61,8 +61,8 @@ pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
         <div class="script">
             <p class="note">{ strings.script_note }</p>
             <div class="editor" ref={editor}>
-                <pre class="numbers" aria-hidden="true">{ (1..=lines).map(|n| format!("{n}\n")).collect::<String>() }</pre>
-                <div class="text">
+                <pre class="line-numbers" aria-hidden="true">{ (1..=lines).map(|n| format!("{n}\n")).collect::<String>() }</pre>
+                <div class="editor-text">
                     { error_marker }
                     <textarea aria-label={strings.script_label} rows={(lines + 1).to_string()} spellcheck="false" autocapitalize="off" autocomplete="off"
                         wrap="off" value={text} oninput={edit} aria-invalid={if diagnostic.is_some() { "true" } else { "false" }} />
@@ -71,12 +71,12 @@ pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
             if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }
             { no_effect_list(view.as_ref()) }
             { view.as_ref().zip(catalog.as_ref()).map(|(view, catalog)| script_reference(strings, &view.run.system, catalog)) }
-            <div class="drawer-foot">
-                <button class="primary" onclick={run}>{ strings.run }</button>
-                if draft.is_some() { <button class="outlined" onclick={Intent::SetDraft(None).on_click(on_intent)}>{ strings.revert }</button> }
-                <span class="spread"></span>
-                <a class="plain" download="script.txt" href={text_data_url(script)}>{ icon("download") }{ strings.download_script }</a>
-                <button class="plain" onclick={Intent::DownloadTranscript.on_click(on_intent)}>{ icon("download") }{ strings.download_transcript }</button>
+            <div class="drawer-footer">
+                <button class="button-primary" onclick={run}>{ strings.run }</button>
+                if draft.is_some() { <button class="button-outlined" onclick={Intent::SetDraft(None).on_click(on_intent)}>{ strings.revert }</button> }
+                <span class="spacer"></span>
+                <a class="button-plain" download="script.txt" href={text_data_url(script)}>{ icon("download") }{ strings.download_script }</a>
+                <button class="button-plain" onclick={Intent::DownloadTranscript.on_click(on_intent)}>{ icon("download") }{ strings.download_transcript }</button>
             </div>
         </div>
     }
@@ -107,7 +107,7 @@ fn script_reference(strings: &Strings, system: &str, catalog: &[SystemInfo]) -> 
     };
     let rows =
         sections.into_iter().flat_map(|(before, all, after)| all.iter().map(move |item| row(before, item, after)));
-    html! { <details class="vocabulary"><summary>{ strings.script_reference }</summary><ul>{ for rows }</ul></details> }
+    html! { <details class="command-reference"><summary>{ strings.script_reference }</summary><ul>{ for rows }</ul></details> }
 }
 
 /// Lists the last commands that had no effect, with the reasons. They stay in the script.

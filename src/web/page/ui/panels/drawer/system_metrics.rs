@@ -35,15 +35,15 @@ pub fn time_series_chart(series: &TimeSeries, axis: &TimeAxis, playhead: f64) ->
     });
     html! {
         <figure>
-            <figcaption class="line-head">{ title.as_str() }</figcaption>
+            <figcaption class="section-header">{ title.as_str() }</figcaption>
             { chart(title, format!("{max} / {}", format::duration(*bucket_width)), axis, html! { <>{ for shapes }{ playhead_line(playhead) }</> }) }
-            <ul class="key">{ for legend }</ul>
+            <ul class="chart-legend">{ for legend }</ul>
         </figure>
     }
 }
 
 fn series_class(part: usize) -> String {
-    format!("part{part}")
+    format!("series-{part}")
 }
 
 pub fn metric_tables(frame: &Frame) -> Html {
@@ -63,7 +63,7 @@ fn table(table: &Table) -> Html {
         html! { <tr>{ for cells }</tr> }
     };
     html! {
-        <div class="counted" tabindex="0">
+        <div class="counter-table" tabindex="0">
             <table>
                 <caption>{ table.title.as_str() }</caption>
                 <thead><tr>{ for table.columns.iter().map(|column| html! { <th scope="col">{ column.as_str() }</th> }) }</tr></thead>

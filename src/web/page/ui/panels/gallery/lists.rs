@@ -28,10 +28,10 @@ pub fn system_page(props: &GalleryProps, system: &SystemInfo) -> Html {
     };
     html! {
         <>
-            <div class="gallery-head">
+            <div class="gallery-header">
                 { picture(&system.name) }
                 <div><h3>{ system.title.as_str() }</h3><p>{ system.summary.as_str() }</p>{ system_manual_link(strings, system) }</div>
-                <button class="primary" title={strings.new_cluster_note} onclick={new_cluster}>{ icon("plus") }{ strings.new_cluster }</button>
+                <button class="button-primary" title={strings.new_cluster_note} onclick={new_cluster}>{ icon("plus") }{ strings.new_cluster }</button>
             </div>
             { grouped(props, &entries, false) }
         </>
@@ -44,7 +44,7 @@ pub fn topic_page(props: &GalleryProps, subject: Subject) -> Html {
         scenarios(&props.catalog).filter(|(_, scenario)| scenario.subjects.contains(&subject)).collect();
     html! {
         <>
-            <div class="gallery-head">{ picture(picture_name) }<div><h3>{ title }</h3></div></div>
+            <div class="gallery-header">{ picture(picture_name) }<div><h3>{ title }</h3></div></div>
             { grouped(props, &entries, true) }
         </>
     }
@@ -53,7 +53,7 @@ pub fn topic_page(props: &GalleryProps, subject: Subject) -> Html {
 /// Lists `ranked` in its order, best match first.
 pub fn search_results(props: &GalleryProps, ranked: Vec<Entry<'_>>) -> Html {
     if ranked.is_empty() {
-        return html! { <p class="dim" role="status">{ props.strings.no_scenario }</p> };
+        return html! { <p class="muted" role="status">{ props.strings.no_scenario }</p> };
     }
     scenario_list(props, &ranked, true)
 }
@@ -64,7 +64,7 @@ fn grouped(props: &GalleryProps, entries: &[Entry<'_>], names_system: bool) -> H
         let members: Vec<Entry<'_>> = entries.iter().copied().filter(|(_, scenario)| scenario.group == group).collect();
         html! {
             if !members.is_empty() {
-                <h3>{ group_title(group, props.strings) }<span class="dim">{ members.len() }</span></h3>
+                <h3>{ group_title(group, props.strings) }<span class="muted">{ members.len() }</span></h3>
                 { scenario_list(props, &members, names_system) }
             }
         }

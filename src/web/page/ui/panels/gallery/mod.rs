@@ -97,7 +97,7 @@ pub fn Gallery(props: &GalleryProps) -> Html {
         Callback::from(move |next| page.set(next))
     };
     let back = html! {
-        <button class="plain gallery-back" onclick={on_page.reform(|_| Page::Front)}>{ icon("back") }{ strings.gallery_back }</button>
+        <button class="button-plain gallery-back" onclick={on_page.reform(|_| Page::Front)}>{ icon("back") }{ strings.gallery_back }</button>
     };
     let body = match *page {
         _ if !query.trim().is_empty() => search_results(props, search(catalog, &query)),
@@ -107,7 +107,7 @@ pub fn Gallery(props: &GalleryProps) -> Html {
     };
     html! {
         <>
-            <input type="search" class="find-scenario" placeholder={strings.find_scenario_hint} aria-label={strings.find_scenario} oninput={on_input} onkeydown={on_key} />
+            <input type="search" class="gallery-search" placeholder={strings.find_scenario_hint} aria-label={strings.find_scenario} oninput={on_input} onkeydown={on_key} />
             <div class="gallery" tabindex="-1" ref={content}>{ body }</div>
         </>
     }
@@ -143,7 +143,7 @@ fn front_page(props: &GalleryProps, on_page: &Callback<Page>) -> Html {
         <>
             <h3>{ strings.group_start }</h3>
             <ul class="featured">{ for featured }</ul>
-            <h3>{ strings.gallery_systems }<span class="dim">{ strings.gallery_systems_note }</span></h3>
+            <h3>{ strings.gallery_systems }<span class="muted">{ strings.gallery_systems_note }</span></h3>
             <ul class="tiles">{ for systems }</ul>
             <h3>{ strings.gallery_topics }</h3>
             <ul class="tiles">

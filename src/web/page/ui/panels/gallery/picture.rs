@@ -12,7 +12,7 @@ fn shapes(name: &str) -> Option<&'static str> {
 pub fn picture(name: &str) -> Html {
     let shapes = shapes(name).or_else(|| shapes("default")).unwrap_or_default();
     let svg = format!("<svg viewBox=\"0 0 120 72\">{shapes}</svg>");
-    html! { <span class="picture" aria-hidden="true">{ Html::from_html_unchecked(svg.into()) }</span> }
+    html! { <span class="thumbnail" aria-hidden="true">{ Html::from_html_unchecked(svg.into()) }</span> }
 }
 
 #[cfg(test)]

@@ -40,20 +40,20 @@ pub fn CommandForm(props: &CommandFormProps) -> Html {
             if !clients.is_empty() {
                 <form onsubmit={submit(format!("{} {}", *client, *input))}>
                     <label for="write">{ strings.client_command }</label>
-                    <div class="line">
+                    <div class="input-row">
                         <select aria-label={strings.client} onchange={choose}>
                             { for clients.iter().map(|name| html! { <option selected={*name == *client}>{ name }</option> }) }
                         </select>
                         <input id="write" value={(*input).clone()} oninput={bind_input(input.setter())} autocomplete="off" spellcheck="false" />
-                        <button class="primary">{ strings.send }</button>
+                        <button class="button-primary">{ strings.send }</button>
                     </div>
                 </form>
             }
             <form onsubmit={submit((*line).clone())}>
                 <label for="command">{ strings.command_hint }</label>
-                <div class="line">
+                <div class="input-row">
                     <input id="command" placeholder="partition n1 | n2 n3" value={(*line).clone()} oninput={bind_input(line.setter())} autocomplete="off" spellcheck="false" />
-                    <button class="outlined">{ strings.send }</button>
+                    <button class="button-outlined">{ strings.send }</button>
                 </div>
             </form>
             if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }

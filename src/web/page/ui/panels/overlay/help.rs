@@ -19,12 +19,12 @@ pub fn Help(props: &HelpProps) -> Html {
     html! {
         <>
             <p><a href={manual::url(manual::START_PAGE)} target="_blank">{ strings.manual }</a></p>
-            <dl class="key-list">
+            <dl class="shortcut-list">
                 { for keyboard::shortcuts(strings).into_iter().map(|(keys, action)| html! {
                     <><dt>{ for keys.iter().map(|key| html! { <kbd>{ *key }</kbd> }) }</dt><dd>{ action }</dd></>
                 }) }
             </dl>
-            <p class="dim">{ strings.keys_note }</p>
+            <p class="muted">{ strings.keys_note }</p>
             <h3>{ strings.glossary }</h3>
             <dl class="term-list">{ for glossary.entries().map(|(term, definition)| html! { <><dt>{ term }</dt><dd>{ definition }</dd></> }) }</dl>
         </>

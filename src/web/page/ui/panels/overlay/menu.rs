@@ -69,31 +69,31 @@ pub fn menu(
                 <Gallery {strings} catalog={catalog.clone()} current={view.map(open_scenario)} on_intent={on_intent.clone()} />
             }
             if is_narrow {
-                <div class="menu-foot">
+                <div class="menu-footer">
                     { drawer_tabs(strings, drawer, on_intent) }
                     { playback_mode_selector(strings, speed, on_intent) }
                 </div>
-                <div class="menu-foot">
+                <div class="menu-footer">
                     { scale_selector(strings, scale, &emit_and_close) }
                     { measure_button(strings, view, cursors, html! { { strings.measure } }, &emit_and_close) }
                     if let Some(view) = view { <RunUntil {strings} view={view.clone()} on_intent={emit_and_close.clone()} /> }
                 </div>
             }
-            <div class="menu-foot">
+            <div class="menu-footer">
                 if is_narrow {
-                    <button class="outlined" onclick={Intent::TogglePanel(Panel::Settings).on_click(on_intent)}>{ icon("sliders") }{ strings.options }</button>
-                    <button class="outlined" onclick={Intent::TogglePanel(Panel::Assess).on_click(on_intent)}>{ icon("check") }{ crate::ui::assess::AssessStrings::of(strings).assess }</button>
-                    <button class="outlined" onclick={emit_and_close.reform(|_| Intent::TogglePresenting)}>{ icon("present") }{ strings.present }</button>
+                    <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Settings).on_click(on_intent)}>{ icon("sliders") }{ strings.options }</button>
+                    <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Assess).on_click(on_intent)}>{ icon("check") }{ crate::ui::assess::AssessStrings::of(strings).assess }</button>
+                    <button class="button-outlined" onclick={emit_and_close.reform(|_| Intent::TogglePresenting)}>{ icon("present") }{ strings.present }</button>
                 }
-                { crate::ui::widgets::learn_link::learn_link(strings, "outlined") }
-                <button class="outlined" onclick={Intent::TogglePanel(Panel::Import(None)).on_click(on_intent)}>{ ImportStrings::of(strings).title }</button>
-                <a class="outlined" href={fragment::path() + "#both"}>{ strings.side_by_side }</a>
-                <button class="outlined" onclick={Intent::TogglePanel(Panel::Presentation).on_click(on_intent)}>{ strings.presentation }</button>
-                <button class="outlined" onclick={Intent::TogglePanel(Panel::Incident).on_click(on_intent)}>{ strings.incident }</button>
-                <button class="outlined" onclick={Intent::EmbedOrExport.on_click(on_intent)}>{ strings.embed_or_export }</button>
-                <button class="outlined" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
-                <button class="outlined" onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }{ strings.theme }</button>
-                <button class="outlined" onclick={Intent::TogglePanel(Panel::Shortcuts).on_click(on_intent)}>{ strings.keys }</button>
+                { crate::ui::widgets::learn_link::learn_link(strings, "button-outlined") }
+                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Import(None)).on_click(on_intent)}>{ ImportStrings::of(strings).title }</button>
+                <a class="button-outlined" href={fragment::path() + "#both"}>{ strings.side_by_side }</a>
+                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Presentation).on_click(on_intent)}>{ strings.presentation }</button>
+                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Incident).on_click(on_intent)}>{ strings.incident }</button>
+                <button class="button-outlined" onclick={Intent::EmbedOrExport.on_click(on_intent)}>{ strings.embed_or_export }</button>
+                <button class="button-outlined" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
+                <button class="button-outlined" onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }{ strings.theme }</button>
+                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Shortcuts).on_click(on_intent)}>{ strings.keys }</button>
             </div>
         </>
     }

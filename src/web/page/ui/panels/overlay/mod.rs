@@ -71,7 +71,7 @@ pub fn Overlay(props: &OverlayProps) -> Html {
                 // Focus the first field, except in the menu on a touch screen, where the keyboard would hide the
                 // list. Without a field, the dialog itself gets the focus.
                 let first = dialog
-                    .query_selector("input:not([type='range']), .import textarea")
+                    .query_selector("input:not([type='range']), .import-dialog textarea")
                     .ok()
                     .flatten()
                     .filter(|_| !is_touch_menu);
@@ -100,10 +100,10 @@ pub fn Overlay(props: &OverlayProps) -> Html {
         Intent::ClosePanel
     });
     html! {
-        <dialog class={format!("panel {class}")} aria-label={title.clone()} tabindex="-1" ref={dialog} onclick={on_backdrop_click} oncancel={cancel}>
-            <div class="panel-head"><h2>{ title }</h2><span class="spread"></span>
-                <button class="plain" aria-label={strings.close} title="Esc" onclick={close}>{ icon("cross") }</button></div>
-            <div class="panel-body" tabindex={body_tabindex}>{ body }</div>
+        <dialog class={format!("dialog {class}")} aria-label={title.clone()} tabindex="-1" ref={dialog} onclick={on_backdrop_click} oncancel={cancel}>
+            <div class="dialog-header"><h2>{ title }</h2><span class="spacer"></span>
+                <button class="button-plain" aria-label={strings.close} title="Esc" onclick={close}>{ icon("cross") }</button></div>
+            <div class="dialog-body" tabindex={body_tabindex}>{ body }</div>
         </dialog>
     }
 }
@@ -113,7 +113,7 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
     let OverlayProps { strings, catalog, view, diagnostic, presentation, incident_title, on_intent, .. } = props;
     match panel {
         Panel::Menu => (
-            "menu",
+            "menu-dialog",
             strings.scenarios.to_owned(),
             if props.is_side_by_side {
                 side_by_side_menu(strings, catalog.as_ref(), view.as_ref(), on_intent)
@@ -132,13 +132,13 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
         Panel::About => {
             let title = view.as_ref().map(|view| view.run.caption.to_string()).filter(|title| !title.is_empty());
             (
-                "about-panel",
+                "about-dialog",
                 title.unwrap_or_else(|| strings.about.to_owned()),
                 about_panel(strings, catalog.as_ref(), view.as_ref()),
             )
         }
         Panel::Presentation => (
-            "lecture",
+            "presentation-dialog",
             strings.presentation.to_owned(),
             html! { <PresentationEditor {strings} presentation={presentation.clone()} on_intent={on_intent.clone()} /> },
         ),
@@ -146,50 +146,54 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
             let report = view.as_ref().map(|view| {
                 html! { <Assess {strings} script={setup_script(view)} on_intent={on_intent.clone()} /> }
             });
-            ("assess", AssessStrings::of(strings).title.to_owned(), report.unwrap_or_default())
+            ("assess-dialog", AssessStrings::of(strings).title.to_owned(), report.unwrap_or_default())
         }
         Panel::Import(outcome) => crate::ui::import_dialog::import_dialog(strings, outcome.as_deref(), on_intent),
         Panel::Incident => {
             let editor = view.as_ref().map(|view| {
                 html! { <IncidentEditor {strings} view={view.clone()} title={incident_title.clone()} on_intent={on_intent.clone()} /> }
             });
-            ("incident", strings.incident.to_owned(), editor.unwrap_or_default())
+            ("incident-dialog", strings.incident.to_owned(), editor.unwrap_or_default())
         }
         Panel::Live => {
             let body = props.live.as_ref().map(|state| live::panel(strings, state, on_intent));
-            ("live", LiveStrings::of(strings).title.to_owned(), body.unwrap_or_default())
+            ("live-dialog", LiveStrings::of(strings).title.to_owned(), body.unwrap_or_default())
         }
         Panel::Settings if view.as_ref().is_some_and(|view| view.live.is_some()) => {
             let options = options_panel(strings, view.as_ref(), None, on_intent);
-            ("setup", strings.options.to_owned(), live::read_only(strings, options, on_intent))
+            ("options-dialog", strings.options.to_owned(), live::read_only(strings, options, on_intent))
         }
         Panel::Settings => (
-            "setup",
+            "options-dialog",
             match view {
                 Some(view) if view.run.scenario == worker_api::NEW_CLUSTER => strings.new_cluster.to_owned(),
                 _ => strings.options.to_owned(),
             },
             html! { { options_panel(strings, view.as_ref(), diagnostic.as_ref(), on_intent) } },
         ),
-        Panel::Shortcuts => ("keys", strings.keys.to_owned(), html! { <Help {strings} /> }),
+        Panel::Shortcuts => ("help-dialog", strings.keys.to_owned(), html! { <Help {strings} /> }),
         Panel::ClientRequest => (
-            "write",
+            "command-dialog",
             strings.command.to_owned(),
             html! { <CommandForm {strings} view={view.clone()} diagnostic={diagnostic.clone()} on_intent={on_intent.clone()} /> },
         ),
         Panel::Link(address) => (
-            "link",
+            "link-dialog",
             link_title(strings, address).to_owned(),
             html! {
                 <><p>{ strings.copy_by_hand }</p><input readonly=true value={address.clone()} aria-label={link_title(strings, address)} /><QrCode address={address.clone()} {strings} /></>
             },
         ),
-        Panel::Qr(address) if address.is_empty() => ("link qr-panel", strings.share_title.to_owned(), Html::default()),
-        Panel::Qr(address) => {
-            ("link qr-panel", strings.share_title.to_owned(), html! { <QrCode address={address.clone()} {strings} /> })
+        Panel::Qr(address) if address.is_empty() => {
+            ("link-dialog qr-dialog", strings.share_title.to_owned(), Html::default())
         }
+        Panel::Qr(address) => (
+            "link-dialog qr-dialog",
+            strings.share_title.to_owned(),
+            html! { <QrCode address={address.clone()} {strings} /> },
+        ),
         Panel::Text(text) => (
-            "link",
+            "link-dialog",
             strings.copy_state.to_owned(),
             html! {
                 <><p>{ strings.copy_text_by_hand }</p><textarea readonly=true rows="12" value={text.clone()} aria-label={strings.copy_state} /></>

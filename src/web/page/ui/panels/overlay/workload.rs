@@ -59,7 +59,7 @@ pub fn WorkloadEditor(props: &WorkloadEditorProps) -> Html {
                     { for INTERVALS.iter().map(|rate| html! { <option selected={*interval == *rate}>{ *rate }</option> }) }
                 </select>
             </label>
-            <div class="panel-actions"><button class="outlined" onclick={apply}>{ strings.workload_apply }</button></div>
+            <div class="dialog-actions"><button class="button-outlined" onclick={apply}>{ strings.workload_apply }</button></div>
         </>
     }
 }

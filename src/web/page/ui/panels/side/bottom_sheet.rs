@@ -15,9 +15,9 @@ pub enum SheetHeight {
 impl SheetHeight {
     pub fn class(self) -> &'static str {
         match self {
-            SheetHeight::Collapsed => "side",
-            SheetHeight::Partial => "side third",
-            SheetHeight::Expanded => "side most",
+            SheetHeight::Collapsed => "side-panel",
+            SheetHeight::Partial => "side-panel partial",
+            SheetHeight::Expanded => "side-panel expanded",
         }
     }
 
@@ -92,7 +92,7 @@ pub fn SheetHandle(props: &SheetHandleProps) -> Html {
     });
     let expanded = if height == SheetHeight::Collapsed { "false" } else { "true" };
     html! {
-        <button class="handle" onpointerdown={on_down} onpointerup={on_up} onclick={on_click} aria-label={strings.bottom_sheet} aria-expanded={expanded}><i></i></button>
+        <button class="sheet-handle" onpointerdown={on_down} onpointerup={on_up} onclick={on_click} aria-label={strings.bottom_sheet} aria-expanded={expanded}><i></i></button>
     }
 }
 

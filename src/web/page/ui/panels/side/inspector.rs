@@ -47,13 +47,13 @@ pub fn inspector(
             frame.zones.get(usize::from(index)).map(|zone| definition_list(zone_rows(frame, zone, strings).into_iter()))
         }
         Selection::Operation(id) => Some(find_operation(frame, operation_trace, id).map_or_else(
-            || html! { <p class="dim">{ strings.does_not_exist }</p> },
+            || html! { <p class="muted">{ strings.does_not_exist }</p> },
             |operation| operation_body(frame, &operation, operation_trace, strings, on_intent),
         )),
         Selection::Message(number) => {
             let message = frame.in_flight.iter().find(|message| message.id == number);
             Some(message.map_or_else(
-                || html! { <p class="dim">{ strings.delivered }</p> },
+                || html! { <p class="muted">{ strings.delivered }</p> },
                 |message| message_body(message, strings, on_intent),
             ))
         }
@@ -78,13 +78,13 @@ pub fn headline(
     let title = match selection {
         Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node_title(node, strings)),
         Selection::Link(a, b) => Some(
-            html! { <><strong>{ format!("{} – {}", node_name(frame, a), node_name(frame, b)) }</strong><span class="dim">{ strings.link }</span></> },
+            html! { <><strong>{ format!("{} – {}", node_name(frame, a), node_name(frame, b)) }</strong><span class="muted">{ strings.link }</span></> },
         ),
         Selection::Zone(index) => frame.zones.get(usize::from(index)).map(|zone| {
-            html! { <><strong>{ zone_title(zone, strings) }</strong><span class="dim">{ fill(strings.node_count, &[&zone.members.len()]) }</span></> }
+            html! { <><strong>{ zone_title(zone, strings) }</strong><span class="muted">{ fill(strings.node_count, &[&zone.members.len()]) }</span></> }
         }),
         Selection::Group(group) => Some(html! {
-            <><strong>{ fill(strings.node_count, &[&group.len()]) }</strong><span class="dim">{ node_names(frame, &group.iter().collect::<Vec<_>>()) }</span></>
+            <><strong>{ fill(strings.node_count, &[&group.len()]) }</strong><span class="muted">{ node_names(frame, &group.iter().collect::<Vec<_>>()) }</span></>
         }),
         Selection::Operation(id) => {
             find_operation(frame, operation_trace, id).map(|operation| operation_title(frame, &operation, strings))
@@ -99,7 +99,7 @@ pub fn headline(
         Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(log_positions),
         _ => None,
     };
-    html! { <div class="inspector-head">{ title }<span class="spread"></span>{ positions }{ why_button(strings, selection, on_intent) }{ copy_button(strings, selection, on_intent) }<span class="caption">{ strings.selected }</span><kbd>{ "Esc" }</kbd></div> }
+    html! { <div class="inspector-header">{ title }<span class="spacer"></span>{ positions }{ why_button(strings, selection, on_intent) }{ copy_button(strings, selection, on_intent) }<span class="caption">{ strings.selected }</span><kbd>{ "Esc" }</kbd></div> }
 }
 
 fn why_button(strings: &'static Strings, selection: Selection, on_intent: &Callback<Intent>) -> Html {
@@ -107,7 +107,7 @@ fn why_button(strings: &'static Strings, selection: Selection, on_intent: &Callb
         return Html::default();
     }
     html! {
-        <button class="plain" aria-label={strings.key_why} title={strings.key_why} onclick={Intent::AskWhy(None).on_click(on_intent)}>{ icon("why") }</button>
+        <button class="button-plain" aria-label={strings.key_why} title={strings.key_why} onclick={Intent::AskWhy(None).on_click(on_intent)}>{ icon("why") }</button>
     }
 }
 
@@ -115,17 +115,17 @@ fn why_button(strings: &'static Strings, selection: Selection, on_intent: &Callb
 fn copy_button(strings: &'static Strings, selection: Selection, on_intent: &Callback<Intent>) -> Html {
     let Selection::Node(id) = selection else { return Html::default() };
     html! {
-        <button class="plain" aria-label={strings.copy_state} title={strings.copy_state} onclick={Intent::CopyNodeState(id).on_click(on_intent)}>{ icon("copy") }</button>
+        <button class="button-plain" aria-label={strings.copy_state} title={strings.copy_state} onclick={Intent::CopyNodeState(id).on_click(on_intent)}>{ icon("copy") }</button>
     }
 }
 
 /// The last and the committed log position, which a phone's stage omits.
 fn log_positions(node: &NodeFrame) -> Html {
-    let tint = format!("positions t{}", tint_index(node.view.epoch));
+    let tint = format!("log-positions epoch-{}", tint_index(node.view.epoch));
     html! {
         <span class={tint}>
             if let Some(last) = &node.view.last { <i></i>{ last } }
-            if let Some(committed) = &node.view.committed { <i class="agreed"></i>{ committed } }
+            if let Some(committed) = &node.view.committed { <i class="committed"></i>{ committed } }
         </span>
     }
 }
@@ -134,19 +134,19 @@ fn node_title(node: &NodeFrame, strings: &Strings) -> Html {
     let view = &node.view;
     let crown = match view.role_style {
         RoleStyle::Leader => {
-            html! { <span class={format!("crown x{}", tint_index(view.epoch))}>{ icon("crown") }</span> }
+            html! { <span class={format!("crown epoch-text-{}", tint_index(view.epoch))}>{ icon("crown") }</span> }
         }
         RoleStyle::UnconfirmedLeader => {
-            html! { <span class={format!("crown x{}", tint_index(view.epoch))}>{ icon("crown-hollow") }</span> }
+            html! { <span class={format!("crown epoch-text-{}", tint_index(view.epoch))}>{ icon("crown-hollow") }</span> }
         }
         _ => Html::default(),
     };
     html! {
         <>
             { crown }<strong>{ &node.name }</strong>
-            <span class="dim"><GlossaryText text={role_with_detail(node, strings)} /></span>
+            <span class="muted"><GlossaryText text={role_with_detail(node, strings)} /></span>
             if let Some(epoch) = view.epoch {
-                <span class={format!("chip t{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }if view.has_stale_epoch { { " ▼" } }</span>
+                <span class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }if view.has_stale_epoch { { " ▼" } }</span>
             }
         </>
     }
@@ -201,7 +201,7 @@ fn queue_row(queue: &LockView, now: Time, strings: &Strings) -> Html {
     });
     let holders: Vec<String> = holders.collect();
     html! {
-        <section class="queue" aria-label={fill(strings.lock_of, &[&queue.resource])}>
+        <section class="wait-queue" aria-label={fill(strings.lock_of, &[&queue.resource])}>
             <p><b>{ fill(strings.lock_of, &[&queue.resource]) }</b>{ " " }{ if holders.is_empty() { strings.lock_free.to_string() } else { holders.join("; ") } }</p>
             if !queue.waiters.is_empty() {
                 <ol>{ for queue.waiters.iter().map(|waiter| html! {
@@ -220,7 +220,7 @@ fn belief_row(belief: &BelievedLock, now: Time, strings: &Strings) -> Html {
     };
     let until = belief.gauge.as_ref().map(|gauge| duration(gauge.ends_at.since(now)));
     html! {
-        <p class="belief"><b>{ verb }</b>{ format!(" {} {}", belief.resource, belief.token.as_deref().unwrap_or_default()) }
+        <p class="lock-belief"><b>{ verb }</b>{ format!(" {} {}", belief.resource, belief.token.as_deref().unwrap_or_default()) }
             if let Some(until) = until { <small>{ until }</small> }</p>
     }
 }
@@ -239,7 +239,7 @@ fn host_rows(node: &NodeFrame, strings: &Strings) -> Vec<Row> {
 }
 
 pub fn definition_list(rows: impl Iterator<Item = Row>) -> Html {
-    html! { <dl class="rows">{ for rows.map(|row| html! { <><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></> }) }</dl> }
+    html! { <dl class="detail-list">{ for rows.map(|row| html! { <><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></> }) }</dl> }
 }
 
 /// A vote count: the granted votes first, with a mark at the quorum size.
@@ -249,14 +249,14 @@ fn tally_row(frame: &Frame, tally: &Tally, strings: &Strings) -> Html {
     votes.sort_by_key(|(_, vote)| vote_order(*vote));
     let quorum_label = fill(strings.votes_needed, &[&tally.needed]);
     html! {
-        <div class="tally">
-            <div class="line-head"><span><GlossaryText text={tally.title.to_string()} /></span><span class="right">{ fill(strings.of, &[&granted, &votes.len()]) }</span></div>
+        <div class="vote-tally">
+            <div class="section-header"><span><GlossaryText text={tally.title.to_string()} /></span><span class="section-note">{ fill(strings.of, &[&granted, &votes.len()]) }</span></div>
             <ul>{ for votes.iter().enumerate().map(|(i, (id, vote))| {
-                let class = match vote { Vote::Granted => "given", Vote::Pending => "awaited", Vote::Rejected => "refused" };
+                let class = match vote { Vote::Granted => "granted", Vote::Pending => "pending", Vote::Rejected => "rejected" };
                 html! {
                     <>
                         <li {class}><i></i>{ node_name(frame, *id) }</li>
-                        if i + 1 == tally.needed as usize { <li class="notch" title={quorum_label.clone()} aria-label={quorum_label.clone()}></li> }
+                        if i + 1 == tally.needed as usize { <li class="quorum-mark" title={quorum_label.clone()} aria-label={quorum_label.clone()}></li> }
                     </>
                 }
             }) }</ul>
@@ -271,10 +271,10 @@ fn gauge_row(gauge: &Gauge, now: Time, strings: &Strings) -> Html {
     html! {
         <li>
             <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
-                <circle class="ghost" cx="8" cy="8" r="6" />
+                <circle class="ring-track" cx="8" cy="8" r="6" />
                 <circle class="arc" cx="8" cy="8" r="6" transform="rotate(-90 8 8)" stroke-dasharray={format!("{:.2} {circumference}", fraction * circumference)} />
             </svg>
-            <span><GlossaryText text={gauge.label.to_string()} /></span><span class="value">{ fill(strings.in_duration, &[&duration(left)]) }</span>
+            <span><GlossaryText text={gauge.label.to_string()} /></span><span class="detail-value">{ fill(strings.in_duration, &[&duration(left)]) }</span>
         </li>
     }
 }
@@ -324,8 +324,8 @@ fn direction_status(direction: &LinkDirection, strings: &Strings) -> String {
 fn message_title(frame: &Frame, message: &InFlightMessage, strings: &Strings) -> Html {
     let ends = fill(strings.from_to, &[&node_name(frame, message.from), &node_name(frame, message.to)]);
     html! {
-        <><span class={format!("glyph-of x{}", tint_index(message.view.epoch))}>{ message_glyph(message.view.shape, message.view.fill) }</span>
-        <strong class="mono">{ &message.view.label }</strong><span class="dim">{ ends }</span></>
+        <><span class={format!("message-glyph epoch-text-{}", tint_index(message.view.epoch))}>{ message_glyph(message.view.shape, message.view.fill) }</span>
+        <strong class="mono">{ &message.view.label }</strong><span class="muted">{ ends }</span></>
     }
 }
 
@@ -343,7 +343,7 @@ fn message_body(message: &InFlightMessage, strings: &'static Strings, on_intent:
     html! {
         <>
             { definition_list(message.view.rows.iter().cloned().chain(details)) }
-            <p class="drawer-row"><button class="outlined" onclick={Intent::ExplainMessage(message.id).on_click(on_intent)}>{ strings.why }</button></p>
+            <p class="drawer-row"><button class="button-outlined" onclick={Intent::ExplainMessage(message.id).on_click(on_intent)}>{ strings.why }</button></p>
         </>
     }
 }

@@ -47,13 +47,13 @@ pub fn use_lesson_card(
     cards.push(card);
     let dismiss = Callback::from(move |_| dismissed.set((scenario.clone(), cards.clone())));
     let (class, content) = match card {
-        Card::Description => ("intro", description(strings, lesson, is_front_page)),
-        Card::Conclusion => ("intro conclusion", conclusion(strings, &view, lesson, on_intent)),
+        Card::Description => ("lesson-card", description(strings, lesson, is_front_page)),
+        Card::Conclusion => ("lesson-card conclusion", conclusion(strings, &view, lesson, on_intent)),
     };
     Some(html! {
         <div {class} role="note">
             <div>{ content }</div>
-            <button class="plain" aria-label={strings.dismiss} onclick={dismiss}>{ icon("cross") }</button>
+            <button class="button-plain" aria-label={strings.dismiss} onclick={dismiss}>{ icon("cross") }</button>
         </div>
     })
 }
@@ -78,8 +78,8 @@ fn conclusion(strings: &Strings, view: &View, lesson: &Lesson, on_intent: &Callb
         <>
             <p><b>{ strings.conclusion }{ strings.colon }</b><GlossaryText text={text.to_owned()} is_focusable=false /></p>
             <div class="lesson-actions">
-                <button class="primary" title={next_label.clone()} onclick={next.on_click(on_intent)}><span>{ next_label }</span>{ icon("forward") }</button>
-                <button class="outlined" onclick={open(&view.run.scenario).on_click(on_intent)}>{ strings.watch_again }</button>
+                <button class="button-primary" title={next_label.clone()} onclick={next.on_click(on_intent)}><span>{ next_label }</span>{ icon("forward") }</button>
+                <button class="button-outlined" onclick={open(&view.run.scenario).on_click(on_intent)}>{ strings.watch_again }</button>
             </div>
         </>
     }

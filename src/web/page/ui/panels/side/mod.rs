@@ -83,7 +83,7 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
     let waiting_since = use_mut_ref(WaitingSince::new);
     let sheet = use_state_eq(SheetHeight::default);
     let lesson = use_lesson_card(strings, view.clone(), selection.is_some(), on_intent).filter(|_| why.is_none());
-    let Some(view) = view else { return html! { <aside class="side"></aside> } };
+    let Some(view) = view else { return html! { <aside class="side-panel"></aside> } };
     let mut lasting = lasting_waits(&view.frame, *is_playing, &mut waiting_since.borrow_mut());
     // Waits that the wait-for graph or the inspector shows are not repeated as sentences.
     let wait_graph = WaitGraph::of(&view.frame);
@@ -110,14 +110,14 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
             <aside class={sheet.class()}>
                 { verdict }
                 if let Some(hint) = hint { { hint_pill(view, *hint, strings, on_intent) } } else { { newest_sentence(view) } }
-                <div class="sheet">
+                <div class="bottom-sheet">
                     <SheetHandle {strings} height={*sheet} {on_resize} />
                     if lesson.is_none() { { readout(strings, view, true) } }
                     if let Some(selection) = selection {
                         { headline(strings, view, *selection, operation_trace, on_intent) }
                         <ActionRow {strings} view={view.clone()} selection={*selection} on_intent={on_intent.clone()} />
                     }
-                    <div class="scroll" tabindex="0" role="group" aria-label={strings.recent_events}>
+                    <div class="scroll-area" tabindex="0" role="group" aria-label={strings.recent_events}>
                         if let Some(lesson) = lesson { { lesson }{ readout(strings, view, true) } }
                         { why_section }{ outage }{ graph }{ waiting }{ ownership_sections(view, strings) }
                         { inspected.unwrap_or_else(|| narration(strings, view, true, on_intent)) }
@@ -127,12 +127,12 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
         };
     }
     html! {
-        <aside class="side">
+        <aside class="side-panel">
             { verdict }
             { lesson }
             // The answer to "Why?" takes the place of the outage and the readout, so that it is always visible.
             if why.is_none() { { outage.clone() }{ readout(strings, view, false) } }
-            <div class="scroll" tabindex="0" role="group" aria-label={strings.details}>
+            <div class="scroll-area" tabindex="0" role="group" aria-label={strings.details}>
                 if why.is_some() { { why_section }{ outage } }
                 // The inspector is near the top, because the user opened it.
                 { inspected.unwrap_or_default() }
@@ -147,7 +147,7 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
 }
 
 fn newest_sentence(view: &SharedView) -> Html {
-    html! { <p class="newest-sentence"><span><GlossaryText text={current_caption(view).to_owned()} is_focusable=false /></span></p> }
+    html! { <p class="latest-sentence"><span><GlossaryText text={current_caption(view).to_owned()} is_focusable=false /></span></p> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -173,10 +173,10 @@ fn ActionRow(props: &ActionRowProps) -> Html {
         Callback::from(move |_| is_open.set(!*is_open))
     };
     html! {
-        <div class="verb-row" role="toolbar" aria-label={selection.to_text(&view.frame)}>
+        <div class="action-row" role="toolbar" aria-label={selection.to_text(&view.frame)}>
             <>{ for first.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</>
             if !rest.is_empty() {
-                <button class="verb" onclick={more} aria-expanded={if *is_open { "true" } else { "false" }}>{ icon("dots") }{ strings.more }</button>
+                <button class="action-button" onclick={more} aria-expanded={if *is_open { "true" } else { "false" }}>{ icon("dots") }{ strings.more }</button>
                 if *is_open { <>{ for rest.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</> }
             }
         </div>

@@ -35,10 +35,10 @@ pub fn outages(strings: &'static Strings, frame: &Frame, what_ifs: &[WhatIf], on
     let (helpful, unhelpful): (Vec<&WhatIf>, Vec<&WhatIf>) =
         what_ifs.iter().partition(|what_if| matches!(what_if.outcome, HealOutcome::Recovers { .. }));
     let repairs = |what_ifs: &[&WhatIf]| {
-        html! { <ul class="mends">{ for what_ifs.iter().map(|what_if| heal_row(strings, frame, what_if, on_intent)) }</ul> }
+        html! { <ul class="outage-faults">{ for what_ifs.iter().map(|what_if| heal_row(strings, frame, what_if, on_intent)) }</ul> }
     };
     html! {
-        <section class="blocked" role="status">
+        <section class="outage" role="status">
             { for reasons.iter().take(MAX_ROWS).map(|reason| html! {
                 <p>if is_blocked { <strong>{ strings.blocked }{ strings.colon }</strong> }{ with_code(reason) }</p>
             }) }
@@ -50,7 +50,7 @@ pub fn outages(strings: &'static Strings, frame: &Frame, what_ifs: &[WhatIf], on
             } else if !unhelpful.is_empty() {
                 { repairs(&unhelpful) }
             }
-            <button class="outlined" onclick={Intent::AskWhy(Some(Question::Service)).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
+            <button class="button-outlined" onclick={Intent::AskWhy(Some(Question::Service)).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
         </section>
     }
 }
@@ -71,10 +71,10 @@ fn heal_row(strings: &'static Strings, frame: &Frame, what_if: &WhatIf, on_inten
         HealOutcome::StillUnavailable { reason } => (false, fill(strings.would_not_help, &[reason])),
     };
     html! {
-        <li class={if helps { "good" } else { "" }}>
-            <span class="broken">{ with_code(&what_if.fault) }</span>
-            <button class="outlined" title={what_if.heal_command.clone()} onclick={Intent::RunCommand(what_if.heal_command.clone()).on_click(on_intent)}>{ action_label.unwrap_or(strings.heal) }</button>
-            <span class="brings">{ with_code(&result) }</span>
+        <li class={if helps { "helps" } else { "" }}>
+            <span>{ with_code(&what_if.fault) }</span>
+            <button class="button-outlined" title={what_if.heal_command.clone()} onclick={Intent::RunCommand(what_if.heal_command.clone()).on_click(on_intent)}>{ action_label.unwrap_or(strings.heal) }</button>
+            <span class="heal-effect">{ with_code(&result) }</span>
         </li>
     }
 }

@@ -25,7 +25,7 @@ pub fn readout(strings: &'static Strings, view: &SharedView, is_narrow: bool) ->
             <section class="readout">
                 { call_counts(strings, stats) }
                 if !stats.metrics.is_empty() {
-                    { main_metric_rows(view, "phone-row") }
+                    { main_metric_rows(view, "summary-row") }
                 } else if has_operations {
                     { for stats.sides.iter().map(|side| phone_row(view, side, strings)) }
                     { ledger }
@@ -58,7 +58,7 @@ pub fn call_counts(strings: &Strings, stats: &RunStats) -> Html {
     let occurred = stats.calls.iter().enumerate().filter(|(index, (_, count))| *index == 0 || *count > 0);
     html! {
         if !stats.calls.is_empty() {
-            <div class="calls">
+            <div class="call-counts">
                 <div class="caption">{ strings.service_calls }</div>
                 <dl>{ for occurred.map(|(index, (outcome, count))| html! {
                     <div class={(index > 0).then_some("failed")}><dt>{ outcome.as_str() }</dt><dd>{ count }</dd></div>
@@ -78,12 +78,12 @@ fn leader_row(strings: &Strings, view: &SharedView) -> Html {
         <div class="leader-row">
             <div>
                 <div class="caption">{ label }</div>
-                <div class="big">{ number }<small>{ format!(" {unit}") }</small></div>
+                <div class="metric-value">{ number }<small>{ format!(" {unit}") }</small></div>
                 if let Some(total) = leaderless_after_startup(stats).filter(|total| *total > period) {
                     <div class="caption">{ fill(strings.in_total, &[&format::duration(total)]) }</div>
                 }
             </div>
-            <div class="leader-now">
+            <div class="current-leader">
                 <div class="caption">{ terms.leader }</div>
                 <div class="leader-name">{ leader_name(view, strings) }</div>
             </div>
@@ -131,7 +131,7 @@ pub fn leader_name(view: &SharedView, strings: &Strings) -> Html {
     html! {
         <>
             { fill(strings.leads, &[&node_name(&view.frame, id)]) }
-            if let Some(epoch) = epoch { { strings.comma }<span class={format!("x{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span> }
+            if let Some(epoch) = epoch { { strings.comma }<span class={format!("epoch-text-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span> }
         </>
     }
 }
@@ -160,11 +160,11 @@ pub fn side_row(view: &SharedView, side: &PartitionSide, strings: &Strings) -> H
 
 fn phone_row(view: &SharedView, side: &PartitionSide, strings: &'static Strings) -> Html {
     let count = |kind: Outcome, count: u32, label: &'static str| {
-        html! { <span class={if count == 0 { "count zero" } else { "count" }}><span class="unseen">{ label }</span>{ outcome_glyph(kind) }<b>{ count }</b></span> }
+        html! { <span class={if count == 0 { "outcome-count zero" } else { "outcome-count" }}><span class="visually-hidden">{ label }</span>{ outcome_glyph(kind) }<b>{ count }</b></span> }
     };
     html! {
-        <div class="phone-row">
-            <span class="who">{ side_name(view, side, strings) }</span>
+        <div class="summary-row">
+            <span class="row-label">{ side_name(view, side, strings) }</span>
             { count(Outcome::Ok, side.ok, strings.ok_count) }
             { count(Outcome::Failed, side.failed, strings.failed_count) }
             { count(Outcome::Indeterminate, side.indeterminate, strings.indeterminate_count) }
@@ -185,15 +185,19 @@ fn write_ledger(strings: &'static Strings, view: &SharedView) -> Html {
     let oldest: Vec<&AckedWrite> = old_losses.take(3).collect();
     let newest = &shown[oldest.len().min(shown.len())..];
     html! {
-        <div class="ledger">
-            <div class="line-head"><span>{ strings.replicas_per_write }</span><span class={if readout.lost_writes > 0 { "right bad-text" } else { "right" }}>{ note }</span></div>
-            <div class="squares">{ for oldest.into_iter().chain(newest).map(write_square) }</div>
+        <div class="acked-writes">
+            <div class="section-header"><span>{ strings.replicas_per_write }</span><span class={if readout.lost_writes > 0 { "section-note violation-text" } else { "section-note" }}>{ note }</span></div>
+            <div class="write-squares">{ for oldest.into_iter().chain(newest).map(write_square) }</div>
         </div>
     }
 }
 
 fn write_square(entry: &AckedWrite) -> Html {
-    let class = if entry.is_lost { "square lost".to_string() } else { format!("square t{}", tint_index(entry.epoch)) };
+    let class = if entry.is_lost {
+        "write-square lost".to_string()
+    } else {
+        format!("write-square epoch-{}", tint_index(entry.epoch))
+    };
     let epoch_prefix = entry.epoch.map(|epoch| format!("{} · ", epoch_label(epoch))).unwrap_or_default();
     let title = format!("{epoch_prefix}{} · {} s", entry.label, format::timestamp(entry.at));
     html! { <span {class} {title}>{ if entry.is_lost { "✕".to_string() } else { entry.replicas.to_string() } }</span> }
@@ -262,7 +266,7 @@ pub fn wait_list(strings: &'static Strings, frame: &Frame, waits: &[WaitsFor]) -
     };
     html! {
         <section class="waits">
-            <div class="line-head"><span>{ strings.waiting }</span>if groups.len() > MAX_WAITS { <span class="right">{ fill(strings.of, &[&MAX_WAITS, &groups.len()]) }</span> }</div>
+            <div class="section-header"><span>{ strings.waiting }</span>if groups.len() > MAX_WAITS { <span class="section-note">{ fill(strings.of, &[&MAX_WAITS, &groups.len()]) }</span> }</div>
             { for groups.iter().take(MAX_WAITS).map(|group| html! { <p>{ with_code(&sentence(group)) }</p> }) }
             { deadlines(strings, frame) }
         </section>

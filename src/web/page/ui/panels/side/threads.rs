@@ -26,7 +26,7 @@ fn thread_listing(thread: &ThreadView) -> Html {
     };
     html! {
         <div class="program" role="group" aria-label={thread.title.clone()}>
-            <div class="line-head"><strong>{ &thread.title }</strong><span class="right">{ thread.state.as_str() }</span></div>
+            <div class="section-header"><strong>{ &thread.title }</strong><span class="section-note">{ thread.state.as_str() }</span></div>
             if !thread.lines.is_empty() { <ol>{ for thread.lines.iter().enumerate().map(line) }</ol> }
         </div>
     }

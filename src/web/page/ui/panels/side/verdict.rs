@@ -80,12 +80,12 @@ pub fn verdict_bar(strings: &'static Strings, frame: &Frame, on_intent: &Callbac
     let violated = frame.properties.iter().filter_map(|property| Some((&property.name, property.violation.as_ref()?)));
     if let Some((name, first)) = violated.min_by_key(|(_, violation)| violation.at) {
         return html! {
-            <div class="verdict bad">
+            <div class="verdict violated">
                 { icon("warning") }
                 <button onclick={Intent::Seek(first.at).on_click(on_intent)} title={first.message.to_string()}>
-                    <span class="says">{ with_code(&first.message) }</span><span class="coverage">{ safety_summary(strings, frame) }</span>
+                    <span class="verdict-headline">{ with_code(&first.message) }</span><span class="coverage">{ safety_summary(strings, frame) }</span>
                 </button>
-                <button class="outlined" onclick={Intent::AskWhy(Some(Question::Property(name.clone()))).on_click(on_intent)}>{ strings.why }</button>
+                <button class="button-outlined" onclick={Intent::AskWhy(Some(Question::Property(name.clone()))).on_click(on_intent)}>{ strings.why }</button>
             </div>
         };
     }
@@ -102,7 +102,7 @@ pub fn verdict_bar(strings: &'static Strings, frame: &Frame, on_intent: &Callbac
     html! {
         <button {class} title={detail.clone()} onclick={Intent::ToggleDrawer(DrawerView::Properties).on_click(on_intent)}>
             <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true"><circle cx="9" cy="9" r="8.2" /><path d={symbol} /></svg>
-            <span><span class="says">{ headline }</span><span class="coverage">{ detail }</span></span>
+            <span><span class="verdict-headline">{ headline }</span><span class="coverage">{ detail }</span></span>
         </button>
     }
 }

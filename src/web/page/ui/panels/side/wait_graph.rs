@@ -176,11 +176,11 @@ fn graph_svg(graph: &Graph, heading: &'static str, note: &str) -> Html {
                 by + BOX_HEIGHT_PX + 5.0
             )
         };
-        html! { <path class={if is_in_cycle { "arrow round" } else { "arrow" }} d={path} marker-end="url(#arrow-head)" /> }
+        html! { <path class={if is_in_cycle { "wait-edge in-cycle" } else { "wait-edge" }} d={path} marker-end="url(#arrow-head)" /> }
     };
     let vertex = |(i, vertex): (usize, &Vertex)| {
         let (x, y) = corner(vertex);
-        let class = if graph.cycle.contains(&i) { "block round" } else { "block" };
+        let class = if graph.cycle.contains(&i) { "wait-node in-cycle" } else { "wait-node" };
         let middle = x + box_width / 2.0;
         html! {
             <g {class}>
@@ -197,7 +197,7 @@ fn graph_svg(graph: &Graph, heading: &'static str, note: &str) -> Html {
         .collect();
     html! {
         <section class="wait-graph">
-            <div class="line-head"><span>{ heading }</span><span class="right">{ note }</span></div>
+            <div class="section-header"><span>{ heading }</span><span class="section-note">{ note }</span></div>
             <svg role="img" aria-label={edge_labels.join(", ")} viewBox={format!("0 0 {width} {height}")} style={format!("max-width:{width}px")}>
                 <defs><marker id="arrow-head" viewBox="0 0 8 8" refX="6" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0.6 7 4 0 7.4z" /></marker></defs>
                 { for graph.edges.iter().map(arrow) }
@@ -310,7 +310,7 @@ pub fn unblock_hints(frame: &Frame, id: NodeId, process: Option<&str>, strings: 
     };
     let blocked = waits.iter().find_map(|wait| wait.blocked_reason.as_ref());
     html! {
-        <section class="unblocking">
+        <section class="unblock-hints">
             <h3 class="caption">{ strings.how_to_unblock }</h3>
             <ul>
                 { for waits.iter().map(hint) }

@@ -28,16 +28,16 @@ pub fn why_panel(strings: &'static Strings, query: &WhyState, run: &RunInfo, on_
             html! {
                 <>
                     <span class="caption" role="status">{ fill(strings.runs_done, &[&runs, &total]) }</span>
-                    <button class="plain" onclick={Intent::StopWhy.on_click(on_intent)}>{ strings.stop }</button>
+                    <button class="button-plain" onclick={Intent::StopWhy.on_click(on_intent)}>{ strings.stop }</button>
                 </>
             }
         }
     };
     html! {
-        <section class="because" aria-label={strings.why}>
-            <div class="inspector-head">
-                { icon("why") }<strong>{ strings.why }</strong><span class="spread"></span>{ head }
-                <button class="plain" aria-label={strings.close} title={strings.close} onclick={Intent::CloseWhy.on_click(on_intent)}>{ icon("cross") }</button>
+        <section class="explanation" aria-label={strings.why}>
+            <div class="inspector-header">
+                { icon("why") }<strong>{ strings.why }</strong><span class="spacer"></span>{ head }
+                <button class="button-plain" aria-label={strings.close} title={strings.close} onclick={Intent::CloseWhy.on_click(on_intent)}>{ icon("cross") }</button>
             </div>
             if let Some(diagnostic) = &query.error { <p class="cause">{ format!("{}{}{}", diagnostic.message, strings.colon, diagnostic.hint) }</p> }
             if let Some(answer) = &query.answer { { answer_view(strings, answer, query.is_finished, run, on_intent) } }
@@ -69,33 +69,33 @@ fn answer_view(
             <p class="cause"><GlossaryText text={cause_sentence(strings, answer)} /></p>
             if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
             if !answer.blockers.is_empty() {
-                <ul class="lacks">{ for answer.blockers.iter().map(|missing| html! {
-                    <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="when">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
+                <ul class="blockers">{ for answer.blockers.iter().map(|missing| html! {
+                    <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="timestamp">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
                 }) }</ul>
             }
-            if !decisive.is_empty() { <h3 class="caption">{ strings.causes }</h3><ul class="proofs">{ for decisive.iter().map(experiment) }</ul> }
-            if is_over && decisive.is_empty() { <p class="dim">{ strings.no_cause_found }</p> }
+            if !decisive.is_empty() { <h3 class="caption">{ strings.causes }</h3><ul class="experiments">{ for decisive.iter().map(experiment) }</ul> }
+            if is_over && decisive.is_empty() { <p class="muted">{ strings.no_cause_found }</p> }
             if !timing.is_empty() {
                 <h3 class="caption">{ WhyStrings::of(strings).only_timing }</h3>
-                <ul class="proofs">{ for timing.iter().map(experiment) }</ul>
+                <ul class="experiments">{ for timing.iter().map(experiment) }</ul>
             }
             if !others.is_empty() {
                 <details><summary>{ fill(strings.no_effect, &[&others.len()]) }</summary>
-                    <ul class="proofs">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
+                    <ul class="experiments">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
                 </details>
             }
             if !answer.narrative.is_empty() {
                 <h3 class="caption">{ strings.recent_events }</h3>
-                <ol class="story">{ for answer.narrative.iter().map(|event| html! {
+                <ol class="explanation-steps">{ for answer.narrative.iter().map(|event| html! {
                     <li><button onclick={Intent::Seek(Position::at(event.at)).on_click(on_intent)}>{ timestamp(event.at) }</button><span><GlossaryText text={event.text.to_string()} /></span></li>
                 }) }</ol>
             }
             <p class="drawer-row">
                 if let Some(last) = answer.narrative.last() {
-                    <button class="outlined" onclick={Intent::ShowCause(Position::at(last.at)).on_click(on_intent)}>{ strings.view_diagram }</button>
+                    <button class="button-outlined" onclick={Intent::ShowCause(Position::at(last.at)).on_click(on_intent)}>{ strings.view_diagram }</button>
                 }
                 if let Some((name, title)) = answer.related_scenario.as_ref().filter(|(name, _)| *name != run.scenario) {
-                    <button class="outlined" onclick={Intent::OpenScenario { system: run.system.clone(), name: name.clone() }.on_click(on_intent)}>{ fill(strings.related_scenario, &[title]) }</button>
+                    <button class="button-outlined" onclick={Intent::OpenScenario { system: run.system.clone(), name: name.clone() }.on_click(on_intent)}>{ fill(strings.related_scenario, &[title]) }</button>
                 }
             </p>
         </>

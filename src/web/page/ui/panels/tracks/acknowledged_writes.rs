@@ -27,7 +27,7 @@ pub fn acknowledged_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Ht
         let box_width = if has_room { SQUARE_WIDTH_PX } else { TICK_WIDTH_PX.min((next - x - 1.0).max(1.5)) };
         paths[path_index(entry)].push_str(&format!("M{:.1} 8h{box_width:.1}v13h-{box_width:.1}z", x - box_width / 2.0));
         if has_room {
-            let class = format!("n{}", path_index(entry));
+            let class = format!("write-label-{}", path_index(entry));
             numbers.push(html! { <text {class} x={format!("{x:.1}")} y="18.4">{ if entry.is_lost { "✕".to_owned() } else { entry.replicas.to_string() } }</text> });
         }
         last = x;
@@ -45,8 +45,8 @@ pub fn acknowledged_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Ht
     }
     html! {
         <svg aria-hidden="true">
-            <path class="answered" d={rest} />
-            { for paths.into_iter().enumerate().filter(|(_, path)| !path.is_empty()).map(|(i, path)| html! { <path class={format!("p{i}")} d={path} /> }) }
+            <path class="ok" d={rest} />
+            { for paths.into_iter().enumerate().filter(|(_, path)| !path.is_empty()).map(|(i, path)| html! { <path class={format!("write-fill-{i}")} d={path} /> }) }
             { for numbers }
         </svg>
     }

@@ -93,7 +93,7 @@ pub fn branch_track<'a>(
     let lane_height = heights.branches / lanes.len().max(1) as f64;
     let middle = |row: usize| (row as f64 + 0.5) * lane_height;
     let line = |(row, lane): (usize, &Lane)| {
-        let class = if lane.branch.id == timeline.branch { "present" } else { "" };
+        let class = if lane.branch.id == timeline.branch { "current" } else { "" };
         let fork = lane.parent.map(|parent| {
             let (above, down) = (middle(parent), middle(row) - middle(parent));
             format!("M{:.1} {above:.1}c8 0 2 {down:.1} 10 {down:.1}", lane.from - FORK_RADIUS_PX)
@@ -115,9 +115,9 @@ pub fn branch_track<'a>(
             width,
         );
         let class = classes!(
-            "branch",
-            is_current.then_some("present"),
-            (lane_height < COMPACT_LANE_HEIGHT_PX).then_some("low")
+            "branch-label",
+            is_current.then_some("current"),
+            (lane_height < COMPACT_LANE_HEIGHT_PX).then_some("compact")
         );
         let style = format!("{style};top:{:.1}px;height:{lane_height:.1}px", row as f64 * lane_height);
         html! {

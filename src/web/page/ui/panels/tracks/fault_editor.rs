@@ -215,7 +215,7 @@ pub fn deselect_on_outside_press(on_intent: Callback<Intent>) -> EventListener {
     let options = EventListenerOptions::run_in_capture_phase();
     EventListener::new_with_options(&document(), "pointerdown", options, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        if target.is_none_or(|element| element.closest(".fault, .bar-verbs").ok().flatten().is_none()) {
+        if target.is_none_or(|element| element.closest(".fault-bar, .fault-actions").ok().flatten().is_none()) {
             on_intent.emit(Intent::SelectFault(None));
         }
     })

@@ -79,7 +79,7 @@ pub fn FaultTrack(props: &FaultTrackProps) -> Html {
         fault_bar(&editor, drag, margin + row_height * row as f64, row_height)
     };
     html! {
-        <div class="track faults" style={format!("--high:{height}px")}>{ for rows.into_iter().enumerate().map(bar) }</div>
+        <div class="track faults" style={format!("--track-height:{height}px")}>{ for rows.into_iter().enumerate().map(bar) }</div>
     }
 }
 
@@ -91,11 +91,11 @@ fn fault_bar(editor: &FaultEditor, drag: Option<Drag>, top: f64, row_height: f64
     let to = span.to.unwrap_or(editor.track.end);
     let bar_width = (axis.fraction_at(to) - axis.fraction_at(span.from)) * width;
     let class = classes!(
-        "fault",
-        (row_height < FAULT_ROW_PX).then_some("low"),
-        span.to.is_none().then_some("lasting"),
-        is_selected.then_some("chosen"),
-        drag.is_some().then_some("held"),
+        "fault-bar",
+        (row_height < FAULT_ROW_PX).then_some("compact"),
+        span.to.is_none().then_some("ongoing"),
+        is_selected.then_some("selected"),
+        drag.is_some().then_some("dragging"),
     );
     let style = format!("{};top:{top:.1}px;height:{:.1}px", axis.bar_style(span.from, to), row_height - 2.0);
     let title = fault_tooltip(bar, span, strings);
@@ -121,7 +121,7 @@ fn fault_bar(editor: &FaultEditor, drag: Option<Drag>, top: f64, row_height: f64
 fn fault_actions(editor: &FaultEditor, caption: String, style: String) -> Html {
     let FaultTrackProps { strings, on_intent, .. } = &editor.track.props;
     html! {
-        <div class="bar-verbs" {style}>
+        <div class="fault-actions" {style}>
             <span>{ caption }</span>
             <button onclick={Intent::Seek(Position::at(editor.bar().from)).on_click(on_intent)}>{ strings.jump_to }</button>
             <button onclick={editor.callback(|editor, _| editor.remove())}>{ icon("cross") }{ strings.remove_fault }</button>

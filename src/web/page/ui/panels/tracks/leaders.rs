@@ -31,7 +31,8 @@ pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Str
         let pixels = (axis.fraction_at(to) - axis.fraction_at(bar.from)) * width;
         let leader = node_name(&view.frame, bar.node);
         let epoch = bar.epoch.map(epoch_label).unwrap_or_default();
-        let class = classes!("leader", format!("t{}", tint_index(bar.epoch)), bar.to.is_none().then_some("lasting"));
+        let class =
+            classes!("leader-bar", format!("epoch-{}", tint_index(bar.epoch)), bar.to.is_none().then_some("ongoing"));
         parts.push(html! {
             <div {class} style={axis.bar_style(bar.from, to)} title={format!("{leader} {epoch}")}>
                 if pixels > 64.0 { { icon("crown") } }
@@ -48,7 +49,7 @@ pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Str
             strings.believes_it_leads,
             &[&node_name(&view.frame, bar.node), &bar.epoch.map(epoch_label).unwrap_or_default()],
         );
-        let class = classes!("believed", format!("t{}", tint_index(bar.epoch)));
+        let class = classes!("unconfirmed-leader-bar", format!("epoch-{}", tint_index(bar.epoch)));
         parts.push(
             html! { <div {class} style={axis.bar_style(bar.from, bar.to.unwrap_or(known_until))} {title}></div> },
         );

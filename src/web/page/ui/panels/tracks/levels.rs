@@ -34,5 +34,5 @@ pub fn step_chart(bars: &[&TrackInterval], end: Time, axis: &TimeAxis, width: f6
     if previous_end < end {
         path.push_str(&format!("V{ZERO_Y}H{:.1}", axis.fraction_at(end) * width));
     }
-    html! { <svg class="level" aria-hidden="true"><path d={path} />{ for numbers }</svg> }
+    html! { <svg class="level-chart" aria-hidden="true"><path d={path} />{ for numbers }</svg> }
 }

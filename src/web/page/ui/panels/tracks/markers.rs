@@ -43,7 +43,8 @@ pub fn markers(
             targets.push(i);
         }
     }
-    let ticks = repeated.into_iter().map(|mark| html! { <i class="again" style={axis.left_style(mark.at.time)}></i> });
+    let ticks =
+        repeated.into_iter().map(|mark| html! { <i class="repeat-tick" style={axis.left_style(mark.at.time)}></i> });
     let flags = flagged.iter().enumerate().map(|(i, mark)| {
         let next = flagged.get(i + 1).map_or(width + 8.0, |next| x_of(next));
         let free_width = next - x_of(mark) - FLAG_WIDTH_PX;
@@ -65,9 +66,9 @@ pub fn text_width(text: &str) -> f64 {
 fn kind_class(mark: &Mark) -> &'static str {
     match mark.kind {
         MarkKind::Milestone => "milestone",
-        MarkKind::Fault => "of-fault",
+        MarkKind::Fault => "fault-marker",
         MarkKind::Violation => "violation",
-        MarkKind::Caption => "say",
+        MarkKind::Caption => "caption-marker",
     }
 }
 
@@ -86,7 +87,7 @@ impl Flag<'_> {
     }
 
     fn class(&self) -> Classes {
-        classes!("mark", kind_class(self.mark), self.is_future.then_some("ahead"))
+        classes!("marker", kind_class(self.mark), self.is_future.then_some("future"))
     }
 
     fn content(&self) -> Html {

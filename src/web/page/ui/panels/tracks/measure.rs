@@ -34,11 +34,11 @@ pub fn measurement(
     let style = format!("left:{middle:.2}%;transform:translateX(-{middle:.2}%)");
     html! {
         <div class="measure">
-            <i class="between" style={axis.bar_style(from, to)}></i>
-            <i class="cursor" style={axis.left_style(from)}></i><i class="cursor" style={axis.left_style(to)}></i>
-            <div class="measured" style={style} role="status">
+            <i class="measure-range" style={axis.bar_style(from, to)}></i>
+            <i class="measure-cursor" style={axis.left_style(from)}></i><i class="measure-cursor" style={axis.left_style(to)}></i>
+            <div class="measure-result" style={style} role="status">
                 <span>{ if cursors.from == cursors.to { strings.measure_hint.to_owned() } else { summary } }</span>
-                <button class="plain" aria-label={strings.close} onclick={Intent::SetCursors(None).on_click(on_intent)}>{ icon("cross") }</button>
+                <button class="button-plain" aria-label={strings.close} onclick={Intent::SetCursors(None).on_click(on_intent)}>{ icon("cross") }</button>
             </div>
         </div>
     }

@@ -87,7 +87,7 @@ pub fn Tracks(props: &TracksProps) -> Html {
             }
         })
     };
-    let controls = if is_measuring { ".measured button" } else { "button, .bar-verbs" };
+    let controls = if is_measuring { ".measure-result button" } else { "button, .fault-actions" };
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, Some(controls), on_scrub);
     let shows_leader = has_leader_track(view);
     let max_rows = if *is_narrow { MAX_PHONE_ROWS } else { MAX_ROWS };
@@ -102,9 +102,9 @@ pub fn Tracks(props: &TracksProps) -> Html {
     let heights = TrackHeights::new(available, assign_fault_rows(&timeline.faults).1, timeline.branches.len());
     let name_column = track_names(strings, view, shows_leader, &actual, &levels, heights);
     html! {
-        <div class="tracks" style={format!("--spare:{}px", heights.spare)}>
+        <div class="tracks" style={format!("--spare-height:{}px", heights.spare)}>
             if !*is_narrow { { name_column } }
-            <div class={if is_measuring { "field measuring" } else { "field" }} ref={field.clone()} onpointerdown={on_down} onpointermove={on_move}
+            <div class={if is_measuring { "track-area measuring" } else { "track-area" }} ref={field.clone()} onpointerdown={on_down} onpointermove={on_move}
                 onpointerup={on_up.clone()} onpointercancel={on_up}>
                 { ruler(strings, &axis, *scale, width, timeline, now, on_intent) }
                 { zigzags(&axis, width) }
@@ -112,17 +112,17 @@ pub fn Tracks(props: &TracksProps) -> Html {
                     <div class="track leaders">{ leader_bars(view, &axis, width, strings) }</div>
                 }
                 { for actual.iter().map(|(name, bars)| html! {
-                    <div class="track tenures" key={name.clone()}>{ interval_bars(bars, timeline.end.max(now), |from, to| axis.bar_style(from, to)) }</div>
+                    <div class="track intervals" key={name.clone()}>{ interval_bars(bars, timeline.end.max(now), |from, to| axis.bar_style(from, to)) }</div>
                 }) }
                 <FaultTrack strings={*strings} view={view.clone()} axis={axis.clone()} width={width} height={heights.faults} selected={*fault} {is_measuring} field={field.clone()} on_intent={on_intent.clone()} />
                 if !*is_narrow && view.live.is_none() && timeline.faults.is_empty() && timeline.branches.len() < 2 { <p class="dock-hint">{ strings.dock_hint }</p> }
                 { for levels.iter().map(|(name, bars)| html! {
-                    <div class="track tenures" key={name.clone()}>{ step_chart(bars, timeline.end.max(now), &axis, width) }</div>
+                    <div class="track intervals" key={name.clone()}>{ step_chart(bars, timeline.end.max(now), &axis, width) }</div>
                 }) }
                 <div class="track writes">
                     if timeline.arrivals.is_empty() { { acknowledged_writes::acknowledged_writes(view, &axis, width) } } else { { resource_writes::resource_writes(view, &axis, width) } }
                 </div>
-                <div class="track marks">{ for markers(timeline, &axis, width, view.frame.at, on_intent) }</div>
+                <div class="track markers">{ for markers(timeline, &axis, width, view.frame.at, on_intent) }</div>
                 if !*is_narrow && heights.lanes > 0 { { branch_track(timeline, heights, &axis, width, strings, on_intent) } }
                 if let Some(cursors) = cursors { { measurement(strings, driver, &axis, *cursors, on_intent) } }
                 { playhead }
@@ -149,12 +149,12 @@ fn track_names(
     let height_style = |height: f64| format!("height:{height}px");
     html! {
         <div class="track-names" aria-hidden="true">
-            <span class="over-ruler"></span>
+            <span class="ruler-spacer"></span>
             if shows_leader { <span>{ leader_terms(view, strings).leader }</span> }
-            { for actual.iter().map(|(name, _)| html! { <span class="tenures" title={name.clone()}>{ name }</span> }) }
+            { for actual.iter().map(|(name, _)| html! { <span class="intervals" title={name.clone()}>{ name }</span> }) }
             <span style={height_style(heights.faults)}>{ strings.track_faults }</span>
-            { for levels.iter().map(|(name, _)| html! { <span class="tenures" title={name.clone()}>{ name }</span> }) }
-            <span>{ resource_writes::track_title(view, strings) }</span><span class="of-marks">{ strings.track_markers }</span>
+            { for levels.iter().map(|(name, _)| html! { <span class="intervals" title={name.clone()}>{ name }</span> }) }
+            <span>{ resource_writes::track_title(view, strings) }</span><span class="markers">{ strings.track_markers }</span>
             if heights.lanes > 0 { <span style={height_style(heights.branches)}>{ strings.track_branches }</span> }
         </div>
     }

@@ -33,8 +33,8 @@ pub fn use_playhead(driver: &Rc<Driver>, axis: &TimeAxis, field: &NodeRef, width
     let [near_veil, far_veil, line, flag] = nodes;
     html! {
         <>
-            <div class="veil" ref={near_veil}></div><div class="veil far" ref={far_veil}></div>
-            <div class="playhead" ref={line}><span class="flag" ref={flag}></span></div>
+            <div class="future-shade" ref={near_veil}></div><div class="future-shade full-width" ref={far_veil}></div>
+            <div class="playhead" ref={line}><span class="playhead-label" ref={flag}></span></div>
         </>
     }
 }

@@ -22,8 +22,8 @@ pub fn resource_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Html {
         let next = writes.get(i + 1).map_or(f64::MAX, |next| axis.fraction_at(next.at) * width);
         let write = &timed.write;
         let class = match write.admission {
-            Admission::Accepted => "taken",
-            Admission::Rejected => "refused",
+            Admission::Accepted => "accepted",
+            Admission::Rejected => "rejected",
             Admission::Violation => "violating",
         };
         // Of overlapping writes, accepted ones are skipped so that the others stay visible.
@@ -45,12 +45,12 @@ pub fn resource_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Html {
                 <title>{ title }</title>
                 <rect x={format!("{:.1}", x - box_width / 2.0)} y="7" width={format!("{box_width:.1}")} height="16" rx="3" />
                 if has_room { <text x={format!("{x:.1}")} y="18.6">{ &write.label }</text> }
-                if class == "refused" { <path d={format!("M{:.1} 4l6 6m0-6l-6 6", x + box_width / 2.0 - 3.0)} /> }
+                if class == "rejected" { <path d={format!("M{:.1} 4l6 6m0-6l-6 6", x + box_width / 2.0 - 3.0)} /> }
             </g>
         });
         last = x + box_width / 2.0;
     }
-    html! { <svg class="arrivals" aria-hidden="true">{ for squares }</svg> }
+    html! { <svg class="resource-writes" aria-hidden="true">{ for squares }</svg> }
 }
 
 /// Returns the track's name, which names the resource if there is only one.

@@ -60,7 +60,7 @@ fn ruler_labels(axis: &TimeAxis, scale: TimeScale, width: f64, timeline: &Timeli
         .filter(|tick| tick.left > flag + FLAG_HALF_WIDTH_PX || tick.left + tick.label.chars().count() as f64 * CHAR_WIDTH_PX < flag - FLAG_HALF_WIDTH_PX)
         .map(|tick| {
             let mark = format!("left:{:.1}px", tick.at - tick.left);
-            let class = tick.is_idle_period.then_some("of-silence");
+            let class = tick.is_idle_period.then_some("idle");
             html! { <span {class} style={format!("left:{:.1}px", tick.left)}>{ tick.label }if !tick.is_idle_period { <i style={mark}></i> }</span> }
         })
         .collect()
@@ -91,5 +91,5 @@ pub fn zigzags(axis: &TimeAxis, width: f64) -> Html {
             format!("M{x:.1} 26l-2 3{teeth}")
         })
         .collect();
-    html! { <svg class="zigzags" aria-hidden="true"><path d={path} /></svg> }
+    html! { <svg class="idle-breaks" aria-hidden="true"><path d={path} /></svg> }
 }

@@ -56,23 +56,23 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
         let open = open.clone();
         Callback::from(move |_| open.set(!*open))
     };
-    let button = |(i, action): (usize, &NodeAction)| html! { <div class="halo-spot" key={i} style={row_style(i, &action.label)}>{ action_button(i, action, on_intent) }</div> };
+    let button = |(i, action): (usize, &NodeAction)| html! { <div class="action-menu-item" key={i} style={row_style(i, &action.label)}>{ action_button(i, action, on_intent) }</div> };
     html! {
-        <div class={if is_in_banner { "halo in-banner" } else { "halo" }} role="toolbar" aria-label={selection.to_text(&view.frame)}>
+        <div class={if is_in_banner { "action-menu in-banner" } else { "action-menu" }} role="toolbar" aria-label={selection.to_text(&view.frame)}>
             <>{ for first.iter().enumerate().map(button) }</>
             if let Some(number) = message_id {
-                <div class="halo-spot" style={row_style(first.len(), strings.why)}>
-                    <button class="verb" onclick={Intent::ExplainMessage(number).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
+                <div class="action-menu-item" style={row_style(first.len(), strings.why)}>
+                    <button class="action-button" onclick={Intent::ExplainMessage(number).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
                 </div>
             }
             if has_more {
-                <div class="halo-spot" style={row_style(more_at, strings.more)}>
-                    <button class="verb" aria-expanded={if *open { "true" } else { "false" }} onclick={more}>
+                <div class="action-menu-item" style={row_style(more_at, strings.more)}>
+                    <button class="action-button" aria-expanded={if *open { "true" } else { "false" }} onclick={more}>
                         { icon("dots") }{ strings.more }
                     </button>
                 </div>
                 if *open {
-                    <div class="halo-more" role="group" aria-label={strings.more} style={list_style}>
+                    <div class="action-menu-more" role="group" aria-label={strings.more} style={list_style}>
                         { for (closed..).zip(&rest).map(|(i, action)| action_button(i, action, on_intent)) }
                     </div>
                 }

@@ -59,7 +59,7 @@ impl HitTargets<'_> {
                 Intent::Select(joined.unwrap_or(Some(Selection::Node(id))))
             });
             html! {
-                <button key={node.name.clone()} class="pin round" style={box_style(placement.at, placement.half_size.x + 7.0, placement.half_size.y + 7.0)}
+                <button key={node.name.clone()} class="hit-target round" style={box_style(placement.at, placement.half_size.x + 7.0, placement.half_size.y + 7.0)}
                     aria-label={label.clone()} title={glossary.explain(&label)}
                     aria-pressed={aria_pressed(selection.is_some_and(|selection| selection.has_node(id)))}
                     onkeydown={(selection == Some(Selection::Node(id))).then(|| Callback::from(focus_menu_on_tab))} onclick={select}
@@ -70,7 +70,7 @@ impl HitTargets<'_> {
             let (here, area) = (Selection::Zone(index), region.label.grown(if layout.is_compact { 8.0 } else { 2.0 }));
             let label = zone_description(frame, zone, strings);
             html! {
-                <button key={zone.name.clone()} class="pin" style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
+                <button key={zone.name.clone()} class="hit-target" style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
                     aria-label={label.clone()} title={label} aria-pressed={aria_pressed(selection == Some(here))}
                     onkeydown={(selection == Some(here)).then(|| Callback::from(focus_menu_on_tab))}
                     onclick={Intent::Select(Some(here)).on_click(on_intent)} onfocus={on_focus(Hit::Zone(index))} onblur={on_blur.clone()} />
@@ -93,7 +93,7 @@ impl HitTargets<'_> {
             handles.push(at);
             let label = link_description(frame, link, strings);
             Some(html! {
-                <button key={format!("{}-{}", link.a.0, link.b.0)} class="pin round" style={box_style(at, HANDLE_RADIUS_PX, HANDLE_RADIUS_PX)} aria-label={label}
+                <button key={format!("{}-{}", link.a.0, link.b.0)} class="hit-target round" style={box_style(at, HANDLE_RADIUS_PX, HANDLE_RADIUS_PX)} aria-label={label}
                     aria-pressed={aria_pressed(selection == Some(here))} onclick={Intent::Select(Some(here)).on_click(on_intent)}
                     onkeydown={(selection == Some(here)).then(|| Callback::from(focus_menu_on_tab))}
                     onfocus={on_focus(Hit::Link(link.a, link.b))} onblur={on_blur.clone()} />
@@ -110,13 +110,13 @@ impl HitTargets<'_> {
             let here = Selection::Operation(operation.id);
             let (half, high) = (area.w / 2.0, area.h / 2.0);
             html! {
-                <button key={here.to_text(frame)} class="pin pill" style={box_style(point(area.x + half, area.y + high), half, high)}
+                <button key={here.to_text(frame)} class="hit-target pill" style={box_style(point(area.x + half, area.y + high), half, high)}
                     aria-label={operation_description(frame, operation, strings)} aria-pressed={aria_pressed(selection == Some(here))}
                     onclick={Intent::Select(Some(here)).on_click(on_intent)} />
             }
         });
         html! {
-            <div class="pins">
+            <div class="hit-targets">
                 // Separate keyed lists, so that a button keeps its focus when a link appears.
                 <>{ for nodes }</>
                 <>{ for links }</>
@@ -154,7 +154,7 @@ impl HitTargets<'_> {
             let (from, to) = (node_name(&view.frame, message.from), node_name(&view.frame, message.to));
             let label = format!("{} {}, {}", strings.message, message.view.label, fill(strings.from_to, &[&from, &to]));
             buttons.push(html! {
-            <button key={format!("m{}", message.id)} class="pin" style={box_style(at, 12.0, 12.0)} aria-label={label}
+            <button key={format!("m{}", message.id)} class="hit-target" style={box_style(at, 12.0, 12.0)} aria-label={label}
                 aria-pressed={aria_pressed(selection == Some(here))} onclick={Intent::Select(Some(here)).on_click(on_intent)} />
         });
         }
@@ -176,12 +176,12 @@ impl HitTargets<'_> {
         html! {
             <>
             { ports(frame, layout, link, paused_messages, strings, on_intent) }
-            <button class="snip" style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} aria-label={label.clone()}
+            <button class="cut-button" style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} aria-label={label.clone()}
                 title={format!("{label} (X)")} onclick={Intent::RunCommand(line.clone()).on_click(on_intent)}>
                 { icon(actions::icon(action)) }
                 // A selected link's action menu already shows this label.
                 if selection != Some(Selection::Link(a, b)) {
-                    <span class="snip-word" aria-hidden="true">{ &action.label }<kbd data-key="X"></kbd></span>
+                    <span class="cut-button-label" aria-hidden="true">{ &action.label }<kbd data-key="X"></kbd></span>
                 }
             </button>
             </>
@@ -191,7 +191,7 @@ impl HitTargets<'_> {
 
 /// Makes Tab go from the selected object to its action menu, which comes much later in the DOM.
 fn focus_menu_on_tab(event: KeyboardEvent) {
-    let action = gloo::utils::document().query_selector(".halo button").ok().flatten();
+    let action = gloo::utils::document().query_selector(".action-menu button").ok().flatten();
     if let (true, Some(action)) = (event.key() == "Tab" && !event.shift_key(), action)
         && let Some(action) = action.dyn_ref::<HtmlElement>()
         && action.focus().is_ok()

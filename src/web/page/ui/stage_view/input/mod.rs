@@ -342,11 +342,12 @@ fn target(event: &MouseEvent) -> Option<Element> {
 
 /// Whether an event's target handles clicks itself, as buttons, fields, links and hints do.
 fn is_control(event: &MouseEvent) -> bool {
-    let control =
-        target(event).and_then(|target| target.closest("button:not(.pin), input, a, .hint, .halo-more").ok().flatten());
+    let control = target(event).and_then(|target| {
+        target.closest("button:not(.hit-target), input, a, .hint, .action-menu-more").ok().flatten()
+    });
     control.is_some()
 }
 
 fn is_hit_target(event: &MouseEvent) -> bool {
-    target(event).is_some_and(|target| target.closest(".pin").ok().flatten().is_some())
+    target(event).is_some_and(|target| target.closest(".hit-target").ok().flatten().is_some())
 }

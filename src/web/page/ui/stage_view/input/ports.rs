@@ -58,7 +58,7 @@ fn direction_ports(
         let command = command.clone();
         let label = format!("{label}, {}", fill(template, &[&end]));
         html! {
-            <button class={if cut { "port cut" } else { "port" }} style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} title={label.clone()}
+            <button class={if cut { "link-port cut" } else { "link-port" }} style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} title={label.clone()}
                 aria-label={label} onclick={Intent::RunCommand(command.clone()).on_click(on_intent)}>
                 <svg width="12" height="12" viewBox="-6 -6 12 12" style={format!("transform:rotate({angle:.0}deg)")} aria-hidden="true"><path d="M-3 -3.6 3.4 0-3 3.6z" /></svg>
             </button>

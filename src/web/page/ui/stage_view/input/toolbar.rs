@@ -34,10 +34,10 @@ impl Toolbar<'_> {
                 </button>
             }
         };
-        let heal_class = matches!(self.hint, Some(Hint::Heal { .. })).then_some("beckons");
+        let heal_class = matches!(self.hint, Some(Hint::Heal { .. })).then_some("suggested");
         html! {
             <>
-            <div class="tools" role="toolbar" aria-label={strings.tools}>
+            <div class="stage-toolbar" role="toolbar" aria-label={strings.tools}>
                 if !is_narrow {
                     { tool_button(Tool::Select, "pointer", strings.tool_select, "") }
                     { tool_button(Tool::Cut, "knife", strings.tool_cut, strings.tool_cut_hint) }
@@ -66,7 +66,7 @@ impl Toolbar<'_> {
         // Uses `aria-disabled`, since a `disabled` button cannot be focused to hear the reason.
         let press = if is_disabled { Callback::noop() } else { Intent::Undo.on_click(on_intent) };
         html! {
-            <button class={if has_labels { "outlined undo" } else { "outlined undo sign" }} onclick={press} aria-label={strings.undo} aria-description={description.clone()} title={format!("{description} (Ctrl Z)")}
+            <button class={if has_labels { "button-outlined undo-button" } else { "button-outlined undo-button icon-only" }} onclick={press} aria-label={strings.undo} aria-description={description.clone()} title={format!("{description} (Ctrl Z)")}
                 aria-disabled={is_disabled.then_some("true")}>{ icon("undo") }if has_labels { { strings.undo } }</button>
         }
     }

@@ -52,12 +52,12 @@ impl Scene<'_> {
             let (x, half_width) = (self.layout.x(node.id), brush.measure(&node.name, font) / 2.0);
             if x - half_width > next_free_x {
                 next_free_x = x + half_width + 3.0;
-                brush.text(&node.name, point(x, 19.0), font, &brush.palette.ink, Align::Centre);
+                brush.text(&node.name, point(x, 19.0), font, &brush.palette.text, Align::Centre);
             }
         }
         let rule =
             Segment { a: point(0.0, HEADER_HEIGHT_PX - 0.5), b: point(self.layout.width, HEADER_HEIGHT_PX - 0.5) };
-        brush.line(rule, &brush.palette.line, 1.0);
+        brush.line(rule, &brush.palette.border, 1.0);
     }
 
     /// Marks each idle period that the axis compresses with a zigzag and its duration.
@@ -80,9 +80,9 @@ impl Scene<'_> {
                 .take_while(|at| at.x < self.layout.width)
                 .collect();
             brush.path(&zigzag, false);
-            brush.stroke(&brush.palette.ghost, 1.0);
+            brush.stroke(&brush.palette.track, 1.0);
             let label = format!("▸▸ {}", format::duration(to.since(from)));
-            brush.outlined_text(&label, point(6.0, middle + 4.0), font, &brush.palette.ink3, Align::Left);
+            brush.outlined_text(&label, point(6.0, middle + 4.0), font, &brush.palette.text_muted, Align::Left);
         }
     }
 
@@ -100,14 +100,20 @@ impl Scene<'_> {
                 continue;
             }
             let x = 2.0 + (i % 3) as f64 * 4.0;
-            brush.canvas.set_fill_style_str(&palette.ink4);
+            brush.canvas.set_fill_style_str(&palette.text_faint);
             brush.canvas.fill_rect(x, a, 2.5, (b - a).max(2.0));
             let rule = Segment { a: point(x, a), b: point(self.layout.width, a) };
             brush.dash(&[2.0, 3.0]);
-            brush.line(rule, &palette.line2, 1.0);
+            brush.line(rule, &palette.border_strong, 1.0);
             brush.solid();
             if a - last_label_y > 12.0 {
-                brush.outlined_text(label, point(self.layout.width - 6.0, a - 3.0), font, &palette.ink2, Align::Right);
+                brush.outlined_text(
+                    label,
+                    point(self.layout.width - 6.0, a - 3.0),
+                    font,
+                    &palette.text_secondary,
+                    Align::Right,
+                );
                 last_label_y = a;
             }
         }
@@ -119,7 +125,7 @@ impl Scene<'_> {
         for node in self.view.used_nodes() {
             let x = self.layout.x(node.id);
             let lifeline = Segment { a: point(x, HEADER_HEIGHT_PX), b: point(x, self.layout.height) };
-            brush.line(lifeline, &palette.line2, 1.4);
+            brush.line(lifeline, &palette.border_strong, 1.4);
         }
         for outage in self.trace.downtimes() {
             let x = self.layout.x(outage.node);
@@ -136,7 +142,7 @@ impl Scene<'_> {
             } else {
                 brush.rounded_rect(x - 7.0, a, 14.0, (b - a).max(3.0), 2.0);
                 brush.stroke(&palette.down, 1.0);
-                brush.cross(point(x, (a + 9.0).min(b)), 4.0, &palette.ink3, 1.6);
+                brush.cross(point(x, (a + 9.0).min(b)), 4.0, &palette.text_muted, 1.6);
             }
         }
     }
@@ -157,7 +163,7 @@ impl Scene<'_> {
             if let Some(label) =
                 self.trace.message_name(send).filter(|_| at.y > HEADER_HEIGHT_PX && at.y < self.layout.height + 8.0)
             {
-                let draw_label = || brush.outlined_text(label, at, font, &brush.palette.ink3, Align::Centre);
+                let draw_label = || brush.outlined_text(label, at, font, &brush.palette.text_muted, Align::Centre);
                 brush.with_alpha(self.alpha(send), draw_label);
             }
         }
@@ -169,7 +175,7 @@ impl Scene<'_> {
                 self.strings.messages_hidden,
                 at,
                 brush.palette.sans(400, 12.0),
-                &brush.palette.ink2,
+                &brush.palette.text_secondary,
                 Align::Left,
             );
         }
@@ -193,13 +199,13 @@ impl Scene<'_> {
                         name,
                         arrow.label_position(),
                         palette.mono(400, 10.5),
-                        &palette.ink,
+                        &palette.text,
                         Align::Centre,
                     );
                 }
             }
             brush.circle(self.point_of(entry), 7.5);
-            brush.stroke(&palette.ink, 1.6);
+            brush.stroke(&palette.text, 1.6);
         }
         for (_, violation) in &self.view.timeline.violations {
             // A violation is reported after the event that caused it, at the same position.
@@ -207,7 +213,7 @@ impl Scene<'_> {
                 self.trace.event_at(violation.at, &self.view.timeline).and_then(|number| self.trace.get(number));
             if let Some(entry) = event {
                 brush.circle(self.point_of(entry), 9.5);
-                brush.with_alpha(self.alpha(entry), || brush.stroke(&palette.bad, 2.2));
+                brush.with_alpha(self.alpha(entry), || brush.stroke(&palette.violation, 2.2));
             }
         }
     }
@@ -226,12 +232,12 @@ impl Scene<'_> {
     fn draw_playhead(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
         let y = self.layout.y(self.layout.now);
-        brush.line(Segment { a: point(0.0, y), b: point(self.layout.width, y) }, &palette.ink, 1.5);
+        brush.line(Segment { a: point(0.0, y), b: point(self.layout.width, y) }, &palette.text, 1.5);
         let label = format!("{} s", format::timestamp(self.layout.now));
         let font = palette.mono(500, 11.0);
         let width = brush.measure(&label, font) + 12.0;
         brush.rounded_rect(0.0, y - 18.0, width, 18.0, 4.0);
-        brush.fill(&palette.ink);
-        brush.text(&label, point(6.0, y - 5.0), font, &palette.on_ink, Align::Left);
+        brush.fill(&palette.text);
+        brush.text(&label, point(6.0, y - 5.0), font, &palette.text_inverse, Align::Left);
     }
 }

@@ -25,13 +25,13 @@ pub enum ThemeColor {
 impl ThemeColor {
     fn resolve(self, palette: &Palette) -> &str {
         match self {
-            ThemeColor::Ink => &palette.ink,
-            ThemeColor::Ink2 => &palette.ink2,
-            ThemeColor::Ink3 => &palette.ink3,
-            ThemeColor::Ink4 => &palette.ink4,
-            ThemeColor::Ghost => &palette.ghost,
-            ThemeColor::Paper => &palette.paper,
-            ThemeColor::Bad => &palette.bad,
+            ThemeColor::Ink => &palette.text,
+            ThemeColor::Ink2 => &palette.text_secondary,
+            ThemeColor::Ink3 => &palette.text_muted,
+            ThemeColor::Ink4 => &palette.text_faint,
+            ThemeColor::Ghost => &palette.track,
+            ThemeColor::Paper => &palette.background,
+            ThemeColor::Bad => &palette.violation,
         }
     }
 }

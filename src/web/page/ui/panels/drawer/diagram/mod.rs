@@ -76,12 +76,12 @@ pub fn Diagram(props: &DiagramProps) -> Html {
     let trace = driver.trace();
     html! {
         <div class="diagram">
-            <div class="diagram-place">
+            <div class="diagram-viewport">
                 <canvas ref={canvas} tabindex="0" role="application" aria-label={strings.diagram_label} onpointerdown={on_down} onpointermove={on_move}
                     onpointerup={on_up} onpointercancel={on_cancel} onpointerleave={on_leave} onkeydown={on_key}></canvas>
                 if let Some(hit) = *tooltip { { entry_tooltip(strings, view, &trace, hit) } }
                 { zoom_buttons(strings, &controller) }
-                if !trace.is_loaded(view.live.is_some()) { <p class="still-reading" role="status">{ strings.loading }</p> }
+                if !trace.is_loaded(view.live.is_some()) { <p class="diagram-loading" role="status">{ strings.loading }</p> }
             </div>
             if let Some(number) = event { { causal_chain(strings, &trace, view, *number, on_intent) } }
         </div>
@@ -91,7 +91,7 @@ pub fn Diagram(props: &DiagramProps) -> Html {
 fn entry_tooltip(strings: &Strings, view: &SharedView, trace: &TraceCache, hit: Hit) -> Html {
     let Some(entry) = trace.get(hit.entry) else { return Html::default() };
     html! {
-        <div class="tip" style={format!("left:{:.0}px;top:{:.0}px", hit.x, hit.y + 16.0)}>
+        <div class="canvas-tooltip" style={format!("left:{:.0}px;top:{:.0}px", hit.x, hit.y + 16.0)}>
             <b>{ view.frame.nodes.get(usize::from(entry.node.0)).map(|node| node.name.clone()) }</b>
             { format!(" {} {} {}", strings.event_name(entry.kind), trace.message_name(entry).unwrap_or_default(), entry.text) }
         </div>
@@ -104,7 +104,7 @@ fn zoom_buttons(strings: &Strings, controller: &Rc<Controller>) -> Html {
         html! { <button aria-label={label} onclick={Callback::from(move |_| action(&controller))}>{ content }</button> }
     };
     html! {
-        <div class="zoom">
+        <div class="zoom-controls">
             { button(strings.zoom_in, html! { "+" }, |controller| controller.zoom(ZOOM_STEP)) }
             { button(strings.zoom_out, html! { "−" }, |controller| controller.zoom(1.0 / ZOOM_STEP)) }
             { button(strings.zoom_reset, icon("target"), |controller| controller.update(&DiagramState::reset_viewport)) }

@@ -50,35 +50,41 @@ impl Scene<'_> {
     fn draw_ruler(&self, brush: &Brush<'_>) {
         let palette = brush.palette;
         let rule = Segment { a: point(0.0, RULER_HEIGHT_PX - 0.5), b: point(self.width, RULER_HEIGHT_PX - 0.5) };
-        brush.line(rule, &palette.line, 1.0);
+        brush.line(rule, &palette.border, 1.0);
         let (from, to) = self.visible_range();
         let font = palette.mono(400, 11.0);
         for (time, offset) in self.layout.warp.ticks(from.max(0.0), to, MIN_TICK_GAP_PX / self.zoom) {
             let x = self.x(offset);
             brush.line(
                 Segment { a: point(x, RULER_HEIGHT_PX - 5.0), b: point(x, RULER_HEIGHT_PX) },
-                &palette.line2,
+                &palette.border_strong,
                 1.0,
             );
-            brush.text(&self.tick_label(time), point(x + 3.0, RULER_HEIGHT_PX - 9.0), font, &palette.ink3, Align::Left);
+            brush.text(
+                &self.tick_label(time),
+                point(x + 3.0, RULER_HEIGHT_PX - 9.0),
+                font,
+                &palette.text_muted,
+                Align::Left,
+            );
         }
     }
 
     fn draw_row_names(&self, brush: &Brush<'_>) {
         let (palette, gutter) = (brush.palette, self.gutter);
-        brush.canvas.set_fill_style_str(&palette.paper);
+        brush.canvas.set_fill_style_str(&palette.background);
         brush.canvas.fill_rect(0.0, 0.0, gutter, self.height);
         let font = palette.sans(600, 12.5);
         brush.clipped([0.0, self.header_height, gutter, self.height - self.header_height], || {
             for (row, first) in self.history.rows.iter().zip(&self.layout.rows) {
                 let y = self.y(*first);
                 if y > 0.0 && y < self.height + LANE_HEIGHT_PX {
-                    brush.text(&row.name, point(gutter - 10.0, y + 4.5), font, &palette.ink, Align::Right);
+                    brush.text(&row.name, point(gutter - 10.0, y + 4.5), font, &palette.text, Align::Right);
                 }
             }
         });
         let rule = Segment { a: point(gutter - 0.5, 0.0), b: point(gutter - 0.5, self.height) };
-        brush.line(rule, &palette.line, 1.0);
+        brush.line(rule, &palette.border, 1.0);
     }
 
     /// Draws each fault as a labeled bar and a band across all rows.
@@ -94,15 +100,15 @@ impl Scene<'_> {
             }
             let (a, b) = (a.max(self.gutter - 4.0), b.min(edge));
             let top = RULER_HEIGHT_PX + 1.0 + lane as f64 * FAULT_ROW_HEIGHT_PX;
-            brush.canvas.set_fill_style_str(&palette.wash);
+            brush.canvas.set_fill_style_str(&palette.background_subtle);
             brush.canvas.fill_rect(a, self.header_height, b - a, self.height - self.header_height);
             brush.rounded_rect(a, top, b - a, FAULT_ROW_HEIGHT_PX - 3.0, 2.0);
             brush.fill(&palette.down_fill);
             brush.rounded_rect(a, top, b - a, FAULT_ROW_HEIGHT_PX - 3.0, 2.0);
-            brush.stroke(&palette.ink4, 1.0);
+            brush.stroke(&palette.text_faint, 1.0);
             let label_position = point(a.max(self.gutter) + 5.0, top + 10.5);
             brush.clipped([a, top, b - a - 3.0, FAULT_ROW_HEIGHT_PX], || {
-                brush.text(&bar.label, label_position, font, &palette.ink2, Align::Left);
+                brush.text(&bar.label, label_position, font, &palette.text_secondary, Align::Left);
             });
         }
     }
@@ -123,9 +129,9 @@ impl Scene<'_> {
                 .take_while(|at| at.y < self.height - 18.0)
                 .collect();
             brush.path(&zigzag, false);
-            brush.stroke(&brush.palette.ghost, 1.0);
+            brush.stroke(&brush.palette.track, 1.0);
             let label = format!("▸▸ {}", format::duration(Span(duration)));
-            brush.outlined_text(&label, point(x, self.height - 6.0), font, &brush.palette.ink3, Align::Centre);
+            brush.outlined_text(&label, point(x, self.height - 6.0), font, &brush.palette.text_muted, Align::Centre);
         }
     }
 
@@ -142,7 +148,7 @@ impl Scene<'_> {
                 continue;
             }
             let line = Segment { a: point(self.gutter, y), b: point(self.width, y) };
-            brush.line(line, &brush.palette.line, 1.0);
+            brush.line(line, &brush.palette.border, 1.0);
             // Of the operations that end within one pixel, only the first is drawn.
             let mut last_drawn_x = f64::MIN;
             for &index in self.layout.operations_in(lane, from - HIT_RADIUS_PX, to) {
@@ -174,7 +180,7 @@ impl Scene<'_> {
             let tail = self.x(limit).min(edge.1);
             if tail > b {
                 brush.dash(&[3.0, 3.0]);
-                brush.line(Segment { a: point(b, y), b: point(tail, y) }, &palette.ink3, 1.4);
+                brush.line(Segment { a: point(b, y), b: point(tail, y) }, &palette.text_muted, 1.4);
                 brush.solid();
             }
         }
@@ -182,14 +188,14 @@ impl Scene<'_> {
         // At the playhead, the outcome of an operation that completes later is not known yet.
         let outcome = if self.completes_later(operation) { Outcome::Pending } else { operation.outcome };
         brush.fill(match (is_unexplained, outcome) {
-            (true, _) => &palette.bad,
-            (_, Outcome::Ok) => &palette.wash,
-            _ => &palette.paper,
+            (true, _) => &palette.violation,
+            (_, Outcome::Ok) => &palette.background_subtle,
+            _ => &palette.background,
         });
         if outcome == Outcome::Indeterminate {
             brush.rounded_rect(a, top, b - a, BAR_HEIGHT_PX, 4.0);
             let step = ((b - a) / 60.0).clamp(5.0, 9.0);
-            brush.hatch(point((a + b) / 2.0, y), (b - a).max(BAR_HEIGHT_PX), &palette.line2, step);
+            brush.hatch(point((a + b) / 2.0, y), (b - a).max(BAR_HEIGHT_PX), &palette.border_strong, step);
         }
         let is_highlighted = self.active == Some(index) || self.hovered == Some(index);
         if is_open && to.is_none() {
@@ -201,10 +207,10 @@ impl Scene<'_> {
             brush.rounded_rect(a, top, b - a, BAR_HEIGHT_PX, 4.0);
         }
         let (colour, width) = match (is_highlighted, is_unexplained, outcome) {
-            (true, ..) => (&palette.ink, 2.2),
-            (_, true, _) => (&palette.ink, 1.4),
-            (_, _, Outcome::Failed) => (&palette.line2, 1.2),
-            _ => (&palette.ink3, 1.2),
+            (true, ..) => (&palette.text, 2.2),
+            (_, true, _) => (&palette.text, 1.4),
+            (_, _, Outcome::Failed) => (&palette.border_strong, 1.2),
+            _ => (&palette.text_muted, 1.2),
         };
         if outcome == Outcome::Failed {
             brush.dash(&[3.0, 2.0]);
@@ -215,9 +221,9 @@ impl Scene<'_> {
             return;
         }
         let colour = match (is_unexplained, outcome) {
-            (true, _) => &palette.bad_on,
-            (_, Outcome::Failed) => &palette.ink3,
-            _ => &palette.ink,
+            (true, _) => &palette.on_violation,
+            (_, Outcome::Failed) => &palette.text_muted,
+            _ => &palette.text,
         };
         let at = point(a.max(self.gutter) + 7.0, y + 4.0);
         let label = label_with_outcome(operation, outcome);
@@ -266,14 +272,14 @@ impl Scene<'_> {
             }
             is_drawing = crosses_viewport;
         }
-        brush.stroke(&palette.paper, 4.5);
-        brush.stroke(&palette.ink, 1.8);
+        brush.stroke(&palette.background, 4.5);
+        brush.stroke(&palette.text, 1.8);
         if let (Some(last), true) = (positions.last(), self.unexplained == Some(active))
             && let Some(interval) = self.layout.bars.get(active as usize)
         {
             let end = point(self.x(interval.end()), self.y(interval.lane) - BAR_HEIGHT_PX / 2.0);
             brush.dash(&[5.0, 4.0]);
-            brush.line(Segment { a: *last, b: end }, &palette.bad, 2.2);
+            brush.line(Segment { a: *last, b: end }, &palette.violation, 2.2);
             brush.solid();
         }
         let font = palette.mono(600, 10.0);
@@ -285,12 +291,12 @@ impl Scene<'_> {
             let is_active = *operation == active;
             let is_crowded = (at.x - last.x).abs() < MIN_NUMBER_GAP_PX && (at.y - last.y).abs() < LANE_HEIGHT_PX * 1.5;
             brush.circle(*at, if is_active { 5.0 } else { 3.6 });
-            brush.fill(&palette.ink);
+            brush.fill(&palette.text);
             brush.circle(*at, if is_active { 5.0 } else { 3.6 });
-            brush.stroke(&palette.paper, 1.4);
+            brush.stroke(&palette.background, 1.4);
             if is_active || !is_crowded {
                 let label = number.to_string();
-                brush.outlined_text(&label, point(at.x, at.y - 6.5), font, &palette.ink, Align::Centre);
+                brush.outlined_text(&label, point(at.x, at.y - 6.5), font, &palette.text, Align::Centre);
                 last = *at;
             }
         }
@@ -300,13 +306,13 @@ impl Scene<'_> {
         let Some(now) = self.now else { return };
         let palette = brush.palette;
         let x = self.x(self.layout.warp.offset_of(now.time.0));
-        brush.line(Segment { a: point(x, 0.0), b: point(x, self.height) }, &palette.ink, 1.5);
+        brush.line(Segment { a: point(x, 0.0), b: point(x, self.height) }, &palette.text, 1.5);
         let label = format!("{} s", format::timestamp(now.time));
         let font = palette.mono(500, 11.0);
         let width = brush.measure(&label, font) + 12.0;
         let left = if x + width > self.width { x - width } else { x };
         brush.rounded_rect(left, 0.0, width, 18.0, 4.0);
-        brush.fill(&palette.ink);
-        brush.text(&label, point(left + 6.0, 13.0), font, &palette.on_ink, Align::Left);
+        brush.fill(&palette.text);
+        brush.text(&label, point(left + 6.0, 13.0), font, &palette.text_inverse, Align::Left);
     }
 }

@@ -28,13 +28,15 @@ pub fn imported_history_view(
     let strings = state.strings;
     let result = imported.result();
     let status = match &imported.status {
-        CheckStatus::Reading if result.is_none() => html! { <p class="dim pad" role="status">{ strings.loading }</p> },
+        CheckStatus::Reading if result.is_none() => {
+            html! { <p class="muted padded" role="status">{ strings.loading }</p> }
+        }
         CheckStatus::Checking { operations, explored, micros } if *micros >= SHOW_PROGRESS_AFTER_MICROS => {
             let rate = explored * 1_000_000 / micros.max(&1);
             html! {
-                <div class="drawer-row pad" role="status">
+                <div class="drawer-row padded" role="status">
                     <p>{ fill(strings.checking, &[operations, explored, &rate]) }</p>
-                    <button class="outlined" onclick={Intent::StopChecking.on_click(on_intent)}>{ strings.stop }</button>
+                    <button class="button-outlined" onclick={Intent::StopChecking.on_click(on_intent)}>{ strings.stop }</button>
                 </div>
             }
         }
@@ -43,21 +45,21 @@ pub fn imported_history_view(
     };
     html! {
         <>
-            <div class="exhibit">
+            <div class="recording-header">
                 <b>{ imported.file.name() }</b>
                 if let Some(RecordingResult { format, micros, .. }) = result {
-                    <span class="dim">{ fill(strings.checked_in, &[format, &(micros / 1_000)]) }</span>
+                    <span class="muted">{ fill(strings.checked_in, &[format, &(micros / 1_000)]) }</span>
                 }
-                <span class="spread"></span>
+                <span class="spacer"></span>
                 if result.is_some() {
-                    <button class="outlined" onclick={Intent::SaveVerdict.on_click(on_intent)}>{ icon("download") }{ strings.save_verdict }</button>
+                    <button class="button-outlined" onclick={Intent::SaveVerdict.on_click(on_intent)}>{ icon("download") }{ strings.save_verdict }</button>
                 }
-                <button class="plain" aria-label={strings.back_to_run} title={strings.back_to_run} onclick={Intent::CloseRecording.on_click(on_intent)}>{ icon("cross") }</button>
+                <button class="button-plain" aria-label={strings.back_to_run} title={strings.back_to_run} onclick={Intent::CloseRecording.on_click(on_intent)}>{ icon("cross") }</button>
             </div>
             { options_form(strings, imported, on_intent) }
             { status }
             if let Some(RecordingResult { notes, .. }) = result.filter(|result| !result.notes.is_empty()) {
-                <div class="pad" role="status">{ for notes.iter().map(|note| html! { <p>{ note.as_str() }</p> }) }</div>
+                <div class="padded" role="status">{ for notes.iter().map(|note| html! { <p>{ note.as_str() }</p> }) }</div>
             }
             if let (Some(result), Some(view)) = (result, &state.view) {
                 <HistoryPanel {strings} driver={driver.clone()} view={view.clone()} history={result.history.clone()} is_run=false
@@ -106,7 +108,7 @@ fn options_form(strings: &'static Strings, imported: &ImportedHistory, on_intent
     );
     let set_initial = change(|options, initial| options.initial = initial);
     html! {
-        <div class="terms">
+        <div class="recording-options">
             { models }
             { formats }
             <Field label={strings.initial_value} {placeholder} value={initial.clone().unwrap_or_default()} on_submit={set_initial} />
@@ -127,10 +129,10 @@ pub fn open_history_button(strings: &'static Strings, on_intent: &Callback<Inten
         }
     });
     html! {
-        <div class="drawer-foot">
-            <label class="outlined opener">{ icon("download") }{ strings.open_history }
-                <input type="file" class="unseen" accept=".edn,.log,.txt,.jsonl,.json,.gz" onchange={choose} /></label>
-            <span class="dim">{ strings.open_history_note }</span>
+        <div class="drawer-footer">
+            <label class="button-outlined file-button">{ icon("download") }{ strings.open_history }
+                <input type="file" class="visually-hidden" accept=".edn,.log,.txt,.jsonl,.json,.gz" onchange={choose} /></label>
+            <span class="muted">{ strings.open_history_note }</span>
         </div>
     }
 }

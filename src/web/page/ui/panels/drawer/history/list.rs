@@ -55,9 +55,9 @@ pub fn OperationList(props: &OperationListProps) -> Html {
                     let is_active = *active == Some(i as u32);
                     let class = classes!(
                         "event",
-                        is_future(operation.invoked_at).then_some("ahead"),
-                        is_active.then_some("chosen"),
-                        (placement == Placement::Unexplained).then_some("bad-text"),
+                        is_future(operation.invoked_at).then_some("future"),
+                        is_active.then_some("selected"),
+                        (placement == Placement::Unexplained).then_some("violation-text"),
                     );
                     let when = if now.is_some() { position_text(operation.invoked_at, true) } else { recording_location(strings, history, operation) };
                     let position = match placement {
@@ -69,8 +69,8 @@ pub fn OperationList(props: &OperationListProps) -> Html {
                         <div {class} key={i} id={option_id(i as u32)} role="option" aria-selected={if is_active { "true" } else { "false" }}
                             aria-setsize={count.to_string()} aria-posinset={(i + 1).to_string()} style={format!("top:{}px", i as f64 * ROW_HEIGHT_PX)}
                             onclick={on_select.reform(move |_| i as u32)}>
-                            <span class="when">{ when }</span><b>{ history.rows.get(operation.row as usize).map(|row| row.name.clone()) }</b>
-                            <span class="what">{ operation_label(operation) }</span><span class="dim">{ position }</span>
+                            <span class="timestamp">{ when }</span><b>{ history.rows.get(operation.row as usize).map(|row| row.name.clone()) }</b>
+                            <span class="event-name">{ operation_label(operation) }</span><span class="muted">{ position }</span>
                         </div>
                     }
                 }) }

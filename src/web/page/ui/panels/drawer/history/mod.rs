@@ -82,7 +82,7 @@ pub fn HistoryPanel(props: &HistoryPanelProps) -> Html {
             }
             { canvas_with_tooltip(&controller, pointer) }
             if !history.faults.is_empty() { { accessible_fault_list(strings, history) } }
-            <div class="particulars-row">
+            <div class="operation-details-row">
                 { operation_details(strings, history, active, placement, is_run, &on_show_messages, on_intent) }
                 { zoom_buttons(&controller) }
             </div>
@@ -127,11 +127,11 @@ fn canvas_with_tooltip(controller: &Rc<Controller>, pointer: PointerHandlers) ->
         Some((scene.x(bar.from).max(scene.gutter), scene.y(bar.lane) + 16.0, &history.operations[index as usize]))
     });
     html! {
-        <div class="history-place" style={format!("flex-basis:{height:.0}px")}>
+        <div class="history-viewport" style={format!("flex-basis:{height:.0}px")}>
             <canvas ref={controller.canvas.clone()} tabindex="0" role="application" aria-label={strings.history_label} onpointerdown={on_down} onpointermove={on_move}
                 onpointerup={on_up} onpointercancel={on_cancel} onpointerleave={on_leave} onkeydown={controller.callback(Controller::on_key)}></canvas>
             if let Some((x, y, operation)) = tooltip {
-                <div class="tip" style={format!("left:{x:.0}px;top:{y:.0}px")}>{ operation_label(operation) }</div>
+                <div class="canvas-tooltip" style={format!("left:{x:.0}px;top:{y:.0}px")}>{ operation_label(operation) }</div>
             }
         </div>
     }
@@ -144,7 +144,7 @@ fn zoom_buttons(controller: &Rc<Controller>) -> Html {
         html! { <button aria-label={label} title={label} {onclick}>{ content }</button> }
     };
     html! {
-        <div class="zoom">
+        <div class="zoom-controls">
             { button(strings.zoom_in, html! { "+" }, |scene| scene.zoomed_by(ZOOM_STEP)) }
             { button(strings.zoom_out, html! { "−" }, |scene| scene.zoomed_by(1.0 / ZOOM_STEP)) }
             { button(strings.zoom_reset, icon("target"), |_| Viewport::INITIAL) }

@@ -23,10 +23,10 @@ pub fn verdict_banner(
     on_select: &Callback<u32>,
 ) -> Html {
     let (class, icon_name) = match verdict {
-        HistoryVerdict::NoModel | HistoryVerdict::Unknown => ("finding", "dot"),
-        HistoryVerdict::Holds => ("finding", "check"),
-        HistoryVerdict::HoldsUntil(_) => ("finding ahead", "check"),
-        HistoryVerdict::Violated(_) => ("finding bad", "warning"),
+        HistoryVerdict::NoModel | HistoryVerdict::Unknown => ("history-verdict", "dot"),
+        HistoryVerdict::Holds => ("history-verdict", "check"),
+        HistoryVerdict::HoldsUntil(_) => ("history-verdict future", "check"),
+        HistoryVerdict::Violated(_) => ("history-verdict violated", "warning"),
     };
     let mut counts = fill(strings.history_counts, &[&visible_count, &history.rows.len()]);
     if !history.faults.is_empty() {
@@ -45,10 +45,10 @@ pub fn verdict_banner(
                         linked.unwrap_or_else(|| html! { <p>{ message.as_str() }</p> })
                     }) }
                 }
-                <p class="dim">{ checked_model.map(|checked_model| format!("{checked_model} · ")) }{ counts }</p>
+                <p class="muted">{ checked_model.map(|checked_model| format!("{checked_model} · ")) }{ counts }</p>
             </div>
             if let Some(on_first_error) = on_first_error {
-                <button class="outlined" title="E" onclick={on_first_error.reform(|_| ())}>{ strings.first_error }</button>
+                <button class="button-outlined" title="E" onclick={on_first_error.reform(|_| ())}>{ strings.first_error }</button>
             }
         </div>
     }
@@ -66,20 +66,20 @@ fn linked_sentence(
     let (before, after) = citation.message.split_once(Citation::PLACEHOLDER)?;
     let on_select = on_select.reform(move |_| operation);
     Some(
-        html! { <p class="conflict">{ before }<button class="place" onclick={on_select}>{ &location }</button>{ after }</p> },
+        html! { <p class="conflict">{ before }<button class="operation-link" onclick={on_select}>{ &location }</button>{ after }</p> },
     )
 }
 
 /// An anomaly's name, and the part that each operation plays in it.
 pub fn anomaly_steps(strings: &'static Strings, history: &HistoryView, anomaly: &Anomaly) -> Html {
     html! {
-        <div class="pad">
+        <div class="padded">
             <p><b>{ anomaly.name.as_str() }</b></p>
             <ol>
                 { for anomaly.steps.iter().filter_map(|step| {
                     let operation = history.operations.get(step.operation as usize)?;
                     let location = recording_location(strings, history, operation);
-                    Some(html! { <li><span class="dim">{ location }</span>{ " " }<code>{ operation_label(operation) }</code>{ " " }{ &step.description }</li> })
+                    Some(html! { <li><span class="muted">{ location }</span>{ " " }<code>{ operation_label(operation) }</code>{ " " }{ &step.description }</li> })
                 }) }
             </ol>
         </div>
@@ -89,7 +89,7 @@ pub fn anomaly_steps(strings: &'static Strings, history: &HistoryView, anomaly: 
 /// The faults of an imported history, for screen readers.
 pub fn accessible_fault_list(strings: &'static Strings, history: &HistoryView) -> Html {
     html! {
-        <ul class="unseen" aria-label={strings.track_faults}>
+        <ul class="visually-hidden" aria-label={strings.track_faults}>
             { for history.faults.iter().map(|bar| {
                 let to = bar.to.map(|to| to.0.to_string());
                 html! { <li>{ format!("{}: {} – {}", bar.label, bar.from.0, to.unwrap_or_default()) }</li> }
@@ -110,7 +110,7 @@ pub fn operation_details(
 ) -> Html {
     let operation = active.and_then(|active| Some((active, history.operations.get(active as usize)?)));
     let Some(((active, operation), placement)) = operation.zip(placement) else {
-        return html! { <div class="particulars dim" role="status">{ strings.history_hint }</div> };
+        return html! { <div class="operation-details muted" role="status">{ strings.history_hint }</div> };
     };
     let row = history.rows.get(operation.row as usize).map(|row| row.name.clone());
     let when = match operation.completed_at {
@@ -130,13 +130,13 @@ pub fn operation_details(
     };
     let to = operation.invoked_at;
     html! {
-        <div class={if placement == Placement::Unexplained { "particulars bad" } else { "particulars" }} role="status">
-            <p><b>{ row }</b><code>{ operation_label(operation) }</code><span class="dim mono">{ when }</span></p>
+        <div class={if placement == Placement::Unexplained { "operation-details violated" } else { "operation-details" }} role="status">
+            <p><b>{ row }</b><code>{ operation_label(operation) }</code><span class="muted mono">{ when }</span></p>
             if !sentence.is_empty() { <p>{ sentence }</p> }
             if is_run {
                 <p class="drawer-row">
-                    <button class="outlined" onclick={on_show_messages.reform(move |_| active)}>{ strings.show_messages }</button>
-                    <button class="plain" onclick={Intent::Seek(to).on_click(on_intent)}>{ strings.jump_to }</button>
+                    <button class="button-outlined" onclick={on_show_messages.reform(move |_| active)}>{ strings.show_messages }</button>
+                    <button class="button-plain" onclick={Intent::Seek(to).on_click(on_intent)}>{ strings.jump_to }</button>
                 </p>
             }
         </div>

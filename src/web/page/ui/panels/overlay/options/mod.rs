@@ -31,7 +31,7 @@ pub fn options_panel(
     let (sizes, others): (Vec<&OptionView>, Vec<&OptionView>) = run.options.iter().partition(|option| option.is_size);
     html! {
         <>
-            <p class="dim">{ if is_new { zone_strings.new_cluster_note } else { strings.options_note } }</p>
+            <p class="muted">{ if is_new { zone_strings.new_cluster_note } else { strings.options_note } }</p>
             if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }
             if !sizes.is_empty() { <h3>{ strings.cluster_size }</h3> }
             { for sizes.into_iter().map(|option| option_row(option, diagnostic.is_some(), strings, on_intent)) }
@@ -45,7 +45,7 @@ pub fn options_panel(
             <label class="option"><span>{ strings.seed }</span><Field value={run.seed.to_string()} is_number=true has_error={diagnostic.is_some()} on_submit={seed} /></label>
             { for others.into_iter().map(|option| option_row(option, diagnostic.is_some(), strings, on_intent)) }
             if is_new {
-                <div class="form-foot"><button class="primary" onclick={Intent::ClosePanel.on_click(on_intent)}>{ zone_strings.start }</button></div>
+                <div class="form-footer"><button class="button-primary" onclick={Intent::ClosePanel.on_click(on_intent)}>{ zone_strings.start }</button></div>
             }
         </>
     }
@@ -75,7 +75,7 @@ fn option_row(option: &OptionView, has_error: bool, strings: &Strings, on_intent
     let (heading, subheading) = if strings.is_translated() { (title, script_name) } else { (script_name, title) };
     let notes = [Some(subheading), range, default].into_iter().flatten().collect::<Vec<_>>().join(" · ");
     html! {
-       <label class={if is_changed { "option set" } else { "option" }} key={option.name.clone()} title={format!("option {} {}", option.name, option.value)}>
+       <label class={if is_changed { "option changed" } else { "option" }} key={option.name.clone()} title={format!("option {} {}", option.name, option.value)}>
            <span>{ heading }<small>{ notes }</small></span>{ field }
        </label>
     }
@@ -124,7 +124,7 @@ fn bug_row(bug: &SeededBugView, strings: &Strings, on_intent: &Callback<Intent>)
     let toggle = on_intent.reform(move |_: Event| Intent::ChangeSetting(format!("flaw {name} {state}")));
     let violates = (!bug.violates.is_empty()).then(|| fill(strings.bug_violates, &[&bug.violates]));
     html! {
-        <label class="flaw" key={bug.name.clone()}>
+        <label class="checkbox-row" key={bug.name.clone()}>
             <input type="checkbox" checked={bug.is_enabled} onchange={toggle} /><span>{ &bug.title }<small>{ violates }</small></span>
         </label>
     }

@@ -33,14 +33,14 @@ pub fn ZoneEditor(props: &ZoneEditorProps) -> Html {
             <h3>{ strings.zones }</h3>
             { presets(props, strings) }
             if topology.is_empty() {
-                <p class="dim">{ strings.no_zones_note }</p>
+                <p class="muted">{ strings.no_zones_note }</p>
             } else {
                 { rtt_table(props, strings) }
             }
             <div class="zone-actions">
-                <button class="outlined" disabled={!can_add} onclick={replace(&with_new_zone(topology, roster)).on_click(on_intent)}>{ icon("plus") }{ strings.add_zone }</button>
+                <button class="button-outlined" disabled={!can_add} onclick={replace(&with_new_zone(topology, roster)).on_click(on_intent)}>{ icon("plus") }{ strings.add_zone }</button>
                 if !topology.is_empty() {
-                    <button class="plain" onclick={replace(&Topology::default()).on_click(on_intent)}>{ strings.remove_all }</button>
+                    <button class="button-plain" onclick={replace(&Topology::default()).on_click(on_intent)}>{ strings.remove_all }</button>
                 }
             </div>
             if !topology.is_empty() { { node_zones(props, strings) } }
@@ -100,7 +100,7 @@ fn rtt_table(props: &ZoneEditorProps, strings: &ZoneStrings) -> Html {
             <tr>
                 <th scope="row"><Field value={zone.name.clone()} label={fill(strings.zone_name, &[&zone.name])} has_error={*has_error} on_submit={rename} /></th>
                 { for cells }
-                <td><button class="plain" aria-label={remove.clone()} title={remove} onclick={replace(&without).on_click(on_intent)}>{ icon("cross") }</button></td>
+                <td><button class="button-plain" aria-label={remove.clone()} title={remove} onclick={replace(&without).on_click(on_intent)}>{ icon("cross") }</button></td>
             </tr>
         }
     });
