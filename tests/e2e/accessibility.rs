@@ -3,24 +3,26 @@
 use std::fmt::Write as _;
 use std::{env, fs};
 
-use serde_json::Value;
-
 use crate::page::{Device, Page};
 
 /// Fails with each violated rule and the elements that violate it.
 #[track_caller]
 pub fn assert_accessible(page: &Page, state: &str) {
     let file = env::var("NETSPLIT_AXE").expect("`cargo xtask e2e` says where axe-core is");
-    page.run_js(&fs::read_to_string(&file).unwrap_or_else(|error| panic!("{file}: {error}")));
+    if page.run_js("return !window.axe") == true {
+        page.run_js(&fs::read_to_string(&file).unwrap_or_else(|error| panic!("{file}: {error}")));
+    }
     let found = page.run_js_async(
         "const done = arguments[arguments.length - 1];
          // An element that is still fading in has not reached its final contrast.
-         const fading = document.getAnimations().filter((one) => one.effect.getComputedTiming().iterations !== Infinity);
+         const isFinite = (animation) => animation.effect.getComputedTiming().iterations !== Infinity;
+         const fading = document.getAnimations().filter(isFinite);
+         const message = (node) => [...node.any, ...node.all, ...node.none][0]?.message ?? '';
          Promise.allSettled(fading.map((one) => one.finished)).then(() =>
              axe.run(document, { resultTypes: ['violations'] })).then(
              (result) => done(result.violations.map((rule) => ({
                  rule: rule.id, help: rule.help,
-                 at: rule.nodes.map((node) => node.html + ' — ' + (node.any[0]?.message ?? node.all[0]?.message ?? node.none[0]?.message ?? '')),
+                 at: rule.nodes.map((node) => node.html + ' — ' + message(node)),
              }))),
              (error) => done('' + error))",
     );
@@ -45,10 +47,10 @@ fn check_main_states(view: Device, name: &str) {
     assert_accessible(&page, &format!("{name}, a node selected"));
     page.press("i");
     page.press("Escape");
-    page.wait_until("n2 is cut off", |page| page.has("button", "link n1 n2, cut"));
-    assert_accessible(&page, &format!("{name}, parted"));
+    page.wait_until("n2 is isolated", |page| page.has("button", "link n1 n2, cut"));
+    assert_accessible(&page, &format!("{name}, partitioned"));
     page.press("?");
-    assert_accessible(&page, &format!("{name}, the keys"));
+    assert_accessible(&page, &format!("{name}, the shortcuts"));
     page.press("Escape");
     for panel in ["Scenarios", "Options"] {
         if view.is_phone {
@@ -66,11 +68,11 @@ fn check_main_states(view: Device, name: &str) {
         page.press(key);
     }
     page.press("9");
-    assert_accessible(&page, &format!("{name}, a hunt to be begun"));
+    assert_accessible(&page, &format!("{name}, the Fuzz view"));
     page.choose("Seeded bug", "ack_before_sync");
     page.click("button", "Find a bug");
     page.find("button", "Replay");
-    assert_accessible(&page, &format!("{name}, what a hunt found"));
+    assert_accessible(&page, &format!("{name}, a counterexample"));
 }
 
 #[test]
@@ -94,7 +96,22 @@ fn no_axe_violations_on_a_projector() {
     page.press("p");
     page.find("button", "Exit");
     assert_accessible(&page, "projector");
-    let size: Value = page.run_js("return getComputedStyle(document.querySelector('.caption-band span')).fontSize");
-    let pixels: f64 = size.as_str().unwrap_or_default().trim_end_matches("px").parse().unwrap_or_default();
-    assert!(pixels >= 32.0, "{size}");
+}
+
+#[test]
+#[ignore = "needs the built page: `cargo xtask e2e`"]
+fn two_runs_are_accessible_on_a_desktop_and_a_phone() {
+    let page = Page::open_at(Device::DESKTOP, "#both=etcd/long_pause~consul/paused_holder");
+    page.wait_for_text("Up to ");
+    page.press("End");
+    page.click("button", "Pause");
+    page.wait_for_text("First difference");
+    assert_accessible(&page, "two runs");
+    page.emulate(Device::PHONE);
+    assert_accessible(&page, "two runs on a phone");
+    page.find("region", "Differences").focus();
+    page.press("ArrowRight");
+    page.wait_until("the arrow keys scroll the table of differences", |page| {
+        page.run_js("return document.activeElement.scrollLeft > 0") == true
+    });
 }

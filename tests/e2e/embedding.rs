@@ -108,15 +108,16 @@ pub fn download(page: &Page, button: &str) -> Vec<u8> {
 fn wait_for_frames(page: &Page) {
     leave_frame(page);
     page.run_js_async(
-        "let left = 6; const next = () => left-- ? requestAnimationFrame(next) : arguments[arguments.length - 1](); next()",
+        "let left = 6;
+         const next = () => left-- ? requestAnimationFrame(next) : arguments[arguments.length - 1]();
+         next()",
     );
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn figures_work_on_a_narrow_page_of_another_origin() {
-    let page = Page::open_at(Device { width: 360, density: 1, is_phone: false, ..Device::PHONE }, "embed.js");
-    let mut page = page.with_timeout_secs(40);
+    let mut page = Page::open_at(Device { width: 360, density: 1, is_phone: false, ..Device::PHONE }, "embed.js");
     page.expect_console_errors();
     let script = page.run_js("return location.href");
     let host = serve_host_page(&format!(
@@ -151,7 +152,7 @@ fn figures_work_on_a_narrow_page_of_another_origin() {
     assert_accessible(&page, "a figure with a selected node");
     click(&page, "Crash");
     wait_until_down(&page, "n1");
-    page.wait_until("it plays on after the move", |page| clock(page) > 1.2);
+    page.wait_until("the figure plays on after the move", |page| clock(page) > 1.2);
     let link = page.run_js("const link = document.querySelector('a.open'); link.focus(); return link.href");
     let (site, fragment) = link.as_str().and_then(|link| link.split_once('#')).expect("a link to the run");
     assert_eq!(json!(format!("{site}embed.js")), script);
@@ -163,14 +164,15 @@ fn figures_work_on_a_narrow_page_of_another_origin() {
     enter_frame(&page, &figure_frame("second"));
     click(&page, "40ms");
     let chosen = "return document.querySelector('.fig-switch [aria-pressed=true]').innerText";
-    page.wait_until("it runs with the option", |page| page.run_js(chosen) == "40ms");
+    page.wait_until("the figure runs with the option", |page| page.run_js(chosen) == "40ms");
     click(&page, "Split");
     wait_for_control(&page, "撤销");
     click(&page, "重置");
     page.wait_until("the reader's changes are gone", |page| page.run_js(chosen) != "40ms" && clock(page) == 0.0);
     assert!(page.text().contains("Inline"));
     let transferred = page.run_js(
-        "return performance.getEntriesByType('resource').find((entry) => entry.name.endsWith('figure_bg.wasm')).transferSize",
+        "return performance.getEntriesByType('resource')
+             .find((entry) => entry.name.endsWith('figure_bg.wasm')).transferSize",
     );
     assert!(
         transferred.as_u64().is_some_and(|bytes| bytes < 1_000),
@@ -192,7 +194,7 @@ fn figures_work_on_a_narrow_page_of_another_origin() {
     leave_frame(&page);
     page.run_js("scrollTo(0, 0)");
     enter_frame(&page, &figure_frame("first"));
-    page.wait_until("it continues on screen", |page| page.run_js("return window.work > 0") == true);
+    page.wait_until("the figure continues on screen", |page| page.run_js("return window.work > 0") == true);
 
     leave_frame(&page);
     page.run_js(&format!(
@@ -209,11 +211,8 @@ fn figures_work_on_a_narrow_page_of_another_origin() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn share_gives_a_snippet_and_exports_pictures() {
-    let page = Page::open_script(
-        Device::DESKTOP,
-        "system replication\nworkload c1 writes every 1s\nrun 1s\ncrash n2\nrun 200ms",
-    )
-    .with_timeout_secs(40);
+    let script = "system replication\nworkload c1 writes every 1s\nrun 1s\ncrash n2\nrun 200ms\nplayhead 1.2s\n";
+    let page = Page::open_at(Device::DESKTOP, &format!("#{}", worker_api::share::pack(script)));
     wait_until_down(&page, "n2");
     page.click("button", "Embed or export");
     enter_frame(&page, "document.querySelector('.share-dialog iframe')");
@@ -226,7 +225,8 @@ fn share_gives_a_snippet_and_exports_pictures() {
     let svg = String::from_utf8(download(&page, "Save SVG")).expect("UTF-8");
     let texts = page.run_js(&format!(
         "const svg = new DOMParser().parseFromString({}, 'image/svg+xml');
-         return svg.querySelector('parsererror') ? [] : [...svg.querySelectorAll('text')].map((text) => text.textContent)",
+         if (svg.querySelector('parsererror')) return [];
+         return [...svg.querySelectorAll('text')].map((text) => text.textContent)",
         json!(svg)
     ));
     for text in ["n1", "n3", "1.200 s"] {
@@ -244,7 +244,8 @@ fn share_gives_a_snippet_and_exports_pictures() {
     set_field(&page, "#to", "1.01s");
     let gif = STANDARD.encode(download(&page, "Save GIF"));
     let decoded = page.run_js_async(&format!(
-        "const decoder = new ImageDecoder({{ type: 'image/gif', data: Uint8Array.from(atob('{gif}'), (char) => char.charCodeAt()) }});
+        "const data = Uint8Array.from(atob('{gif}'), (char) => char.charCodeAt());
+         const decoder = new ImageDecoder({{ type: 'image/gif', data }});
          decoder.completed.then(() => decoder.decode()).then(({{ image }}) =>
              arguments[arguments.length - 1]([image.displayWidth, decoder.tracks.selectedTrack.frameCount > 2]))"
     ));

@@ -3,8 +3,6 @@
 
 use std::{convert::Infallible, env, path::Path, thread, time::Duration};
 
-use engine::script::Script;
-use engine::system::RecordOptions;
 use serde_json::json;
 
 use crate::page::{Device, Page};
@@ -33,23 +31,23 @@ const COUNT_FRAMES_JS: &str = "
 const MEASUREMENT_TIME: Duration = Duration::from_secs(6);
 
 /// About fifty messages are in flight at any time.
-const FIVE_NODES_UNDER_LOAD: &str = "system zab\nseed 1\noption clients 4\noption latency 5ms\nuntil established\nuntil synced x4\n\
-    workload c1 writes every 4ms\nworkload c2 writes every 4ms\nworkload c3 writes every 4ms\nrun 20s\n";
+const FIVE_NODES_UNDER_LOAD: &str = "system zab\nseed 1\noption clients 4\noption latency 5ms\n\
+    until established\nuntil synced x4\nworkload c1 writes every 4ms\nworkload c2 writes every 4ms\n\
+    workload c3 writes every 4ms\nrun 20s\n";
 
 /// With high latency, so that more than a thousand messages are in flight.
-const FIFTY_NODES_UNDER_LOAD: &str = "system zab\nseed 1\noption voters 9\noption observers 37\noption clients 4\noption pipeline 64\n\
-    option latency 200ms\nuntil established\nuntil synced x45\nworkload c1 writes every 40ms\nworkload c2 writes every 40ms\n\
-    workload c3 writes every 40ms\nworkload c4 writes every 40ms\nrun 20s\n";
+const FIFTY_NODES_UNDER_LOAD: &str = "system zab\nseed 1\noption voters 9\noption observers 37\noption clients 4\n\
+    option pipeline 64\noption latency 200ms\nuntil established\nuntil synced x45\nworkload c1 writes every 40ms\n\
+    workload c2 writes every 40ms\nworkload c3 writes every 40ms\nworkload c4 writes every 40ms\nrun 20s\n";
 
 fn frame_time(page: &Page, name: &str) -> String {
     let value = page.run_js(&format!("return document.body.getAttribute('data-frame-{name}-ms') || ''"));
     value.as_str().unwrap_or_default().to_owned()
 }
 
-fn messages_in_flight(script: &str) -> usize {
-    let script = Script::parse(script).expect("a script");
-    let played = catalogue::play(&script, RecordOptions::default()).expect("a run");
-    played.engine.frame().in_flight.len()
+/// Returns the number of messages in flight at the end of a script.
+fn messages_in_flight(page: &Page, script: &str) -> usize {
+    page.view_of(&page.paused_at_end(script)).frame.in_flight.len()
 }
 
 fn print_frame_times(page: &Page, label: &str) {
@@ -62,7 +60,7 @@ fn print_frame_times(page: &Page, label: &str) {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_main_thread_time_of_a_frame() {
-    let page = Page::open_at(Device::DESKTOP, "").with_timeout_secs(40);
+    let page = Page::open_at(Device::DESKTOP, "");
     page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
     print_frame_times(&page, "the opening");
 
@@ -74,7 +72,7 @@ fn the_main_thread_time_of_a_frame() {
         page.press("6");
         page.fill("textbox", "Script of this branch", script);
         page.click("button", "Run");
-        page.wait_until("it is the run on screen", |page| page.has("button", last));
+        page.wait_until("the new run is shown", |page| page.has("button", last));
         // A new branch opens at the previous playhead.
         page.press("Home");
         page.wait_until("the playhead is at the start", |page| page.clock() < 0.001);
@@ -87,7 +85,7 @@ fn the_main_thread_time_of_a_frame() {
         print_frame_times(&page, &format!("{label}, the diagram open"));
         page.press("1");
         page.click("button", "Pause");
-        println!("  where its script ends, {} messages are on their way", messages_in_flight(script));
+        println!("  where its script ends, {} messages are in flight", messages_in_flight(&page, script));
         page.screenshot(&label.replace(' ', "-"));
     }
 }
@@ -102,7 +100,7 @@ fn the_main_thread_time_of_a_frame_with_many_members() {
         ),
         ("100 agents, of which one crashes", "system swim\noption agents 100\nrun 5s\ncrash n7\nrun 2s\n"),
     ] {
-        let page = Page::open_script(Device::DESKTOP, script).with_timeout_secs(40);
+        let page = Page::open_script(Device::DESKTOP, script);
         page.wait_for_text("No invariant violated");
         page.click("button", "Steady");
         page.click("button", "Play");
@@ -137,7 +135,7 @@ fn measure_frame_cost(page: &Page) -> FrameCost {
 }
 
 fn own_frame_cost(address: &str) -> FrameCost {
-    let page = Page::open_at(Device::DESKTOP, address).with_timeout_secs(40);
+    let page = Page::open_at(Device::DESKTOP, address);
     // A query by role would turn on the accessibility tree, whose updates take time in every frame.
     page.wait_until("the run is shown", |page| page.run_js("return !!document.querySelector('.playhead')") == true);
     measure_frame_cost(&page)

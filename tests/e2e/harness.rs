@@ -14,17 +14,18 @@ fn page_of_controls() -> Page {
             <label>Seed <input id=seed value=1></label> <button hidden>Hidden</button>
             <svg width=40 height=40><circle role=button aria-label='n1, leading' tabindex=0 cx=20 cy=20 r=20 /></svg>
             <div id=pad style='position:fixed; left:100px; top:300px; width:200px; height:200px'></div>
-            <p id=told role=status></p>`;
-         const told = document.getElementById('told');
-         const tell = (text) => told.textContent += text + '; ';
-         document.getElementById('go').onclick = () => setTimeout(() => tell('went'), 200);
-         document.querySelector('circle').onclick = () => tell('circle');
-         document.onkeydown = (e) => tell((e.shiftKey && e.key != 'Shift' ? 'shift ' : '') + e.key.replace(' ', 'space'));
+            <p id=log role=status></p>`;
+         const log = document.getElementById('log');
+         const record = (text) => log.textContent += text + '; ';
+         document.getElementById('go').onclick = () => setTimeout(() => record('went'), 200);
+         document.querySelector('circle').onclick = () => record('circle');
+         document.onkeydown = (e) =>
+             record((e.shiftKey && e.key != 'Shift' ? 'shift ' : '') + e.key.replace(' ', 'space'));
          document.getElementById('seed').onkeydown = (e) => e.stopPropagation();
          const pad = document.getElementById('pad');
          const at = (e) => `${e.type.slice(7)} ${e.clientX} ${e.clientY}`;
-         pad.onpointerdown = pad.onpointerup = (e) => tell(at(e));
-         pad.onpointerenter = () => tell('enter');",
+         pad.onpointerdown = pad.onpointerup = (e) => record(at(e));
+         pad.onpointerenter = () => record('enter');",
     );
     page
 }
@@ -45,12 +46,8 @@ fn elements_are_found_by_role_and_name() {
     assert!(page.unnamed_controls().is_empty());
     page.run_js("document.getElementById('go').textContent = ''");
     assert_eq!(page.unnamed_controls(), ["button"]);
-}
 
-#[test]
-#[ignore = "needs the built page: `cargo xtask e2e`"]
-fn choosing_waits_for_an_option_that_loads_later() {
-    let page = page_of_controls();
+    // Choosing waits for an option that loads later.
     page.run_js(
         "document.body.innerHTML = '<select id=list aria-label=Bug><option value=none>None</option></select>';
          setTimeout(() => document.getElementById('list').add(new Option('Late', 'late')), 1000);",
@@ -76,19 +73,17 @@ fn mouse_and_keyboard_input_reach_the_page() {
     seed.focus();
     page.type_text("7");
     assert_eq!(seed.value(), "427");
-    page.run_js("document.getElementById('told').textContent = ''");
+    page.run_js("document.getElementById('log').textContent = ''");
     page.hover_at((150, 350));
     page.drag((150, 350), (250, 450));
     page.click_at((110, 310));
     page.wait_for_text("enter; down 150 350; up 250 450; down 110 310; up 110 310;");
-    seed.hover();
-    page.screenshot("vocabulary");
 }
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn navigation_reload_and_back_work() {
-    let page = Page::open_at(Device::PROJECTOR, "?seed=1#zab/opening").with_timeout_secs(20);
+    let page = Page::open_at(Device::PROJECTOR, "?seed=1#zab/opening");
     assert_eq!(page.address(), "?seed=1#zab/opening");
     page.go("index.html");
     page.reload();
@@ -105,7 +100,8 @@ fn console_errors_are_collected() {
     page.find("heading", "Netsplit");
     assert_eq!(page.console_errors(), [""; 0]);
     page.expect_console_errors();
-    page.run_js("console.error('on purpose'); fetch('no-such-file'); new Image().src = 'http://127.0.0.1:1/elsewhere'");
+    page.run_js("console.error('on purpose'); fetch('no-such-file')");
+    page.run_js("new Image().src = 'http://127.0.0.1:1/elsewhere'");
     page.run_js("new Worker('start.js', { type: 'module' })");
     let errors = RefCell::new(String::new());
     page.wait_until("an error, a missing file, a CSP violation and a failing worker are logged", |page| {

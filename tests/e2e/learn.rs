@@ -1,12 +1,11 @@
 //! The course's page: a chapter, a challenge, saved progress and navigation.
 
-use std::process::Command;
-
 use serde_json::json;
 use worker_api::course::{Address, Source};
 
 use crate::accessibility::assert_accessible;
 use crate::page::{Device, Page};
+use crate::site::netsplit;
 
 const LATER_VERSION: &str = "netsplit-progress 2\nsomething new";
 
@@ -21,7 +20,7 @@ fn count(page: &Page, selector: &str) -> u64 {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_first_visitor_reads_a_chapter_by_keyboard_and_progress_is_kept() {
-    let page = Page::open_at(Device::DESKTOP.reduced_motion(), "").with_timeout_secs(40);
+    let page = Page::open_at(Device::DESKTOP.reduced_motion(), "");
     page.run_js(&format!("localStorage.setItem('netsplit.progress', {})", json!(LATER_VERSION)));
     page.click("link", "New to this?…");
     page.wait_for_text("0 of 10 chapters read");
@@ -30,7 +29,7 @@ fn a_first_visitor_reads_a_chapter_by_keyboard_and_progress_is_kept() {
 
     page.click("link", "Start with chapter 1");
     page.wait_for_text("Chapter 1 of 10");
-    assert_eq!(page.address(), format!("learn.html#learn={}", course::CHAPTERS[0].name));
+    assert_eq!(page.address(), "learn.html#learn=why-distribute");
     let open_step = ".step button, .choice[aria-disabled=false]";
     while count(&page, open_step) > 0 {
         assert_eq!(count(&page, ".chapter-summary"), 0, "the text waits for the reader");
@@ -55,7 +54,7 @@ fn a_first_visitor_reads_a_chapter_by_keyboard_and_progress_is_kept() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_challenge_is_solved_on_a_phone_and_its_link_is_graded() {
-    let page = Page::open_at(Device::PHONE.dark(), "learn.html#challenge=lose-an-update").with_timeout_secs(40);
+    let page = Page::open_at(Device::PHONE.dark(), "learn.html#challenge=lose-an-update");
     let run = |threads: &[&str]| {
         for thread in threads {
             page.click("button", &format!("Run one instruction of {thread}"));
@@ -86,7 +85,7 @@ fn a_challenge_is_solved_on_a_phone_and_its_link_is_graded() {
 
     let link = page.find("textbox", "Link to your solution").value();
     assert!(link.ends_with(&page.address()), "{link}");
-    let graded = Command::new(env!("CARGO_BIN_EXE_netsplit")).args(["play", &link]).output().expect("it starts");
+    let graded = netsplit().args(["play", &link]).output().expect("it starts");
     assert!(graded.status.success(), "{graded:?}");
 
     let own = "# Mine\n\nA <b>tag</b>.\n";

@@ -2,14 +2,13 @@
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 
-use crate::election::{node_with_status, status_contains};
 use crate::page::{Device, Page};
-use crate::site::dist;
+use crate::site::{dist, netsplit};
 
 /// Dropping it kills the process.
 struct Server {
@@ -19,7 +18,7 @@ struct Server {
 
 impl Server {
     fn start() -> Server {
-        let process = Command::new(env!("CARGO_BIN_EXE_netsplit"))
+        let process = netsplit()
             .args(["serve", "etcd", "--port", "0", "--no-browser", "--json", "--site"])
             .arg(dist())
             .stdout(Stdio::piped())
@@ -73,20 +72,20 @@ fn request(address: &str, method_and_path: &str, body: &str) -> Value {
 fn the_page_follows_a_live_cluster_and_acts_on_it() {
     let server = Server::start();
     server.put("early", b"\x00\xff<b>");
-    let mut page = Page::open_site(Device::DESKTOP, server.control(), "/", "").with_timeout_secs(60);
+    let mut page = Page::open_site(Device::DESKTOP, server.control(), "/", "");
     page.find("button", "Live");
     page.wait_for_text("early");
     server.put("greeting", b"hello");
     page.wait_for_text("greeting");
     page.click("button", "Endpoints");
     page.wait_for_text(server.endpoint(2));
-    page.screenshot("live-1-endpoints");
     page.press("Escape");
 
     page.click("button", "Pause");
     page.wait_for_text("behind");
     server.put("unseen", b"1");
-    let leader = node_with_status(&page, "leading").expect("the cluster has a leader");
+    let leader = ["n1", "n2", "n3"].into_iter().find(|node| page.has_status(node, "leading"));
+    let leader = leader.expect("the cluster has a leader");
     page.click("button", &format!("{leader}, …"));
     page.click("button", "Crash");
     page.wait_until("the cluster has lost its leader", |_| {
@@ -95,10 +94,9 @@ fn the_page_follows_a_live_cluster_and_acts_on_it() {
         nodes.any(|node| node["name"] == leader && node["health"] == "crashed")
     });
     page.wait_for_text("the view is behind it");
-    assert!(status_contains(&page, &leader, "leading") && !page.text().contains("unseen"), "the view is paused");
-    page.screenshot("live-2-paused");
+    assert!(page.has_status(leader, "leading") && !page.text().contains("unseen"), "the view is paused");
     page.press("End");
-    page.wait_until("the view shows the crash", |page| status_contains(page, &leader, "down"));
+    page.wait_until("the view shows the crash", |page| page.has_status(leader, "down"));
     page.wait_for_text("unseen");
 
     assert_eq!(page.console_errors(), [""; 0]);

@@ -11,17 +11,16 @@ use std::{
 };
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use engine::script::Script;
-use engine::system::RecordOptions;
 use serde_json::{Value, json};
-use worker_api::share;
+use worker_api::{Envelope, Reply, Request, RunSource, View, decode, encode, share};
 
 use crate::{
-    site::{Site, is_published},
+    site::{Site, is_published, site_attribute},
     webdriver::{Session, WebDriverError, screenshot_folder},
 };
 
-const DEFAULT_TIMEOUT: Duration = Duration::from_secs(15);
+/// Only a failing test waits this long.
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling takes CPU time from the page, so its interval grows from the first value to the second.
 const POLL_INTERVAL: (Duration, Duration) = (Duration::from_millis(40), Duration::from_millis(200));
 /// The JSON key of a WebDriver element reference.
@@ -94,7 +93,7 @@ impl Page {
     /// Like [`Page::open`], but pauses and steps to the first acknowledged write, which is faster than playing. On a
     /// phone it only pauses.
     pub fn open_paused(device: Device) -> Page {
-        let page = Page::open(device).with_timeout_secs(40);
+        let page = Page::open(device);
         page.find("button", "n1, …");
         page.click("button", "Pause");
         page.wait_until("the run is paused", |page| page.has("button", "Play"));
@@ -110,14 +109,34 @@ impl Page {
 
     /// Opens a script, paused at its end.
     pub fn open_script(device: Device, text: &str) -> Page {
-        let script = Script::parse(text).unwrap_or_else(|problem| panic!("{text}: {problem:?}"));
-        let end = catalogue::play(&script, RecordOptions::default())
-            .unwrap_or_else(|problem| panic!("{text}: {problem:?}"))
-            .end;
-        Page::open_at(
-            device,
-            &format!("#{}", share::pack(&format!("{text}\nplayhead {}us #{}\n", end.time.0, end.seq))),
-        )
+        let page = Page::open_at(device, "figure.html");
+        page.go(&format!("#{}", share::pack(&page.paused_at_end(text))));
+        page
+    }
+
+    /// Returns `script` with a playhead after its last event.
+    pub fn paused_at_end(&self, script: &str) -> String {
+        format!("{script}\nplayhead {}us #{}\n", self.view_of(script).timeline.end.0, u32::MAX)
+    }
+
+    /// Opens `script` in a worker that the page does not use, and returns the first view.
+    pub fn view_of(&self, script: &str) -> View {
+        let body = Request::Open { source: RunSource::Script { text: script.to_owned() } };
+        let reply = self.run_js_async(&format!(
+            "const worker = new Worker('{}/start-worker.js?worker');
+             worker.onmessage = ({{ data }}) => {{
+                 // An empty message means that the worker is ready.
+                 if (data.length === 0) return worker.postMessage(new Uint8Array({:?}));
+                 worker.terminate();
+                 arguments[arguments.length - 1]([...data]);
+             }}",
+            site_attribute("data-published").unwrap_or(".".to_owned()),
+            encode(&Envelope { id: 0, body }),
+        ));
+        match decode(&serde_json::from_value::<Vec<u8>>(reply).expect("the reply is bytes")) {
+            Some(Envelope { body: Reply::View(view), .. }) => *view,
+            other => panic!("{script} does not open: {other:?}"),
+        }
     }
 
     /// Opens `address`, which is relative to the site: `?a=b`, `#run` or `index.html`.
@@ -147,14 +166,16 @@ impl Page {
     /// Switches the open page to another device.
     pub fn emulate(&self, device: Device) {
         let metrics = json!({
-            "width": device.width, "height": device.height, "deviceScaleFactor": device.density, "mobile": device.is_phone,
+            "width": device.width, "height": device.height, "deviceScaleFactor": device.density,
+            "mobile": device.is_phone,
         });
         self.cdp("Emulation.setDeviceMetricsOverride", &metrics);
         self.cdp("Emulation.setTouchEmulationEnabled", &json!({ "enabled": device.is_phone, "maxTouchPoints": 5 }));
         let scheme = if device.dark { "dark" } else { "light" };
         let motion = if device.reduced_motion { "reduce" } else { "no-preference" };
         let features = json!({ "features": [
-            { "name": "prefers-color-scheme", "value": scheme }, { "name": "prefers-reduced-motion", "value": motion },
+            { "name": "prefers-color-scheme", "value": scheme },
+            { "name": "prefers-reduced-motion", "value": motion },
         ] });
         self.cdp("Emulation.setEmulatedMedia", &features);
     }
@@ -228,6 +249,17 @@ impl Page {
 
     pub fn has(&self, role: &str, name: &str) -> bool {
         self.try_all(role).unwrap_or_default().iter().any(|element| name_matches(&element.name, name))
+    }
+
+    /// Whether the accessible name of a node contains `status`, such as `down`.
+    pub fn has_status(&self, node: &str, status: &str) -> bool {
+        let buttons = self.try_all("button").unwrap_or_default();
+        buttons.iter().any(|button| button.name.starts_with(&format!("{node}, ")) && button.name.contains(status))
+    }
+
+    /// Whether a toggle button is on.
+    pub fn is_pressed(&self, name: &str) -> bool {
+        self.find("button", name).attribute("aria-pressed").as_deref() == Some("true")
     }
 
     /// Returns the visible text.
@@ -348,21 +380,9 @@ impl Page {
         self.pointer_actions(&[&[move_to(position, 0)][..], &press, &press].concat());
     }
 
-    pub fn right_click_at(&self, position: (i32, i32)) {
-        let press = ["pointerDown", "pointerUp"].map(|kind| json!({ "type": kind, "button": 2 }));
-        self.pointer_actions(&[&[move_to(position, 0)][..], &press].concat());
-    }
-
     /// Drags the mouse through `positions`.
     pub fn stroke(&self, positions: &[(i32, i32)]) {
         self.pointer_actions(&stroke(positions));
-    }
-
-    /// Like [`Page::stroke`], with a key held down.
-    pub fn stroke_with(&self, held: &str, positions: &[(i32, i32)]) {
-        self.set_key_down(held, true);
-        self.stroke(positions);
-        self.set_key_down(held, false);
     }
 
     fn set_key_down(&self, name: &str, down: bool) {
@@ -370,16 +390,12 @@ impl Page {
         self.post("actions", &json!({ "actions": [{ "type": "key", "id": "keyboard", "actions": [action] }] }));
     }
 
-    /// Scrolls the wheel by `by` pixels, optionally with Control held down.
-    pub fn wheel(&self, position: (i32, i32), by: i32, control: bool) {
-        let turn = json!({ "type": "scroll", "x": position.0, "y": position.1, "deltaX": 0, "deltaY": by, "origin": "viewport" });
-        if control {
-            self.set_key_down("Control", true);
-        }
+    /// Turns the wheel by `by` pixels, with Control held down.
+    pub fn control_wheel(&self, (x, y): (i32, i32), by: i32) {
+        let turn = json!({ "type": "scroll", "x": x, "y": y, "deltaX": 0, "deltaY": by, "origin": "viewport" });
+        self.set_key_down("Control", true);
         self.post("actions", &json!({ "actions": [{ "type": "wheel", "id": "wheel", "actions": [turn] }] }));
-        if control {
-            self.set_key_down("Control", false);
-        }
+        self.set_key_down("Control", false);
     }
 
     /// Moves a finger through `positions`. A single position is a tap.
@@ -533,7 +549,8 @@ impl Element<'_> {
         let session = &self.page.session;
         let object = session.cdp("DOM.resolveNode", &json!({ "backendNodeId": self.node }))?;
         let hand_over = json!({
-            "objectId": object["object"]["objectId"], "functionDeclaration": "function () { window.__found = this }",
+            "objectId": object["object"]["objectId"],
+            "functionDeclaration": "function () { window.__found = this }",
         });
         session.cdp("Runtime.callFunctionOn", &hand_over)?;
         let take = json!({ "script": "return window.__found", "args": [] });

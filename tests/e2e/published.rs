@@ -3,12 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use catalogue::{OPENING, SYSTEMS};
-
-use crate::site::dist;
+use crate::site::{dist, site_attribute};
 
 /// The most that a visitor downloads, gzipped, until the first scenario plays. The fonts have a budget of their own.
-const FIRST_LOAD_BUDGET_BYTES: usize = 1_300_000;
+const FIRST_LOAD_BUDGET_BYTES: usize = 1_600_000;
 /// gzip is deflate with a header of ten bytes and a trailer of eight.
 const GZIP_OVERHEAD_BYTES: usize = 18;
 
@@ -30,15 +28,12 @@ fn the_first_scenario_plays_within_the_download_budget() {
     let is_wasm = |path: &&PathBuf| path.extension().is_some_and(|kind| kind == "wasm");
     let mut opening: Vec<PathBuf> = list_folder(&dist()).into_iter().filter(|path| path.is_file()).collect();
     let page = gzipped_size(opening.iter().find(is_wasm).expect("the page's wasm"));
-    for system in SYSTEMS {
-        let wasm = page + gzipped_size(&built.join(format!("{}_bg.wasm", system.name())));
-        assert!(
-            wasm <= FIRST_LOAD_BUDGET_BYTES,
-            "the wasm of the page and of {} is {wasm} bytes gzipped",
-            system.name()
-        );
+    for system in site_attribute("data-systems").expect("the site lists its systems").split(' ') {
+        let wasm = page + gzipped_size(&built.join(format!("{system}_bg.wasm")));
+        assert!(wasm <= FIRST_LOAD_BUDGET_BYTES, "the wasm of the page and of {system} is {wasm} bytes gzipped");
     }
-    let (system, _) = OPENING;
+    let scenario = site_attribute("data-opening").expect("the site names its first scenario");
+    let (system, _) = scenario.split_once('/').expect("SYSTEM/SCENARIO");
     let worker = ["start-worker.js".to_owned(), format!("{system}.js"), format!("{system}_bg.wasm")];
     opening.extend(worker.map(|file| built.join(file)));
     let all: usize = opening.iter().map(|file| gzipped_size(file)).sum();

@@ -1,10 +1,10 @@
 //! Makes the README's animation with the page's own export: `cargo xtask shots --readme`.
 
 use std::fs;
-use std::path::Path;
 
 use crate::embedding::{download, set_field};
 use crate::page::{Device, Page};
+use crate::site::root;
 
 const FIGURE: &str = "scenario=zab/minority_partition";
 const SPEED: &str = "2";
@@ -18,5 +18,5 @@ fn animations() {
     set_field(&page, "select[aria-label=Speed]", SPEED);
     let gif = download(&page, "Save GIF");
     assert!(gif.len() < MAX_BYTES, "the animation has {} bytes", gif.len());
-    fs::write(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/animation.gif"), gif).expect("docs can be written");
+    fs::write(root().join("docs/animation.gif"), gif).expect("docs can be written");
 }

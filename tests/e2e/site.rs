@@ -1,9 +1,10 @@
 //! The site under test, served on a free port.
 
 use std::{
-    env,
+    env, fs,
     net::TcpListener,
     path::{Path, PathBuf},
+    process::Command,
     thread,
 };
 
@@ -13,13 +14,32 @@ const BASE_PATH: &str = "/some/where/";
 /// The extra file that `netsplit open FILE` would serve.
 const GIVEN_FILE: (&str, &[u8]) = ("given/an incident.txt", b"system replication\nc1 put x 17\nrun 2s\n");
 
+/// Returns the repository's root.
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).expect("the package is in tests/e2e")
+}
+
+/// Returns a command that runs the `netsplit` program.
+pub fn netsplit() -> Command {
+    Command::new(
+        env::var_os("NETSPLIT_PROGRAM").expect("`cargo xtask e2e` builds the program and sets NETSPLIT_PROGRAM"),
+    )
+}
+
 pub fn dist() -> PathBuf {
-    let dist = Path::new(env!("CARGO_MANIFEST_DIR")).join(env::var("NETSPLIT_DIST").unwrap_or("dist".to_owned()));
+    let dist = root().join(env::var("NETSPLIT_DIST").unwrap_or("dist".to_owned()));
     assert!(
         dist.join("index.html").is_file(),
         "the site is not built: `cargo xtask e2e` builds it and runs these tests"
     );
     dist
+}
+
+/// Returns an attribute of the `#site` element of index.html, such as `data-systems`.
+pub fn site_attribute(name: &str) -> Option<String> {
+    let index = fs::read_to_string(dist().join("index.html")).expect("index.html is text");
+    let (_, rest) = index.split_once(&format!(" {name}=\""))?;
+    rest.split('"').next().map(str::to_owned)
 }
 
 /// Whether the site under test is the size-optimised one.

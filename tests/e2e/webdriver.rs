@@ -6,13 +6,15 @@ use std::{
     env, fs,
     io::{BufRead, BufReader, Read, Write},
     net::TcpStream,
-    path::{Path, PathBuf},
+    path::PathBuf,
     sync::Mutex,
     thread,
     time::Duration,
 };
 
 use serde_json::{Value, json};
+
+use crate::site::root;
 
 #[derive(Debug, thiserror::Error)]
 pub enum WebDriverError {
@@ -166,7 +168,7 @@ impl Drop for Session {
 
 /// Returns `target/e2e`, creating it if necessary.
 pub fn screenshot_folder() -> PathBuf {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("target").join("e2e");
+    let folder = root().join("target").join("e2e");
     fs::create_dir_all(&folder).expect("target/e2e can be made");
     folder
 }

@@ -1,0 +1,38 @@
+//! The resilience report on the page: its results, the sweep, stopping, and the link to a worst run.
+
+use wasm_bindgen_test::wasm_bindgen_test;
+use worker_api::share;
+
+use crate::harness::{Page, link};
+
+pub const TWO_ZONES: &str = "system etcd\nzone a n1 n2 c1\nzone b n3 c2 c3\nrtt a b 2ms\nrun 3s";
+
+#[wasm_bindgen_test]
+async fn a_report_fills_in_stops_and_links_to_its_worst_runs() {
+    let page = Page::open_run(&link(TWO_ZONES, "3s")).await;
+    page.click("button", "Assess").await;
+    page.wait_for_text("Losing zone a loses quorum: it holds 2 of 3 voters.").await;
+    page.wait_for_text("The cluster does not survive the loss of one zone.").await;
+    page.wait_for_text("etcd advises an election timeout").await;
+    page.click("button", "Stop").await;
+    page.wait_until("the workers have stopped", |page| page.count("dialog [aria-busy=true]") == 0).await;
+    assert!(page.text().contains("runs per failure so far") && page.has("button", "Continue"), "{}", page.text());
+    page.assert_controls_are_named();
+
+    page.wait_for_text("election_timeout 1s: failover takes").await;
+    page.all("slider")[0].focus().await;
+    page.press("ArrowRight").await;
+    page.wait_for_text("election_timeout 1.5s: failover takes").await;
+
+    let address = page.select("dialog tr.critical a").attribute("href").expect("a link");
+    let (_, fragment) = address.split_once('#').expect("a link to a run");
+    let script = share::unpack(fragment).expect("a script");
+    assert!(script.contains("crash a power") && script.contains("rtt a b 2ms"), "{script}");
+    let playhead =
+        script.lines().find_map(|line| line.strip_prefix("playhead ")?.strip_suffix('s')?.parse::<f64>().ok());
+    page.press("Escape").await;
+    page.go(fragment).await;
+    page.wait_for_text("Zone a is lost: worst run").await;
+    page.wait_until("the run opens at the outage", |page| playhead.is_some_and(|at| (page.clock() - at).abs() < 0.001))
+        .await;
+}

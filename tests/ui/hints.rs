@@ -1,0 +1,58 @@
+//! The three hints of the tour: each waits for its event, and none is shown to returning users.
+
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::harness::Page;
+
+/// Opens the page as a first visitor, and steps to the first hint.
+async fn open_at_first_hint() -> Page {
+    let page = Page::open_at("").await;
+    page.step_to_first_write().await;
+    page.wait_for_text("A write is committed. Crash the leader: select n5.").await;
+    page
+}
+
+async fn step_until_text(page: &Page, text: &str) {
+    page.step_until(text, |page| page.text().contains(text)).await;
+}
+
+#[wasm_bindgen_test]
+async fn three_hints_wait_for_their_events() {
+    let page = open_at_first_hint().await;
+    page.click("button", "n5, …").await;
+    page.press("k").await;
+    page.wait_until("the crash dismisses the hint", |page| !page.text().contains("Crash the leader")).await;
+    page.press("Escape").await;
+    step_until_text(&page, "The cluster recovered. Now cut the link").await;
+    page.hover_at(page.find("button", "n4, …").await.centre()).await;
+    page.press("i").await;
+    step_until_text(&page, "n4 has no quorum, so it cannot commit conflicting writes. Press “Heal all”.").await;
+    page.click("button", "Heal all").await;
+    page.wait_for_text("All network and disk faults are healed").await;
+    page.click("button", "Close").await;
+    page.wait_for_text("End of the tour.").await;
+    page.open_in_new_tab("").await;
+    page.step_to_first_write().await;
+    assert!(!page.has("button", "Skip"), "the tour is not repeated in the same browser");
+}
+
+#[wasm_bindgen_test]
+async fn a_link_opens_without_hints() {
+    let page = Page::open_paused().await;
+    assert!(!page.has("button", "Skip"));
+}
+
+#[wasm_bindgen_test]
+async fn opening_another_run_ends_the_hints() {
+    let page = open_at_first_hint().await;
+    page.press("6").await;
+    page.fill("textbox", "Script of this branch", "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\nrun 1s")
+        .await;
+    page.click("button", "Run").await;
+    page.wait_until("another run is open", |page| {
+        !page.text().contains("Leader election in a five-server ZooKeeper ensemble")
+    })
+    .await;
+    page.step_to_first_write().await;
+    assert!(!page.has("button", "Skip"));
+}

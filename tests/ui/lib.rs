@@ -1,0 +1,40 @@
+//! UI tests: they mount the page's components in headless Chromium, over the real engines, click, and read the DOM.
+//! On a native target this crate is empty.
+//!
+//! The test runner serves this folder, into which `cargo xtask` copies the built site as `site`. The tests in `phone`
+//! need the window of `webdriver-phone.json`, and all others that of `webdriver.json`. What needs a whole browser is
+//! tested in `tests/e2e`.
+#![cfg(all(test, target_family = "wasm"))]
+
+mod assess;
+mod board;
+mod drawer;
+mod election;
+mod etcd;
+mod experiment;
+mod exports;
+mod focus;
+mod frames;
+mod fuzz;
+mod gallery;
+mod generator;
+mod gestures;
+mod glossary;
+mod harness;
+mod hints;
+mod history;
+mod import;
+mod language;
+mod locks_and_transactions;
+mod navigation;
+mod operations;
+mod options;
+mod phone;
+mod presentation;
+mod recordings;
+mod side_by_side;
+mod timeline;
+mod why;
+mod zones;
+
+wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
