@@ -60,7 +60,8 @@ fn wait_for_control(page: &Page, name: &str) {
 
 #[track_caller]
 fn wait_until_down(page: &Page, node: &str) {
-    let script = format!("return !!document.querySelector(`.pin[aria-label^='{node}, '][aria-label*=', down']`)");
+    let script =
+        format!("return !!document.querySelector(`.hit-target[aria-label^='{node}, '][aria-label*=', down']`)");
     page.wait_until(&format!("{node} is down"), |page| page.run_js(&script) == true);
 }
 
@@ -82,7 +83,7 @@ pub fn set_field(page: &Page, selector: &str, value: &str) {
 }
 
 fn clock(page: &Page) -> f64 {
-    let reading = page.run_js("return parseFloat(document.querySelector('.reading')?.textContent)");
+    let reading = page.run_js("return parseFloat(document.querySelector('.clock-time')?.textContent)");
     reading.as_f64().unwrap_or_default()
 }
 
@@ -163,7 +164,7 @@ fn figures_work_on_a_narrow_page_of_another_origin() {
     page.run_js("document.getElementById('second').scrollIntoView()");
     enter_frame(&page, &figure_frame("second"));
     click(&page, "40ms");
-    let chosen = "return document.querySelector('.fig-switch [aria-pressed=true]').innerText";
+    let chosen = "return document.querySelector('.figure-switch [aria-pressed=true]').innerText";
     page.wait_until("the figure runs with the option", |page| page.run_js(chosen) == "40ms");
     click(&page, "Split");
     wait_for_control(&page, "撤销");

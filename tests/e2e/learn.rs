@@ -33,13 +33,13 @@ fn a_first_visitor_reads_a_chapter_by_keyboard_and_progress_is_kept() {
     let open_step = ".step button, .choice[aria-disabled=false]";
     while count(&page, open_step) > 0 {
         assert_eq!(count(&page, ".chapter-summary"), 0, "the text waits for the reader");
-        let passed = count(&page, ".step-passed, .choice.right");
+        let passed = count(&page, ".step-passed, .choice.correct");
         page.run_js(&format!("document.querySelector({}).focus()", json!(open_step)));
         page.press("Enter");
-        page.wait_until("the step is passed", |page| count(page, ".step-passed, .choice.right") == passed + 1);
+        page.wait_until("the step is passed", |page| count(page, ".step-passed, .choice.correct") == passed + 1);
     }
     page.find("link", "Next chapter…");
-    assert_eq!(count(&page, ".problem, .fig-error"), 0);
+    assert_eq!(count(&page, ".diagnostic, .figure-error"), 0);
     assert_accessible(&page, "a whole chapter");
 
     page.back();

@@ -3,7 +3,7 @@
 use crate::page::{Device, Page};
 
 fn title(page: &Page) -> String {
-    page.run_js("return document.querySelector('.bar .title').innerText").as_str().unwrap_or_default().to_string()
+    page.run_js("return document.querySelector('.top-bar .title').innerText").as_str().unwrap_or_default().to_string()
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::site::dist;
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_cluster_is_drawn_before_any_wasm_loads_and_then_comes_alive() {
     let index = fs::read_to_string(dist().join("index.html")).expect("index.html is text");
-    let (_, picture) = index.split_once("id=\"first\"").expect("index.html has a place for the first picture");
+    let (_, picture) = index.split_once("id=\"first-picture\"").expect("index.html has a place for the first picture");
     let (picture, _) = picture.split_once("id=\"loading\"").expect("index.html has a loading notice");
 
     let page = Page::open_at(Device::DESKTOP, "");

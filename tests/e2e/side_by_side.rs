@@ -44,20 +44,22 @@ fn a_file_with_two_runs_opens_both() {
 fn the_cap_comparison_measures_every_system() {
     let page = Page::open_at(Device::DESKTOP, "#both=partition").with_timeout_secs(90);
     page.find("button", "Save chart");
-    assert_eq!(page.run_js("return document.querySelectorAll('.partition tbody tr').length"), 12);
+    assert_eq!(page.run_js("return document.querySelectorAll('.cap-comparison tbody tr').length"), 12);
     assert_accessible(&page, "the CAP comparison");
     page.wait_for_text("CP writes; sequential reads, can be stale");
     page.emulate(Device::PHONE);
     page.wait_until("the comparison fits a phone", |page| {
         page.run_js(
-            "const parts = [...document.querySelectorAll('.partition, .partition .wide')];
+            "const parts = [...document.querySelectorAll('.cap-comparison, .cap-comparison .table-scroll')];
              return parts.every((e) => e.scrollWidth <= e.clientWidth)",
         ) == true
     });
     page.emulate(Device::DESKTOP);
     // The last cell with this class in the first row counts the lost writes of asynchronous replication.
     page.leave_by(|| {
-        page.run_js("[...document.querySelectorAll('.partition tbody tr:first-child .bad-text a')].at(-1).click()");
+        page.run_js(
+            "[...document.querySelectorAll('.cap-comparison tbody tr:first-child .violation-text a')].at(-1).click()",
+        );
     });
     page.wait_until("the run opens", |page| page.has("main", "Cluster"));
 }

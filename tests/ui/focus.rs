@@ -54,7 +54,7 @@ async fn closing_a_panel_restores_the_focus() {
 #[wasm_bindgen_test]
 async fn the_live_region_announces_the_current_state() {
     let page = Page::open_paused().await;
-    let announcement = |page: &Page| page.select(".unseen[role=status]").text();
+    let announcement = |page: &Page| page.select(".visually-hidden[role=status]").text();
     page.wait_until("the leader is announced", |page| announcement(page).contains("n1 leads. ")).await;
     assert!(!announcement(&page).contains(".."), "{}", announcement(&page));
     page.click("button", "n1, …").await;

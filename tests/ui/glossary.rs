@@ -5,7 +5,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::harness::{Page, Point};
 
 fn tooltip_text(page: &Page) -> String {
-    page.select(".meaning").text_content()
+    page.select(".tooltip").text_content()
 }
 
 /// Returns the centre of the first uncovered glossary term inside `selector`.
@@ -18,7 +18,7 @@ fn visible_term_position(page: &Page, selector: &str) -> Option<Point> {
 async fn terms_have_tooltips_everywhere() {
     let page = Page::open_script("system zab\nuntil synced x4\nc1 put x 1\nrun 1ms").await;
     page.find("button", "n5, …").await;
-    for part in [".stage .overlay", ".legend", ".sentences"] {
+    for part in [".stage .stage-overlay", ".legend", ".sentences"] {
         page.wait_until(&format!("{part} has a term"), |page| visible_term_position(page, part).is_some()).await;
         page.hover_at(visible_term_position(&page, part).expect("a term")).await;
         page.wait_until(&format!("a term in {part} has a tooltip"), |page| !tooltip_text(page).is_empty()).await;
@@ -26,8 +26,8 @@ async fn terms_have_tooltips_everywhere() {
         page.wait_until("the tooltip closes", |page| tooltip_text(page).is_empty()).await;
     }
     page.press("4").await;
-    page.wait_until("the properties have terms", |page| page.count(".promises dfn") > 0).await;
-    page.select(".promises dfn").focus().await;
+    page.wait_until("the properties have terms", |page| page.count(".properties dfn") > 0).await;
+    page.select(".properties dfn").focus().await;
     page.wait_until("focus opens the tooltip", |page| !tooltip_text(page).is_empty()).await;
     page.press("Escape").await;
     page.wait_until("Escape closes it", |page| tooltip_text(page).is_empty()).await;

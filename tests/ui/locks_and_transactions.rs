@@ -32,7 +32,8 @@ async fn a_stale_write_is_rejected_only_with_fencing() {
     assert_eq!(readout_value(&page, "Stale writes accepted"), "0");
     let tracks = page.text();
     assert!(tracks.contains("Writes to r1") && tracks.contains("printer waiters"), "{tracks}");
-    page.wait_until("the timeline marks the rejected write", |page| page.count(".arrivals .refused path") == 1).await;
+    page.wait_until("the timeline marks the rejected write", |page| page.count(".resource-writes .rejected path") == 1)
+        .await;
 
     // The same run, with a resource that ignores fencing tokens.
     page.click("button", "Options").await;

@@ -77,7 +77,7 @@ async fn the_menu_opens_at_its_top_and_starts_presentation_mode() {
     let page = Page::open().await;
     page.click("button", "Menu").await;
     page.find("dialog", "Scenarios").await;
-    assert_eq!(page.select(".panel-body").0.scroll_top(), 0);
+    assert_eq!(page.select(".dialog-body").0.scroll_top(), 0);
     page.click("button", "Present").await;
     page.find("button", "Exit").await;
     page.assert_fits_phone();
@@ -145,7 +145,7 @@ async fn fuzzing_this_cluster_keeps_its_options_and_zones() {
     start_fuzzing(&page, "apply_out_of_order").await;
     page.wait_for_text("Found a violation").await;
     page.assert_fits_phone();
-    let (tab, tabs) = (page.select(".views [aria-pressed=true]").bounds(), page.select(".views").bounds());
+    let (tab, tabs) = (page.select(".view-tabs [aria-pressed=true]").bounds(), page.select(".view-tabs").bounds());
     assert!(
         tab[0] >= 0.0 && tab[0] + tab[2] <= tabs[0] + tabs[2],
         "the open view's tab is visible: {tab:?} in {tabs:?}"

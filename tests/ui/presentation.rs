@@ -71,8 +71,8 @@ async fn the_future_is_hidden() {
         .await;
     page.press("p").await;
     page.find("button", "Exit").await;
-    assert_eq!(page.count(".present-dock .leader"), 0, "the future leader is hidden");
-    assert!((1..=6).contains(&page.count(".present-ruler span")));
+    assert_eq!(page.count(".projector-dock .leader-bar"), 0, "the future leader is hidden");
+    assert!((1..=6).contains(&page.count(".projector-ruler span")));
 }
 
 #[wasm_bindgen_test]

@@ -187,7 +187,7 @@ async fn the_timeline_seeks_steps_and_measures() {
     page.press("m").await;
     page.drag(over(0.2), over(0.6)).await;
     page.wait_for_text("messages,").await;
-    let measured = || page.select(".measured span").text_content();
+    let measured = || page.select(".measure-result span").text_content();
     let first = measured();
     page.drag(over(0.6), over(0.9)).await;
     page.wait_until("the second cursor moved", |_| measured() != first).await;

@@ -5,8 +5,7 @@ use web_sys::Element;
 
 #[wasm_bindgen(raw_module = "/harness/environment.js")]
 extern "C" {
-    #[wasm_bindgen(catch)]
-    pub async fn load(address: &str) -> Result<JsValue, JsValue>;
+    pub fn load(fragment: &str) -> Element;
     pub fn unload();
     #[wasm_bindgen(js_name = takeErrors)]
     pub fn take_errors() -> Vec<String>;

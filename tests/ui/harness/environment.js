@@ -102,36 +102,16 @@ export const denyClipboard = () => void (clipboard.isDenied = true);
 
 // The document.
 
-const fetchDocument = async (file) =>
-  new DOMParser().parseFromString(await (await fetch(SITE + file)).text(), "text/html");
-const index = await fetchDocument("index.html");
+const index = new DOMParser().parseFromString(await (await fetch(`${SITE}index.html`)).text(), "text/html");
+const copyOf = (element) => document.importNode(element, true);
 const runnerElements = [...document.body.children];
-const styleSheets = new Map();
 
-/** Enables exactly the style sheets of these documents, and loads those that are new. */
-async function useStyleSheets(documents) {
-  const links = documents.flatMap((source) => [...source.querySelectorAll("link[rel=stylesheet]")]);
-  const urls = links.map((link) => new URL(link.getAttribute("href"), location.origin + SITE).href);
-  for (const href of urls.filter((url) => !styleSheets.has(url))) {
-    const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href });
-    styleSheets.set(href, link);
-    await new Promise((onload, onerror) => document.head.append(Object.assign(link, { onload, onerror })));
-  }
-  for (const [url, link] of styleSheets) link.media = urls.includes(url) ? "all" : "not all";
-}
-
-/** Sets the document up as `address`, which is relative to the site. Returns the element to mount the app in. */
-export async function load(address) {
-  const file = address.match(/^[\w-]+\.html/)?.[0];
-  const source = file ? await fetchDocument(file) : index;
+/** Sets the document up as the site's page with this fragment. Returns the element to mount the app in. */
+export function load(fragment) {
   // A new entry discards the forward history.
-  history.pushState(null, "", SITE + address);
-  await useStyleSheets([index, source]);
-  await Promise.all([...document.fonts].map((font) => font.load()));
-  const root = source.getElementById("loading").parentElement;
-  const content = [index.getElementById("site"), root].map((element) => document.importNode(element, true));
-  document.body.append(...content);
-  return content[1];
+  history.pushState(null, "", SITE + fragment);
+  document.body.append(copyOf(index.getElementById("site")), copyOf(index.getElementById("page")));
+  return document.getElementById("page");
 }
 
 /** Does what closing the tab does, after the app has been unmounted. */
@@ -145,4 +125,7 @@ export function unload() {
   Object.assign(clipboard, { text: "", isDenied: false });
 }
 
-document.head.append(document.importNode(index.querySelector("meta[name=viewport]")));
+// The fonts' URLs are relative to the site.
+history.replaceState(null, "", SITE);
+document.head.append(...[...index.querySelectorAll("meta[name=viewport], head > style")].map(copyOf));
+await Promise.all([...document.fonts].map((font) => font.load()));

@@ -54,30 +54,29 @@ impl Page {
     }
 
     /// Like [`Page::open_at`], and waits until a run is shown.
-    pub async fn open_run(address: &str) -> Page {
-        let page = Page::open_at(address).await;
+    pub async fn open_run(fragment: &str) -> Page {
+        let page = Page::open_at(fragment).await;
         page.wait_for_run().await;
         page
     }
 
-    /// Opens `address` as a first visitor. It is relative to the site: `#run`, `?a=b` or `share.html#a=b`.
-    pub async fn open_at(address: &str) -> Page {
+    /// Opens the page as a first visitor. `fragment` is empty or starts with `#`.
+    pub async fn open_at(fragment: &str) -> Page {
         unmount();
         window().local_storage().ok().flatten().and_then(|storage| storage.clear().ok()).expect("there is storage");
         // The tasks of the previous app end before its errors are discarded.
         bindings::sleep(0).await;
         bindings::take_errors();
         let page = Page(());
-        page.open_in_new_tab(address).await;
+        page.open_in_new_tab(fragment).await;
         page
     }
 
     /// Replaces the app by a new one, which shares only the local storage with it.
-    pub async fn open_in_new_tab(&self, address: &str) {
+    pub async fn open_in_new_tab(&self, fragment: &str) {
         unmount();
         bindings::reset_input();
-        let root: web_sys::Element = bindings::load(address).await.expect("the site loads").unchecked_into();
-        MOUNTED.set(Some(if root.id() == "page" { page::mount(root) } else { page::mount_figure(root) }));
+        MOUNTED.set(Some(page::mount(bindings::load(fragment))));
         bindings::sleep(0).await;
     }
 
