@@ -125,7 +125,9 @@ export function unload() {
   Object.assign(clipboard, { text: "", isDenied: false });
 }
 
-// The fonts' URLs are relative to the site.
+// The fonts' URLs are relative to the site, but the runner still has to load the tests relative to its own URL.
+const runnerUrl = location.href;
 history.replaceState(null, "", SITE);
 document.head.append(...[...index.querySelectorAll("meta[name=viewport], head > style")].map(copyOf));
 await Promise.all([...document.fonts].map((font) => font.load()));
+history.replaceState(null, "", runnerUrl);
