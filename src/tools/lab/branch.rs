@@ -107,7 +107,8 @@ impl Branch {
     pub fn set_timeline_data(&mut self, timeline_data: TimelineData, to: Position) {
         (self.timeline_data, self.computed_until) = (timeline_data, to);
         for (name, violation) in self.liveness_violations.iter().filter(|(_, violation)| violation.at <= to) {
-            let mark = Mark { at: violation.at, text: violation.message.clone(), kind: MarkKind::Violation };
+            let mark =
+                Mark { at: violation.at, text: violation.message.clone(), kind: MarkKind::Violation, repeat_key: 0 };
             let index = self.timeline_data.marks.partition_point(|other| other.at <= mark.at);
             self.timeline_data.marks.insert(index, mark);
             self.timeline_data.violations.push((name.clone(), violation.clone()));

@@ -136,6 +136,8 @@ pub struct Mark {
     pub at: Position,
     pub text: Text,
     pub kind: MarkKind,
+    /// Equal for milestones that repeat each other; 0 for other marks.
+    pub repeat_key: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

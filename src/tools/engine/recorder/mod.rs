@@ -16,9 +16,10 @@ use std::sync::Arc;
 
 use describe::Describe;
 use litemap::LiteMap;
+use sim::fingerprint::hash_of;
 use sim::trace::{NoteArg, format_note};
 use sim::{ChunkedLog, NodeId, NodeKind, PacketId, Roster, Time};
-use text::Text;
+use text::{Text, TextPart};
 use worker_api::frame::Position;
 use worker_api::{Mark, MarkKind, ResourceArrival};
 
@@ -186,6 +187,7 @@ impl Recorder {
             at: Position { time, seq: self.seq },
             text,
             kind,
+            repeat_key: 0,
         })));
     }
 
@@ -195,6 +197,7 @@ impl Recorder {
                 at: *at,
                 text: self.with_node_prefix(*node, self.fill_template(template, args)),
                 kind: MarkKind::Milestone,
+                repeat_key: repeat_key(*node, template, args),
             },
             StoredMark::Other(mark) => Mark::clone(mark),
         }
@@ -221,5 +224,35 @@ impl Recorder {
         } else {
             labelled(Text::data(name), sentence)
         }
+    }
+}
+
+/// Identifies a node's milestone regardless of the numbers in its arguments, so that `committed 1:10` repeats
+/// `committed 1:9`, but a write of `y` does not repeat one of `x`.
+fn repeat_key(node: NodeId, template: &str, args: &[NoteArg]) -> u64 {
+    let mut key = hash_of(&(node, template));
+    for arg in args {
+        let NoteArg::Text(text) = arg else { continue };
+        text.visit(&mut |part| {
+            if let TextPart::Key(template) = part {
+                key = hash_of(&(key, template));
+            }
+        });
+        let letters = text.values().into_iter().flat_map(str::bytes).filter(|byte| !byte.is_ascii_digit());
+        key = letters.fold(key, |key, letter| hash_of(&(key, letter)));
+    }
+    key
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_milestone_repeats_if_only_its_numbers_differ() {
+        let key = |node, value: &str| repeat_key(NodeId(node), "committed {0}", &[NoteArg::Text(Text::data(value))]);
+        assert_eq!(key(0, "1:9"), key(0, "1:10"));
+        assert_ne!(key(0, "1:10"), key(1, "1:10"));
+        assert_ne!(key(0, "put x 1"), key(0, "put y 1"));
     }
 }

@@ -177,7 +177,12 @@ mod tests {
         push(follows(103, 3, 5), &marks);
         push(follows(104, 3, 4), &marks);
         let at = Position::at(Time(105));
-        marks.push(StoredMark::Other(Box::new(Mark { at, text: "look".into(), kind: MarkKind::Caption })));
+        marks.push(StoredMark::Other(Box::new(Mark {
+            at,
+            text: "look".into(),
+            kind: MarkKind::Caption,
+            repeat_key: 0,
+        })));
         push(follows(106, 1, 4), &marks);
         push(follows(107, 2, 4), &marks);
         push(follows(108, 3, 4), &marks);

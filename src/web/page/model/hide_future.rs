@@ -74,7 +74,12 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn the_future_is_removed_from_the_view() {
-        let mark = |time: u64| Mark { at: Position::at(Time(time)), text: "".into(), kind: MarkKind::Milestone };
+        let mark = |time: u64| Mark {
+            at: Position::at(Time(time)),
+            text: "".into(),
+            kind: MarkKind::Milestone,
+            repeat_key: 0,
+        };
         let leader =
             LeaderBar { node: NodeId(0), epoch: None, from: Time(3), to: Some(Time(9)), is_unconfirmed: false };
         let at = |time: u64| Position::at(Time(time));

@@ -177,7 +177,7 @@ fn counterexample_view(strings: &Strings, counterexample: &Rc<Counterexample>, o
     };
     html! {
         <div class="counterexample">
-            <p>{ &counterexample.message }<code>{ &counterexample.property }</code></p>
+            <p>{ &counterexample.message }<code>{ &counterexample.property_name }</code></p>
             <p class="muted">{ fill(strings.fuzz_reproduced, &[&counterexample.command_count, &counterexample.seed]) }</p>
             <button class="button-primary" onclick={replay}>{ strings.fuzz_replay }</button>
         </div>
