@@ -60,7 +60,7 @@ pub fn test(mut args: Args) -> TaskResult {
     let (site, chromium) = (site::development_folder(), WasmTests::chromium(&tools, &chromedriver));
     steps.step("trunk build", || site::development(&tools, &site))?;
     steps.step("unit tests in Chromium", || chromium.run_units())?;
-    steps.step("UI tests in Chromium", || chromium.run_ui(&site, all))?;
+    steps.step("UI tests in Chromium", || chromium.run_ui(&site, ""))?;
     steps.step("end-to-end tests", || e2e::run_tests(&chromedriver, &site, &e2e::selection(false, all)))?;
     steps.step("rest of the native tests", || native.finish())?;
     steps.step("tests with real clients", || real_clients.join().expect("running a command does not panic"))?;

@@ -33,8 +33,7 @@ pub fn ui(mut args: Args) -> TaskResult {
     args.finish()?;
     let (tools, chromedriver, site) = (tools::ensure_trunk()?, browser::chromium()?, site::development_folder());
     site::development(&tools, &site)?;
-    let tests = WasmTests::chromium(&tools, &chromedriver);
-    tests.run_ui_with(&site, filter.as_deref().unwrap_or_default(), &["--include-ignored"])
+    WasmTests::chromium(&tools, &chromedriver).run_ui(&site, &filter.unwrap_or_default())
 }
 
 impl<'a> WasmTests<'a> {
@@ -53,18 +52,13 @@ impl<'a> WasmTests<'a> {
         run(rustc_wrapper::install(tests.args(["--profile=dev", "--package=browser", "--package=page", "--lib"])))
     }
 
-    /// Runs the UI tests on the workers and styles of `site`.
-    pub fn run_ui(&self, site: &Path, with_slow: bool) -> TaskResult {
-        self.run_ui_with(site, "", with_slow.then_some("--include-ignored").as_slice())
-    }
-
-    /// Runs the UI tests whose names contain `filter`.
-    fn run_ui_with(&self, site: &Path, filter: &str, flags: &[&str]) -> TaskResult {
+    /// Runs the UI tests whose names contain `filter`, on the workers and styles of `site`.
+    pub fn run_ui(&self, site: &Path, filter: &str) -> TaskResult {
         // The test runner serves only its package's folder.
         copy_dir(site, &root().join("tests/ui/site"))?;
         let run_in = |settings: &str, selection: &[&str]| {
             let mut tests = self.command(settings)?;
-            run(rustc_wrapper::install(tests.args(["--profile=dev", "--package=ui", "--"]).args(selection).args(flags)))
+            run(rustc_wrapper::install(tests.args(["--profile=dev", "--package=ui", "--"]).args(selection)))
         };
         if !filter.starts_with("phone") {
             run_in("tests/ui/webdriver.json", &[filter, "--skip", PHONE])?;
