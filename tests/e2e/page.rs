@@ -12,7 +12,7 @@ use std::{
 
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
-use worker_api::{Envelope, Reply, Request, RunSource, View, decode, encode, share};
+use worker_api::{Reply, Request, RunSource, View, decode, encode, share};
 
 use crate::{
     site::{Site, is_published, site_attribute},
@@ -121,7 +121,7 @@ impl Page {
 
     /// Opens `script` in a worker that the page does not use, and returns the first view.
     pub fn view_of(&self, script: &str) -> View {
-        let body = Request::Open { source: RunSource::Script { text: script.to_owned() } };
+        let request = Request::Open { source: RunSource::Script { text: script.to_owned() } };
         let reply = self.run_js_async(&format!(
             "const worker = new Worker('{}/start-worker.js?worker');
              worker.onmessage = ({{ data }}) => {{
@@ -131,10 +131,10 @@ impl Page {
                  arguments[arguments.length - 1]([...data]);
              }}",
             site_attribute("data-published").unwrap_or(".".to_owned()),
-            encode(&Envelope { id: 0, body }),
+            encode(&request),
         ));
         match decode(&serde_json::from_value::<Vec<u8>>(reply).expect("the reply is bytes")) {
-            Some(Envelope { body: Reply::View(view), .. }) => *view,
+            Some(Reply::View(view)) => *view,
             other => panic!("{script} does not open: {other:?}"),
         }
     }

@@ -8,30 +8,26 @@ use lab::session::Session;
 use sim::{Span, Time};
 use worker_api::frame::{Health, InFlightMessage, LinkFrame, Position};
 use worker_api::{
-    BranchComparison, Diagnostic, Envelope, MAX_BRANCH_NAME_CHARS, MarkKind, Reply, Request, RunSource, ScheduleEdit,
+    BranchComparison, Diagnostic, MAX_BRANCH_NAME_CHARS, MarkKind, Reply, Request, RunSource, ScheduleEdit,
     SeedOutcomes, TraceKind, TraceLine, View, decode, encode,
 };
 
 struct Page {
     session: Session,
-    number: u64,
 }
 
 impl Page {
     fn open() -> (Page, View) {
-        let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+        let mut page = Page { session: Session::new(SYSTEMS) };
         let (system, name) = (SYSTEMS[0].name().to_owned(), SYSTEMS[0].scenarios()[0].0.to_owned());
         let view = page.view(Request::Open { source: RunSource::Scenario { system, name } });
         (page, view)
     }
 
     /// Passes the request and the reply through the wire encoding.
-    fn send(&mut self, body: Request) -> Reply {
-        self.number += 1;
-        let sent = encode(&Envelope { id: self.number, body });
-        let Envelope { id, body } = decode::<Envelope<Request>>(&sent).expect("a request decodes");
-        let answered = encode(&Envelope { id, body: self.session.handle(body) });
-        decode::<Envelope<Reply>>(&answered).expect("a reply decodes").body
+    fn send(&mut self, request: Request) -> Reply {
+        let request = decode(&encode(&request)).expect("a request decodes");
+        decode(&encode(&self.session.handle(request))).expect("a reply decodes")
     }
 
     fn view(&mut self, request: Request) -> View {
@@ -211,7 +207,7 @@ fn a_link_opens_at_the_same_instant_elsewhere() {
     let link = Request::Link { at: at.frame.at, selection: Some("n2".to_owned()) };
     let fragment = link_fragment(page.send(link));
     assert!(fragment.len() < 2_000, "{} characters", fragment.len());
-    let mut colleague = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut colleague = Page { session: Session::new(SYSTEMS) };
     let their_view = colleague.view(Request::Open { source: RunSource::Link { fragment } });
     assert_eq!(their_view.frame, at.frame);
     assert_eq!(their_view.run.selection.as_deref(), Some("n2"));
@@ -231,7 +227,7 @@ fn a_link_with_state_fingerprints_as_digests_opens_without_a_notice() {
     });
     let has_notice = |second: u16| {
         let fragment = worker_api::share::pack(&format!("{script}playhead 2s\ndigest {first:04x} {second:04x}\n"));
-        let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+        let mut page = Page { session: Session::new(SYSTEMS) };
         page.view(Request::Open { source: RunSource::Link { fragment } }).notice.is_some()
     };
     assert_eq!([second, !second].map(has_notice), [false, true]);
@@ -260,7 +256,7 @@ fn an_exported_script_is_the_same_run() {
     page.view(Request::Execute { at: here.frame.at, line: "crash n1".to_owned() });
     let there = page.play_to(Time::ZERO + Span::seconds(3));
     let Reply::Script { text } = page.send(Request::Script) else { panic!("a script") };
-    let mut other = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut other = Page { session: Session::new(SYSTEMS) };
     let resumed = other.view(Request::Open { source: RunSource::Resume { text, at: there.frame.at } });
     assert_eq!(resumed.frame, there.frame);
 }
@@ -366,7 +362,7 @@ fn auto_pace_is_slow_in_bursts_and_fast_when_idle() {
 
 impl Page {
     fn open_scenario(system: &str, name: &str) -> (Page, View) {
-        let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+        let mut page = Page { session: Session::new(SYSTEMS) };
         let (system, name) = (system.to_owned(), name.to_owned());
         let view = page.view(Request::Open { source: RunSource::Scenario { system, name } });
         (page, view)
@@ -734,14 +730,14 @@ fn a_liveness_violation_is_marked_at_the_end_of_the_script() {
         assert_eq!(known.map(|(_, violation)| violation.at), last.map(|mark| mark.at));
         known.is_some_and(|(_, violation)| violation.at.time == view.timeline.end)
     };
-    let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut page = Page { session: Session::new(SYSTEMS) };
     let view = page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     assert!(is_marked(&view) && !is_violated(&view), "it is known from the beginning, and comes at the end");
     let end = view.timeline.end;
     assert!(page.view(Request::StepMark { forward: true }).frame.at.time <= end);
     let view = page.view(Request::Seek { to: Position { time: end + Span::seconds(1), seq: 0 } });
     assert!(!is_violated(&view), "the property holds later");
-    let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut page = Page { session: Session::new(SYSTEMS) };
     page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     let view = page.view(Request::Seek { to: Position { time: end, seq: u32::MAX } });
     assert!(is_marked(&view) && is_violated(&view));
@@ -760,7 +756,7 @@ fn a_liveness_violation_is_marked_at_the_end_of_the_script() {
 }
 
 fn final_narration(system: &str, name: &str) -> (View, Vec<String>) {
-    let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut page = Page { session: Session::new(SYSTEMS) };
     let opened =
         page.view(Request::Open { source: RunSource::Scenario { system: system.to_owned(), name: name.to_owned() } });
     let end = Position { time: opened.timeline.end, seq: u32::MAX };
@@ -772,7 +768,7 @@ fn final_narration(system: &str, name: &str) -> (View, Vec<String>) {
 /// A branch that was not played to its end has no expectations, so a violation in it is not a script failure.
 #[test]
 fn a_link_to_an_unplayed_branch_opens_without_a_warning() {
-    let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut page = Page { session: Session::new(SYSTEMS) };
     let source = RunSource::Scenario { system: "zab".to_owned(), name: "commit_without_quorum".to_owned() };
     page.view(Request::Open { source });
     let at = Position { time: Time(208_064), seq: u32::MAX };
@@ -780,7 +776,7 @@ fn a_link_to_an_unplayed_branch_opens_without_a_warning() {
     let view = page.view(Request::Execute { at, line: "pause n3".to_owned() });
     assert!(view.timeline.branches.len() > 1);
     let fragment = link_fragment(page.send(Request::Link { at: view.frame.at, selection: None }));
-    let mut other = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut other = Page { session: Session::new(SYSTEMS) };
     let opened = other.view(Request::Open { source: RunSource::Link { fragment } });
     assert_eq!((opened.notice, opened.frame.at), (None, view.frame.at));
     assert!(!opened.timeline.violations.is_empty(), "it is known to be violated later");
@@ -816,7 +812,7 @@ fn simultaneous_events_are_narrated_in_order() {
     );
     let text =
         "system two_phase_commit\nc1 transfer a b 30\nuntil commit decided\ncrash t1\nsay \"down\"\nrestart t1\n";
-    let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut page = Page { session: Session::new(SYSTEMS) };
     let view = page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     let view = page.view(Request::Seek { to: Position { time: view.timeline.end, seq: u32::MAX } });
     let narration: Vec<&str> = view.narration.iter().rev().take(5).rev().map(|sentence| &*sentence.text).collect();
@@ -842,7 +838,7 @@ fn a_process_that_is_killed_is_a_fault() {
     assert_eq!((entry.line.as_str(), entry.at.time), ("n1 t1 kill", bar.from));
 
     let text = "system mutex\noption processes each\nn1 t1 kill\nrun 5ms\nn1 t1 add\nrun 5ms\n";
-    let mut page = Page { session: Session::new(SYSTEMS), number: 0 };
+    let mut page = Page { session: Session::new(SYSTEMS) };
     let view = page.view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
     let bars: Vec<_> = view.timeline.faults.iter().map(|bar| (bar.from, bar.to, bar.ended_by.clone())).collect();
     assert_eq!(bars, [(Time::ZERO, Some(Time(5_000)), None)], "the fault ends when a new process runs the thread");

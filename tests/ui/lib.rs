@@ -35,6 +35,7 @@ mod recordings;
 mod side_by_side;
 mod timeline;
 mod why;
+mod workers;
 mod zones;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

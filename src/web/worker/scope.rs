@@ -3,7 +3,7 @@
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
-use worker_api::{Envelope, Reply, Request, decode, encode};
+use worker_api::{Reply, Request, decode, encode};
 
 /// Returns a clock that gives the microseconds since the worker started.
 pub fn clock() -> impl Fn() -> u64 {
@@ -22,12 +22,12 @@ pub fn listen(mut handle: impl FnMut(Request, &mut dyn FnMut(Reply)) -> Reply + 
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let bytes = event.data().unchecked_into::<Uint8Array>().to_vec();
         // An undecodable request gets no reply. The page then times out and replaces this worker.
-        let Some(Envelope { id, body }) = decode::<Envelope<Request>>(&bytes) else { return };
-        let post = |body: Reply| {
-            let bytes = Uint8Array::from(encode(&Envelope { id, body }).as_slice());
+        let Some(request) = decode::<Request>(&bytes) else { return };
+        let post = |reply: Reply| {
+            let bytes = Uint8Array::from(encode(&reply).as_slice());
             sender.post_message_with_transfer(&bytes, &Array::of1(&bytes.buffer())).expect("bytes can be sent");
         };
-        post(handle(body, &mut |progress| post(progress)));
+        post(handle(request, &mut |progress| post(progress)));
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     on_message.forget();

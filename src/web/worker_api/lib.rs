@@ -1,8 +1,8 @@
 //! The protocol between the page and its workers.
 //!
 //! The page sends a [`Request`] and receives exactly one final [`Reply`], possibly after progress replies
-//! ([`Reply::is_final`]). It has at most one request outstanding and one queued; a newer request replaces the queued
-//! one. Most replies are a complete [`View`], so there are no deltas and no shared state. Script lines are the only way
+//! ([`Reply::is_final`]). It has at most one request outstanding.
+//! Most replies are a complete [`View`], so there are no deltas and no shared state. Script lines are the only way
 //! to act on a run, so a click, a typed command and a scenario file mean the same.
 //!
 //! Messages are encoded with postcard, which depends on the order of fields and variants.
@@ -49,7 +49,7 @@ use text::Catalog;
 pub use comparison::BranchComparison;
 pub use input_text::{decode_utf16, normalize_line_ends};
 pub use menu::{NEW_CLUSTER, ScenarioGroup, ScenarioInfo, Subject, SystemInfo, Vocabulary};
-pub use messages::{Envelope, Reply, Request, RunSource, SampledOutcome, ScheduleEdit, SeedOutcomes, TraceChunk};
+pub use messages::{Reply, Request, RunSource, SampledOutcome, ScheduleEdit, SeedOutcomes, TraceChunk};
 pub use suggest::{closest, did_you_mean};
 pub use text::Diagnostic;
 pub use trace::{TraceKind, TraceLine};

@@ -223,10 +223,3 @@ pub struct SampledOutcome {
     /// The first seed with this outcome.
     pub seed: u64,
 }
-
-/// A message with its request id. Replies carry the id of their request.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Envelope<T> {
-    pub id: u64,
-    pub body: T,
-}

@@ -13,6 +13,8 @@ extern "C" {
     pub async fn ask_worker(request: Vec<u8>) -> JsValue;
     #[wasm_bindgen(js_name = hasPendingRequest)]
     pub fn has_pending_request() -> bool;
+    #[wasm_bindgen(js_name = crashWorkers)]
+    pub fn crash_workers();
     pub async fn sleep(milliseconds: u32);
     #[wasm_bindgen(js_name = nextFrame)]
     pub async fn next_frame();

@@ -40,7 +40,7 @@ window.Worker = class extends Worker.prototype.constructor {
     super("/harness/worker.js");
     super.postMessage(workerModule);
     this.addEventListener("message", () => (this.isBusy = false));
-    this.addEventListener("error", (event) => errors.push(`in a worker: ${event.message}`));
+    this.addEventListener("error", (event) => event.isTrusted && errors.push(`in a worker: ${event.message}`));
     workers.add(this);
   }
 
@@ -56,6 +56,14 @@ window.Worker = class extends Worker.prototype.constructor {
 };
 
 export const hasPendingRequest = () => [...workers].some((worker) => worker.isBusy);
+
+/** Makes every worker fail as it does after a panic. */
+export function crashWorkers() {
+  for (const worker of workers) {
+    worker.terminate();
+    worker.dispatchEvent(new ErrorEvent("error"));
+  }
+}
 
 /** Sends one encoded request to a new worker, and returns its first reply. */
 export function askWorker(request) {

@@ -14,7 +14,7 @@ use std::cell::RefCell;
 use js_sys::{Date, Function, Uint8Array};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, Window};
-use worker_api::{Envelope, Reply, Request, RunSource, View, decode, encode, share};
+use worker_api::{Reply, Request, RunSource, View, decode, encode, share};
 
 pub use self::element::Element;
 
@@ -169,6 +169,10 @@ impl Page {
         bindings::deny_clipboard();
     }
 
+    pub fn crash_workers(&self) {
+        bindings::crash_workers();
+    }
+
     /// Runs a JavaScript function body. Prefer the other methods, which behave like a user.
     pub fn run_js(&self, script: &str) -> JsValue {
         Function::new_no_args(script).call0(&JsValue::NULL).unwrap_or_else(|error| panic!("{script}: {error:?}"))
@@ -188,9 +192,9 @@ pub fn link(script: &str, playhead: &str) -> String {
 }
 
 /// Returns the first reply of a worker that the page does not use.
-pub async fn ask_worker(body: Request) -> Reply {
-    let reply = bindings::ask_worker(encode(&Envelope { id: 0, body })).await;
-    decode::<Envelope<Reply>>(&reply.unchecked_into::<Uint8Array>().to_vec()).expect("a valid reply").body
+pub async fn ask_worker(request: Request) -> Reply {
+    let reply = bindings::ask_worker(encode(&request)).await;
+    decode::<Reply>(&reply.unchecked_into::<Uint8Array>().to_vec()).expect("a valid reply")
 }
 
 /// Returns the view of a run that has just been opened.

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use worker_api::{Envelope, Reply, Request, RunSource, View, share};
+use worker_api::{Reply, Request, RunSource, View, share};
 
 use super::view_decoder::ViewDecoder;
 use super::{Driver, DriverEvent, WorkerNotice};
@@ -10,7 +10,7 @@ use crate::model::state::ComparisonState;
 use crate::platform::animation::performance_now;
 
 impl Driver {
-    pub(super) fn decode_reply(&self, request: &Request, bytes: &[u8]) -> Option<Envelope<Reply>> {
+    pub(super) fn decode_reply(&self, request: &Request, bytes: &[u8]) -> Option<Reply> {
         let mut decoder = self.connection.decoder.borrow_mut();
         // Translation and `reveal_used_resources` change a view. Only the latter stays true, and only while playing.
         if !matches!(request, Request::Advance { .. }) || self.services.translator.is_translating() {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use serde::de::DeserializeOwned;
 use worker_api::frame::Frame;
-use worker_api::{Envelope, Reply, View, decode};
+use worker_api::{Reply, View, decode};
 
 /// The variant index of [`Reply::View`].
 const VIEW_REPLY: u32 = 0;
@@ -31,9 +31,9 @@ pub struct ViewDecoder {
 
 impl ViewDecoder {
     /// Decodes any reply like [`worker_api::decode`].
-    pub fn decode(&mut self, bytes: &[u8]) -> Option<Envelope<Reply>> {
+    pub fn decode(&mut self, bytes: &[u8]) -> Option<Reply> {
         self.decoded = None;
-        let ((id, variant), rest) = postcard::take_from_bytes::<(u64, u32)>(bytes).ok()?;
+        let (variant, rest) = postcard::take_from_bytes::<u32>(bytes).ok()?;
         if variant != VIEW_REPLY {
             return decode(bytes);
         }
@@ -43,7 +43,7 @@ impl ViewDecoder {
         Reader { rest, fields: &mut encoding.fields, index: 0 }.update_view(&mut view)?;
         encoding.revision = view.timeline.revision;
         self.decoded = Some(encoding);
-        Some(Envelope { id, body: Reply::View(Box::new(view)) })
+        Some(Reply::View(Box::new(view)))
     }
 
     /// Keeps the view that was just decoded, to reuse its fields. Changes made to it will reappear in later views.
@@ -150,7 +150,7 @@ mod tests {
         view.frame.at.time = Time(100 * u64::from(step));
         view.timeline.revision = 7;
         view.is_seeking_condition = step == 5;
-        encode(&Envelope { id: step.into(), body: Reply::View(Box::new(view)) })
+        encode(&Reply::View(Box::new(view)))
     }
 
     #[wasm_bindgen_test]
@@ -159,7 +159,7 @@ mod tests {
         for step in 0..12 {
             let decoded = decoder.decode(&reply(step)).expect("a reply");
             assert_eq!(encode(&decoded), reply(step));
-            let Reply::View(mut view) = decoded.body else { panic!("not a view") };
+            let Reply::View(mut view) = decoded else { panic!("not a view") };
             view.timeline.revision += 100;
             addresses.push(view.frame.nodes.as_ptr());
             let view = Rc::from(view);
@@ -175,7 +175,7 @@ mod tests {
     #[wasm_bindgen_test]
     fn other_replies_pass_and_truncated_ones_are_refused() {
         let mut decoder = ViewDecoder::default();
-        let script = encode(&Envelope { id: 1, body: Reply::Script { text: "run 1s".into() } });
+        let script = encode(&Reply::Script { text: "run 1s".into() });
         assert_eq!(decoder.decode(&script).map(|reply| encode(&reply)), Some(script));
         let whole = reply(0);
         assert!((0..whole.len()).all(|length| decoder.decode(&whole[..length]).is_none()));

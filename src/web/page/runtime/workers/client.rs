@@ -1,6 +1,6 @@
 //! The client side of the worker protocol: one request at a time, its progress, and the detection of a dead worker.
 
-use worker_api::{Envelope, Reply, Request, decode, encode};
+use worker_api::{Reply, Request, decode, encode};
 
 use crate::platform::site;
 use crate::platform::web_worker::WebWorker;
@@ -67,11 +67,10 @@ impl WorkerClient {
     ) -> Result<Reply, WorkerFailure> {
         self.ready().await?;
         let mut worker = self.worker.take().ok_or(WorkerFailure::Crashed)?;
-        // Every reply belongs to the one outstanding request, so the id is not needed.
-        worker.send(&encode(&Envelope { id: 0, body: request })).ok_or(WorkerFailure::Crashed)?;
+        worker.send(&encode(request)).ok_or(WorkerFailure::Crashed)?;
         loop {
             let bytes = worker.receive(timeout_ms(request)).await;
-            let reply = bytes.and_then(|bytes| decode(&bytes)).ok_or(WorkerFailure::Crashed)?.body;
+            let reply = bytes.and_then(|bytes| decode(&bytes)).ok_or(WorkerFailure::Crashed)?;
             if reply.is_final() {
                 self.worker = Some(worker);
                 return Ok(reply);
@@ -81,7 +80,7 @@ impl WorkerClient {
     }
 }
 
-type Decoder<'a> = dyn FnMut(&[u8]) -> Option<Envelope<Reply>> + 'a;
+type Decoder<'a> = dyn FnMut(&[u8]) -> Option<Reply> + 'a;
 
 /// `None` for a request whose duration has no bound.
 fn timeout_ms(request: &Request) -> Option<u32> {
