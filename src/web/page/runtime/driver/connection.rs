@@ -31,6 +31,8 @@ pub struct WorkerConnection {
     /// Incremented by each `open`, so that a slow translation download cannot open a superseded run.
     open_generation: Cell<u32>,
     crashes: Cell<u32>,
+    /// Set from the death of a worker until its replacement has opened the run.
+    pub is_recovering: Cell<bool>,
     /// Added to the worker's timeline revisions. Each worker starts counting afresh, but the page needs unique numbers.
     revision_offset: Cell<u32>,
 }
@@ -188,7 +190,7 @@ impl Driver {
         match self.view() {
             Some(view) if !text.is_empty() => {
                 self.open(RunSource::Resume { text, at: view.frame.at });
-                self.emit(DriverEvent::WorkerRestarted);
+                connection.is_recovering.set(true);
             }
             _ => self.emit(DriverEvent::NothingToResume),
         }

@@ -87,7 +87,7 @@ pub enum DriverEvent {
     NarrationFinished,
     /// The number of the trace entry that [`Driver::select_event_at`] was looking for.
     EventLocated(u32),
-    /// The worker died, and a new one is resuming the run.
+    /// The worker died, and a new one has resumed the run.
     WorkerRestarted,
     Screenshots(Vec<Screenshot>),
     /// The URL has this fragment, which contains a presentation.

@@ -160,6 +160,10 @@ impl Driver {
             }
             if is_opened {
                 self.finish_navigation(before.as_deref());
+                // After the view, which clears the notices if the resumed run has lost its scenario's name.
+                if self.connection.is_recovering.take() {
+                    self.emit(DriverEvent::WorkerRestarted);
+                }
             }
         } else if notice.is_some() {
             self.publish(notice);
