@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, Protocol, TraceEvent, World};
 use text::Text;
 
-use crate::{Epoch, LegendLine, MembershipMatrix, MessageView, NodeView};
+use crate::{Epoch, LegendLine, LockView, MembershipMatrix, MessageView, NodeView};
 
 /// How a system's nodes and messages appear on the stage.
 pub trait ClusterView: Protocol {
@@ -48,6 +48,12 @@ pub trait ClusterView: Protocol {
 
     /// Returns the sets of nodes to highlight, such as the sides of a partition.
     fn node_groups(_world: &World<Self>) -> Vec<NodeGroup> {
+        Vec::new()
+    }
+
+    /// Returns the locks with their holders and waiters, in the newest state that any server has, also while there is no
+    /// leader. A lock that has been used stays in the list while it is free.
+    fn locks(_world: &World<Self>) -> Vec<LockView> {
         Vec::new()
     }
 

@@ -41,6 +41,8 @@ impl LogView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LogCell {
     pub label: String,
+    /// The entry's effect in a few characters, such as `x=2` or `-x`; empty for an entry of the protocol itself.
+    pub summary: String,
     pub title: Text,
     /// The entry's command, spelled as the request of a client operation, so that the two can be matched.
     pub command: Option<String>,

@@ -33,6 +33,9 @@ pub struct NodeView {
     pub session: Option<Gauge>,
     /// Its positions in the replicated log, for conditions in scripts.
     pub progress: Vec<LogProgress>,
+    /// The data that the node holds, in a stable order and at most [`MAX_DATA`] items: the applied values of a server,
+    /// the balances of a participant, or a registry's list.
+    pub data: Vec<Datum>,
     /// Label and value, for the inspector.
     pub rows: Vec<Row>,
     /// Quorums that it is collecting, such as votes or the acknowledgements of an entry.
@@ -55,7 +58,8 @@ pub struct NodeView {
     pub call_streams: Vec<CallStream>,
     /// For a caller, the instances in its list.
     pub listed_instances: Vec<NodeId>,
-    /// For a client without connections, the server that it sends its requests to.
+    /// For a client, an agent or an instance, the node that it sends its requests to. It changes only when that node
+    /// is replaced by another, not with each request.
     pub endpoint: Option<NodeId>,
     /// Its health as the system sees it, which can differ from its true state: a critical agent, a suspect member.
     pub status: Option<Status>,
@@ -73,6 +77,17 @@ impl NodeView {
     pub fn is_voting(&self) -> bool {
         self.vote_for.is_some() || self.peers.iter().any(|(_, status)| matches!(status, PeerStatus::Vote(_)))
     }
+}
+
+/// The number of items in [`NodeView::data`] that the stage has space for.
+pub const MAX_DATA: usize = 3;
+
+/// One item of a node's data, drawn as `x = 3`. Replicas of an item have the same key, so that the stage can mark values
+/// that differ.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Datum {
+    pub key: String,
+    pub value: String,
 }
 
 /// The protocol-independent style of a node's role, which determines its outline.

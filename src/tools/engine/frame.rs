@@ -42,6 +42,8 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         tables: P::tables(world),
         board: P::board(world),
         membership,
+        locks: P::locks(world),
+        status: Default::default(),
     }
 }
 

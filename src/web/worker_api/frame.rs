@@ -2,13 +2,15 @@
 
 use describe::board::Section;
 use describe::{
-    AckedWrite, Deadline, LegendLine, MembershipMatrix, MessageView, NodeGroup, NodeView, Table, TimeSeries, WaitsFor,
+    AckedWrite, Deadline, LegendLine, LockView, MembershipMatrix, MessageView, NodeGroup, NodeView, Table, TimeSeries,
+    WaitsFor,
 };
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, NodeKind, OperationId, Span, Time};
 use text::Text;
 
 use crate::outage::Outage;
+use crate::status::ClusterStatus;
 
 pub use sim::{Roster, Topology, TopologyPreset};
 
@@ -34,6 +36,9 @@ pub struct Frame {
     pub tables: Vec<Table>,
     pub membership: MembershipMatrix,
     pub board: Vec<Section>,
+    /// The locks of the cluster; see [`ClusterView::locks`](describe::ClusterView::locks).
+    pub locks: Vec<LockView>,
+    pub status: ClusterStatus,
 }
 
 /// A point in a run: the simulated time, and the number of events that have already happened in that microsecond.

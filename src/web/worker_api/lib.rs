@@ -7,7 +7,8 @@
 //!
 //! Messages are encoded with postcard, which depends on the order of fields and variants.
 //!
-//! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`live`], [`outage`], [`why`] and [`comparison`].
+//! - Payloads: [`frame`], [`history`], [`fuzz`], [`fuzz_stats`], [`live`], [`outage`], [`status`], [`why`] and
+//!   [`comparison`].
 //! - Link formats: [`share`] for runs, [`presentation`] for lectures and [`recording_link`] for recorded histories.
 //! - Logic that both sides need: [`seed_queue`], [`search`], [`system_name`], [`mark_dedup`] and [`pace`].
 
@@ -34,6 +35,7 @@ pub mod recording_link;
 pub mod search;
 pub mod seed_queue;
 pub mod share;
+pub mod status;
 mod suggest;
 pub mod system_name;
 mod trace;
@@ -55,7 +57,7 @@ pub use text::Diagnostic;
 pub use trace::{TraceKind, TraceLine};
 pub use view::{
     BranchView, FaultBar, LeaderBar, Lesson, Mark, MarkKind, OptionView, Pace, PaceSegment, ResourceArrival, RunInfo,
-    ScheduleEntryView, SeededBugView, Sentence, SentenceKind, TimelineView, TrackInterval, View,
+    ScheduleEntryView, SeededBugView, Sentence, SentenceKind, TimelineView, TrackInterval, View, WorkloadSwitch,
 };
 
 /// Larger scripts are rejected before parsing.

@@ -27,6 +27,16 @@ pub struct View {
     pub undo: Option<Text>,
     /// Present while the run follows a live cluster.
     pub live: Option<LiveProgress>,
+    /// `None` if the run cannot have a background workload, as in a live run.
+    pub workload: Option<WorkloadSwitch>,
+}
+
+/// The switch for the workload that keeps a cluster busy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WorkloadSwitch {
+    pub is_on: bool,
+    /// The script lines that flip the switch.
+    pub command: String,
 }
 
 /// The system and settings of the open run. They change only when a run is opened or a setting changes.
@@ -82,6 +92,8 @@ pub struct OptionView {
     pub range: Text,
     /// Whether the option sets a number of nodes.
     pub is_size: bool,
+    /// Whether it is one of the five options that matter most.
+    pub is_main: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -61,6 +61,7 @@ impl OpenRun {
             is_seeking_condition: self.search.is_some(),
             undo: self.undo.last().map(|undo| undo.label.clone()),
             live: self.live.as_ref().map(|live| live.progress(self.branch().computed_until.time)),
+            workload: None,
         }
     }
 
@@ -108,6 +109,7 @@ impl OpenRun {
             },
             range: spec.range.description(),
             is_size: index < sizes,
+            is_main: index < 5,
         };
         RunInfo {
             system: system.name().to_owned(),

@@ -102,6 +102,7 @@ mod tests {
             narration: Vec::new(),
             schedule: Vec::new(),
             is_seeking_condition: false,
+            workload: None,
             undo: None,
             live: None,
         };

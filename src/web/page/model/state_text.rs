@@ -69,8 +69,14 @@ mod tests {
 
     #[wasm_bindgen_test]
     fn the_text_has_everything_the_inspector_shows() {
-        let cell =
-            |label: &str, state| LogCell { label: label.into(), title: "".into(), command: None, epoch: None, state };
+        let cell = |label: &str, state| LogCell {
+            summary: String::new(),
+            label: label.into(),
+            title: "".into(),
+            command: None,
+            epoch: None,
+            state,
+        };
         let cells = vec![cell("1", CellState::Applied), cell("2", CellState::Volatile)];
         let view = NodeView {
             label: "following".into(),

@@ -116,6 +116,7 @@ pub(super) fn log_with_pointers<M: Machine>(server: &Server<M>) -> LogView {
 
 pub(super) fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry<M>)| LogCell {
+        summary: String::new(),
         label: index.to_string(),
         title: entry
             .request

@@ -128,6 +128,7 @@ pub fn log_view(world: &World<Replication>, server: &Server) -> LogView {
 
 pub fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry)| LogCell {
+        summary: String::new(),
         label: index.to_string(),
         title: Text::verbatim(format!("{}:{index} {}", entry.promotion, entry.op)),
         command: Some(entry.op.to_string()),

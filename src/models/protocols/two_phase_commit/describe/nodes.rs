@@ -224,8 +224,9 @@ fn log_view(world: &TwoPhaseWorld, id: NodeId) -> LogView {
     let disk = &world.host(id).disk;
     let stable = disk.stable();
     let mut cells: Vec<LogCell> = Vec::new();
-    let mut add =
-        |label: String, title: Text, state| cells.push(LogCell { label, title, command: None, epoch: None, state });
+    let mut add = |label: String, title: Text, state| {
+        cells.push(LogCell { summary: String::new(), label, title, command: None, epoch: None, state })
+    };
     for (tx, outcome) in stable.outcomes.latest(MAX_OUTCOMES_SHOWN) {
         if outcome.has_committed() {
             add(format!("{tx} ✓"), text!("{tx} committed"), CellState::Applied);

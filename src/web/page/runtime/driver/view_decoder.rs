@@ -66,6 +66,7 @@ fn empty_view() -> View {
         is_seeking_condition: false,
         undo: None,
         live: None,
+        workload: None,
     }
 }
 
@@ -97,6 +98,8 @@ impl Reader<'_> {
         self.update(&mut frame.tables)?;
         self.update(&mut frame.membership)?;
         self.update(&mut frame.board)?;
+        self.update(&mut frame.locks)?;
+        self.update(&mut frame.status)?;
         self.update(&mut view.run)?;
         self.update(&mut view.timeline)?;
         self.update(&mut view.pace)?;
@@ -106,6 +109,7 @@ impl Reader<'_> {
         self.update(&mut view.is_seeking_condition)?;
         self.update(&mut view.undo)?;
         self.update(&mut view.live)?;
+        self.update(&mut view.workload)?;
         self.rest.is_empty().then_some(())
     }
 

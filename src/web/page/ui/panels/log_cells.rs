@@ -134,6 +134,7 @@ mod tests {
 
     fn log(offset: u64, labels: &[&str]) -> LogView {
         let cell = |label: &&str| LogCell {
+            summary: String::new(),
             label: (*label).to_string(),
             command: None,
             title: "".into(),

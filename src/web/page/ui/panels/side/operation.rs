@@ -148,6 +148,7 @@ mod tests {
         frame.nodes.iter_mut().take(2).for_each(|node| node.view.log = Some(LogView::default()));
         assert_eq!(status(&frame).as_deref(), Some("none"));
         let cell = |state| LogCell {
+            summary: String::new(),
             label: "1:4".into(),
             title: "".into(),
             command: Some("put z 9".into()),

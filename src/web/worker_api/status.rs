@@ -1,0 +1,40 @@
+//! The state of the cluster as a whole: one sentence, and the sides of a partition.
+
+use serde::{Deserialize, Serialize};
+use sim::NodeId;
+use text::Text;
+
+/// What the faults have done to the cluster. It is true at the frame's position.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClusterStatus {
+    pub level: StatusLevel,
+    /// For example `n3 is cut off. n1 and n2 keep serving.`
+    pub sentence: Text,
+    /// Empty unless the network is partitioned. Otherwise every node that takes part is on exactly one side, and the
+    /// sides are sorted by their first member.
+    pub sides: Vec<Side>,
+}
+
+/// From best to worst.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum StatusLevel {
+    /// No fault is active, and clients are being served.
+    #[default]
+    Healthy,
+    /// A fault is active or some client is not served, but the cluster serves the others.
+    Degraded,
+    /// No client can be served now.
+    Unavailable,
+    /// A write was lost, two nodes hold one lock, or an invariant is violated.
+    Harmed,
+}
+
+/// The nodes on one side of a partition, with the clients that use them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Side {
+    /// Ascending.
+    pub members: Vec<NodeId>,
+    pub can_serve: bool,
+    /// At most four words: `serving`, `cannot commit`, `electing a leader`, `cut off`.
+    pub label: Text,
+}

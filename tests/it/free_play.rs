@@ -1,0 +1,1 @@
+//! The background workload and the pace of a cluster that is left running.

@@ -1,0 +1,1 @@
+//! A seeded, random user breaks each system.
