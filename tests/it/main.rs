@@ -20,7 +20,6 @@ mod generated;
 mod history_view;
 mod incremental;
 mod kernel;
-mod labels;
 mod layout;
 mod lessons;
 mod library;

@@ -1,5 +1,6 @@
 //! Drawing primitives on top of the 2D canvas.
 
+use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
 use std::f64::consts::{FRAC_PI_2, TAU};
 
@@ -139,6 +140,10 @@ impl<'a> Brush<'a> {
         self.canvas.call(Op::RoundRect, &[x, y, w, h, radius.min(w / 2.0).min(h / 2.0).max(0.0)], "");
     }
 
+    pub fn rounded_area(&self, area: Area, radius: f64) {
+        self.rounded_rect(area.x, area.y, area.w, area.h, radius);
+    }
+
     /// Hatches the current path. On the stage, hatching means uncertainty.
     pub fn hatch(&self, around: Point, radius: f64, colour: &str, pitch: f64) {
         self.with_saved_state(|| {
@@ -180,6 +185,33 @@ impl<'a> Brush<'a> {
         self.set_align(align);
         self.canvas.set_fill_style_str(colour);
         self.canvas.text(Op::FillText, text, at, self.extent(text, at, font, align));
+    }
+
+    /// Draws a line of text, centred vertically in `area` and shortened to its width. Returns the width that it takes.
+    pub fn text_in(&self, text: &str, area: Area, font: Font, colour: &str, align: Align) -> f64 {
+        let text = self.shortened(text, font, area.w);
+        let x = match align {
+            Align::Left => area.x,
+            Align::Centre => area.centre().x,
+            Align::Right => area.x + area.w,
+        };
+        if !text.is_empty() {
+            self.text(&text, point(x, area.centre().y + font.size_px() * 0.36), font, colour, align);
+        }
+        self.measure(&text, font)
+    }
+
+    /// Ends a text with an ellipsis if it is wider than `width`.
+    fn shortened<'t>(&self, text: &'t str, font: Font, width: f64) -> Cow<'t, str> {
+        let whole = self.measure(text, font);
+        if whole <= width + 0.01 {
+            return Cow::Borrowed(text);
+        }
+        // Starts close to the length that fits, since a request can be very long.
+        let likely = (text.chars().count() as f64 * width / whole) as usize + 2;
+        let ends: Vec<usize> = text.char_indices().skip(1).take(likely).map(|(end, _)| end).collect();
+        let mut shorter = ends.into_iter().rev().map(|end| format!("{}…", text[..end].trim_end()));
+        Cow::Owned(shorter.find(|text| self.measure(text, font) <= width).unwrap_or_default())
     }
 
     /// Returns an area that contains the glyphs of `text`, if a display list needs it.

@@ -2,16 +2,25 @@
 
 use describe::reachability::connected_components;
 use describe::{NodeId, NodeKind};
-use worker_api::frame::{Frame, LinkFrame, LinkState};
+use itertools::Itertools;
+use rustc_hash::FxHashSet;
+use worker_api::frame::Frame;
 
+use crate::links::{DrawnLink, drawn_links, is_core, is_cut};
 use crate::node_set::NodeSet;
 use crate::placement::geometry::{Point, Segment};
 use crate::placement::layout::Layout;
-use crate::selection::node_name;
+use crate::placement::roster::side_index;
+use crate::selection::{node_name, node_names};
 
 /// Returns the nodes whose centres are inside a polygon.
 pub fn enclosed_nodes(layout: &Layout, polygon: &[Point]) -> NodeSet {
-    layout.placed().filter(|(_, placement)| is_inside(placement.at, polygon)).map(|(id, _)| id).collect()
+    layout
+        .placements
+        .iter()
+        .filter(|placement| is_inside(placement.at, polygon))
+        .map(|placement| placement.id)
+        .collect()
 }
 
 fn is_inside(at: Point, polygon: &[Point]) -> bool {
@@ -23,68 +32,79 @@ fn is_inside(at: Point, polygon: &[Point]) -> bool {
     crossings.count() % 2 == 1
 }
 
-/// Returns the endpoints of the links that a stroke crosses, ignoring hidden and fully cut ones.
-pub fn crossed_links(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Vec<(NodeId, NodeId)> {
-    let crosses = |link: &&LinkFrame| {
-        let Some(lane) = layout.lane(link.a, link.b) else { return false };
-        let pieces = || stroke.windows(2).map(|piece| Segment { a: piece[0], b: piece[1] });
-        lane.segments().any(|segment| pieces().any(|piece| intersects(&piece, &segment)))
-    };
-    let intact = frame.links.iter().filter(|link| !is_cut(link) && is_drawn(frame, link));
-    intact.filter(crosses).map(|link| (link.a, link.b)).collect()
-}
+type Pair = (NodeId, NodeId);
 
-fn is_cut(link: &LinkFrame) -> bool {
-    link.a_to_b.is_cut && link.b_to_a.is_cut
-}
-
-/// Whether a link is visible. Links to clients and resources are hidden while idle.
-pub fn is_drawn(frame: &Frame, link: &LinkFrame) -> bool {
-    let is_plain = |id| is_server(frame, id) && !is_resource(frame, id);
-    is_plain(link.a) && is_plain(link.b) || link.state != LinkState::Idle
-}
-
-fn is_resource(frame: &Frame, id: NodeId) -> bool {
-    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind == NodeKind::Resource)
-}
-
-pub fn is_server(frame: &Frame, id: NodeId) -> bool {
-    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind != NodeKind::Client)
-}
-
-fn intersects(one: &Segment, other: &Segment) -> bool {
-    let side = |line: &Segment, p: Point| {
-        let (along, to) = (line.a.to(line.b), line.a.to(p));
-        along.x * to.y - along.y * to.x
-    };
-    side(one, other.a) * side(one, other.b) < 0.0 && side(other, one.a) * side(other, one.b) < 0.0
-}
-
-/// Returns the script lines that cut `links`: a `partition` if they separate servers, and a `cut` for each other link.
-pub fn cut_commands(frame: &Frame, links: &[(NodeId, NodeId)]) -> Option<String> {
-    if links.is_empty() {
-        return None;
+/// Returns the script lines for a cut along `stroke`, or `None` if it crosses no intact link.
+///
+/// If it separates groups of nodes, that is one `partition`, which also covers the links that are not drawn. Any other link
+/// that it crosses gets a `cut`.
+pub fn cut_commands(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Option<String> {
+    let pieces: Vec<Segment> = stroke.windows(2).map(|piece| Segment { a: piece[0], b: piece[1] }).collect();
+    let is_crossed = |&(a, b): &Pair| layout.axis(a, b).is_some_and(|path| path.first_crossing(&pieces).is_some());
+    let (mut crossed, mut intact) = (Vec::new(), Vec::new());
+    let links = drawn_links(frame, layout, None);
+    for drawn in links.iter().filter(|drawn| !is_cut(&drawn.link)) {
+        let pair = (drawn.link.a, drawn.link.b);
+        if is_crossed(&pair) {
+            crossed.push(pair);
+        } else if drawn.is_structural && !drawn.crosses_wall {
+            intact.push(pair);
+        }
     }
-    let sides = partition_sides(frame, links);
+    let visible_count = crossed.len();
+    for pair in hidden_mesh(frame, layout, &links) {
+        if is_crossed(&pair) { crossed.push(pair) } else { intact.push(pair) }
+    }
+    let sides = sides(layout, &crossed, &intact);
     let side_of = |id: NodeId| sides.iter().position(|side| side.contains(&id));
     let mut lines = Vec::new();
-    let is_separated =
-        |&(a, b): &(NodeId, NodeId)| matches!((side_of(a), side_of(b)), (Some(one), Some(other)) if one != other);
-    if links.iter().any(is_separated) {
-        let sides: Vec<String> = sides.iter().map(|side| join_names(frame, side.iter().copied())).collect();
-        lines.push(format!("partition {}", sides.join(" | ")));
+    if sides.len() > 1 {
+        lines.push(format!("partition {}", sides.iter().map(|side| node_names(frame, side)).join(" | ")));
     }
-    let single = links.iter().filter(|&link| !is_separated(link));
+    let single = crossed[..visible_count].iter().filter(|&&(a, b)| side_of(a) == side_of(b));
     lines.extend(single.map(|&(a, b)| format!("cut {} {}", node_name(frame, a), node_name(frame, b))));
-    Some(lines.join("\n"))
+    (!lines.is_empty()).then(|| lines.join("\n"))
 }
 
-/// Returns the connected components of the servers once `links` are cut.
-fn partition_sides(frame: &Frame, links: &[(NodeId, NodeId)]) -> Vec<Vec<NodeId>> {
-    let servers: Vec<NodeId> = frame.nodes.iter().map(|node| node.id).filter(|&id| is_server(frame, id)).collect();
-    let intact = frame.links.iter().filter(|link| !is_cut(link) && !links.contains(&(link.a, link.b)));
-    let intact: Vec<(NodeId, NodeId)> = intact.map(|link| (link.a, link.b)).collect();
-    connected_components(&servers, &|one, other| intact.contains(&(one.min(other), one.max(other))))
+/// Returns the links between the servers of one side, if there are too many to draw.
+fn hidden_mesh(frame: &Frame, layout: &Layout, drawn: &[DrawnLink]) -> Vec<Pair> {
+    let is_server = |id| layout.placement(id).is_some_and(|placement| is_core(placement.kind));
+    if drawn.iter().any(|drawn| drawn.is_structural && is_server(drawn.link.a) && is_server(drawn.link.b)) {
+        return Vec::new();
+    }
+    let servers = layout.placements.iter().map(|placement| placement.id).filter(|id| is_server(*id));
+    servers.tuple_combinations().filter(|&(a, b)| side_index(frame, a) == side_index(frame, b)).collect()
+}
+
+/// Returns the sides that remain when the links in `intact` are kept and those in `crossed` are cut. Groups that no
+/// crossed link divides share a side, as do three clients that are cut off from one server. Groups without a crossed link
+/// are left out.
+fn sides(layout: &Layout, crossed: &[Pair], intact: &[Pair]) -> Vec<Vec<NodeId>> {
+    let intact: FxHashSet<&Pair> = intact.iter().collect();
+    let ids: Vec<NodeId> = layout.placements.iter().map(|placement| placement.id).collect();
+    let groups = connected_components(&ids, &|one, other| intact.contains(&(one.min(other), one.max(other))));
+    let are_divided = |one: &[NodeId], other: &[NodeId]| {
+        let joins = |a, b| one.binary_search(a).is_ok() && other.binary_search(b).is_ok();
+        crossed.iter().any(|(a, b)| joins(a, b) || joins(b, a))
+    };
+    let is_affected = |group: &&Vec<NodeId>| groups.iter().any(|other| other != *group && are_divided(group, other));
+    let mut sides: Vec<Vec<NodeId>> = Vec::new();
+    for group in groups.iter().filter(is_affected) {
+        match sides.iter_mut().find(|side| !are_divided(side, group)) {
+            Some(side) => *side = side.iter().merge(group).copied().collect(),
+            None => sides.push(group.clone()),
+        }
+    }
+    sides
+}
+
+/// Returns the command that heals the links between the sides of the frame's partition.
+pub fn heal_partition_command(frame: &Frame) -> String {
+    format!("heal {}", frame.status.sides.iter().map(|side| node_names(frame, &side.members)).join(" | "))
+}
+
+fn is_server(frame: &Frame, id: NodeId) -> bool {
+    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind != NodeKind::Client)
 }
 
 /// Returns the command that separates a group from the other nodes, such as `partition n1 n2 | n3`, or `None` if either
@@ -96,61 +116,66 @@ pub fn partition_command(frame: &Frame, group: NodeSet) -> Option<String> {
     if inside.is_empty() || outside.is_empty() {
         return None;
     }
-    Some(format!("partition {} | {}", join_names(frame, inside.into_iter()), join_names(frame, outside.into_iter())))
-}
-
-fn join_names(frame: &Frame, ids: impl Iterator<Item = NodeId>) -> String {
-    ids.map(|id| node_name(frame, id)).collect::<Vec<_>>().join(" ")
+    Some(format!("partition {} | {}", node_names(frame, &inside), node_names(frame, &outside)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::placement::geometry::point;
-    use crate::placement::layout::Screen;
+    use crate::placement::layout::tests::layout_of;
 
     /// Five fully connected servers, and a client of the first.
     fn cluster() -> (Frame, Layout) {
-        let frame = Frame::cluster(5, 1);
-        let kinds: Vec<NodeKind> = frame.nodes.iter().map(|node| node.kind).collect();
-        (frame, Layout::new(Screen::Desktop, &kinds, 1040.0, 620.0))
+        let mut frame = Frame::cluster(5, 1);
+        frame.nodes[5].view.endpoint = Some(NodeId(0));
+        let layout = layout_of(&frame);
+        (frame, layout)
     }
 
-    /// Returns a stroke across the ring that separates the consecutive servers `ids` from the rest.
-    fn stroke_around(layout: &Layout, ids: &[u16]) -> Vec<Point> {
-        let middle = |a: Point, b: Point| point((a.x + b.x) / 2.0, (a.y + b.y) / 2.0);
-        let at = |id: u16| layout.placements[usize::from(id)].at;
-        let (first, last) = (ids[0], ids[ids.len() - 1]);
-        let before = middle(at(first), at((first + 4) % 5));
-        let after = middle(at(last), at((last + 1) % 5));
-        let far = |p: Point| layout.centre.plus(layout.centre.to(p), 1.6);
-        vec![far(before), before, after, far(after)]
+    fn horizontal(y: f64) -> [Point; 2] {
+        [point(0.0, y), point(1_440.0, y)]
+    }
+
+    /// Returns a short stroke across a link.
+    fn across(layout: &Layout, a: u16, b: u16) -> [Point; 2] {
+        let path = layout.link_path(NodeId(a), NodeId(b)).unwrap();
+        let (at, direction) = path.locate(path.length() / 2.0);
+        [at.plus(direction.right(), -4.0), at.plus(direction.right(), 4.0)]
     }
 
     #[test]
-    fn a_stroke_that_separates_is_a_partition() {
+    fn a_stroke_that_separates_is_one_partition_and_clients_stay_with_their_server() {
         let (frame, layout) = cluster();
-        let links = crossed_links(&frame, &layout, &stroke_around(&layout, &[0, 1]));
-        let servers = links.iter().filter(|(_, b)| b.0 < 5).count();
-        assert_eq!(servers, 6, "{links:?}");
-        let lines = cut_commands(&frame, &links).unwrap();
-        assert!(lines.starts_with("partition n1 n2 | n3 n4 n5"), "{lines}");
+        let below = |id: usize| horizontal(layout.placements[id].at.y + layout.placements[id].half_size.y + 12.0);
+        assert_eq!(cut_commands(&frame, &layout, &below(0)).unwrap(), "partition n1 c1 | n2 n3 n4 n5");
+        assert_eq!(cut_commands(&frame, &layout, &below(1)).unwrap(), "partition n1 n2 n5 c1 | n3 n4");
+        assert_eq!(cut_commands(&frame, &layout, &across(&layout, 0, 5)).unwrap(), "partition n1 n2 n3 n4 n5 | c1");
     }
 
     #[test]
     fn a_stroke_that_keeps_servers_connected_cuts_links() {
-        let (frame, _) = cluster();
-        let links = [(NodeId(0), NodeId(1)), (NodeId(0), NodeId(5))];
-        assert_eq!(cut_commands(&frame, &links).unwrap(), "cut n1 n2\ncut n1 c1");
-        assert_eq!(cut_commands(&frame, &[]), None);
+        let (frame, layout) = cluster();
+        assert_eq!(cut_commands(&frame, &layout, &across(&layout, 2, 3)).unwrap(), "cut n3 n4");
+        assert_eq!(cut_commands(&frame, &layout, &horizontal(1.0)), None);
     }
 
     #[test]
-    fn links_within_a_side_are_cut_separately() {
-        let (frame, _) = cluster();
-        let mut links: Vec<(NodeId, NodeId)> = (1..5).map(|b| (NodeId(0), NodeId(b))).collect();
-        links.push((NodeId(2), NodeId(3)));
-        assert_eq!(cut_commands(&frame, &links).unwrap(), "partition n1 | n2 n3 n4 n5\ncut n3 n4");
+    fn clients_that_are_cut_off_from_a_broker_share_a_side() {
+        let mut frame = Frame { links: Vec::new(), ..Frame::cluster(2, 3) };
+        frame.nodes[0].kind = NodeKind::Broker;
+        let layout = layout_of(&frame);
+        let x = f64::midpoint(layout.placements[0].at.x, layout.placements[2].at.x);
+        let commands = cut_commands(&frame, &layout, &[point(x, 0.0), point(x, 660.0)]);
+        assert_eq!(commands.unwrap(), "partition n1 n2 | c1 c2 c3");
+    }
+
+    #[test]
+    fn a_cluster_that_is_too_large_for_lines_can_be_partitioned() {
+        let frame = Frame { links: Vec::new(), ..Frame::cluster(30, 0) };
+        let commands = cut_commands(&frame, &layout_of(&frame), &horizontal(330.0)).unwrap();
+        assert!(commands.starts_with("partition n1 n2 ") && commands.lines().count() == 1, "{commands}");
+        assert_eq!(commands.split(' ').count(), 32);
     }
 
     #[test]

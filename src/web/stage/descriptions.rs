@@ -1,6 +1,7 @@
 //! Nodes, links and operations in words, for screen readers and for text that is copied.
 
-use describe::{Epoch, EpochKind};
+use describe::{Epoch, EpochKind, Span};
+use ui_strings::format::duration;
 use ui_strings::{Strings, fill};
 use worker_api::frame::{Frame, Health, LinkFrame, NodeFrame, OperationFrame, Outcome};
 
@@ -29,7 +30,27 @@ pub fn node_description(node: &NodeFrame, strings: &Strings) -> String {
     parts.join(strings.comma)
 }
 
-fn epoch_text(epoch: Epoch, strings: &Strings) -> String {
+/// Formats a node's clock offset and drift, as in `+180 ms, +200 ppm`. Returns `None` if both are zero.
+pub fn clock_skew_text(node: &NodeFrame) -> Option<String> {
+    let sign = if node.clock_offset < 0 { "−" } else { "+" };
+    let offset =
+        (node.clock_offset != 0).then(|| format!("{sign}{}", duration(Span(node.clock_offset.unsigned_abs()))));
+    let rate = (node.clock_drift_ppm != 0).then(|| format!("{:+} ppm", node.clock_drift_ppm));
+    let parts: Vec<String> = offset.into_iter().chain(rate).collect();
+    (!parts.is_empty()).then(|| parts.join(", "))
+}
+
+/// Returns a node's role, or its health if it is down.
+pub fn role_text(node: &NodeFrame, strings: &Strings) -> String {
+    match node.health {
+        Health::Crashed => strings.crashed.into(),
+        Health::PowerLost => strings.power_lost.into(),
+        Health::Paused => format!("{}{}{}", node.view.label, strings.comma, strings.paused),
+        Health::Up => node.view.label.to_string(),
+    }
+}
+
+pub(crate) fn epoch_text(epoch: Epoch, strings: &Strings) -> String {
     let of = match epoch.kind {
         EpochKind::Epoch => strings.epoch,
         EpochKind::Term => strings.term,

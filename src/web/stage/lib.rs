@@ -1,7 +1,7 @@
 //! Lays out and draws the stage (cluster view), without a browser.
 //!
-//! [`placement`] computes positions, [`draw`] draws each kind of element, and [`paint`] composes them into a frame on a
-//! [`canvas::Canvas`]. [`gesture`] and [`cut_gesture`] interpret pointer movements, and [`descriptions`] puts the
+//! [`placement`] computes positions, [`links`] chooses the lines, [`draw`] draws each kind of element, and [`paint`]
+//! composes them into a frame on a [`canvas::Canvas`]. [`gesture`] and [`cut_gesture`] interpret pointer movements, and [`descriptions`] puts the
 //! picture into words.
 
 pub mod brush;
@@ -10,16 +10,16 @@ pub mod cut_gesture;
 pub mod descriptions;
 mod display_list;
 pub mod draw;
-mod easing;
 pub mod followed_operation;
 pub mod font;
 pub mod gesture;
-mod layers;
+pub mod links;
 pub mod node_set;
 pub mod paint;
 pub mod palette;
 pub mod placement;
 pub mod selection;
+pub mod strings;
 mod surface;
 pub mod svg;
 pub mod tint;

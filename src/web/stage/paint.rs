@@ -4,29 +4,31 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use describe::NodeId;
 use ui_strings::Strings;
-use ui_strings::glossary::Glossary;
 use worker_api::frame::Frame;
 
-use super::brush::Brush;
-use super::display_list::DisplayList;
-use super::palette::Palette;
-use super::transitions::Transitions;
+use crate::brush::Brush;
 use crate::canvas::Canvas;
-use crate::draw::label::LabelLine;
+use crate::display_list::DisplayList;
+use crate::draw::Scene;
+use crate::draw::link::{draw_impairments, draw_links};
 use crate::draw::matrix::draw_matrix;
-use crate::draw::partition;
+use crate::draw::message::draw_messages;
+use crate::draw::node::draw_nodes;
+use crate::draw::panel::draw_panels;
+use crate::draw::partition::{draw_side_labels, draw_sides, draw_walls};
 use crate::draw::stroke::draw_stroke;
 use crate::draw::traffic::{advance_dash_offset, draw_streams};
 use crate::draw::zone::{draw_regions, draw_zone_labels};
 use crate::followed_operation::FollowedOperation;
-use crate::layers::Layers;
+use crate::links::drawn_links;
+use crate::palette::Palette;
 use crate::placement::arrangement::Arrangement;
 use crate::placement::geometry::{Area, Point};
 use crate::placement::hit_test::Hit;
-use crate::placement::layout::{Layout, Roster, Screen, magnification};
+use crate::placement::layout::{Layout, NodePlacement, Roster, Screen, magnification};
 use crate::selection::Selection;
+use crate::transitions::{Key, Transitions};
 
 /// Everything besides the frame that affects the painted image.
 #[derive(Clone, PartialEq)]
@@ -42,12 +44,8 @@ pub struct RenderOptions {
     pub strings: &'static Strings,
     pub arrangement: Arrangement,
     pub screen: Screen,
-    /// Whether a hint, narration or notice covers the top of the stage.
-    pub has_banner: bool,
     /// The stroke of a gesture in progress, and whether it is a cut.
     pub stroke: Option<(Vec<Point>, bool)>,
-    /// The terms to underline while paused.
-    pub glossary: Glossary,
 }
 
 impl RenderOptions {
@@ -62,10 +60,13 @@ impl RenderOptions {
             strings,
             arrangement: Arrangement::default(),
             screen: Screen::default(),
-            has_banner: false,
             stroke: None,
-            glossary: Glossary::default(),
         }
+    }
+
+    /// Returns what has all its links drawn: the selection, or else the node under the pointer.
+    pub fn focus(&self) -> Option<Selection> {
+        self.selection.or(if let Some(Hit::Node(id)) = self.hover { Some(Selection::Node(id)) } else { None })
     }
 }
 
@@ -89,11 +90,6 @@ pub struct Painter {
     transitions: Transitions,
     /// The animation phase of the traffic lines.
     dash_offset: f64,
-    /// The area of each node's label in the last frame.
-    label_boxes: Vec<(NodeId, Area)>,
-    label_lines: Vec<LabelLine>,
-    /// Incremented whenever `label_lines` changes.
-    label_version: u32,
 }
 
 impl Painter {
@@ -117,16 +113,13 @@ impl Painter {
             pixel_ratio: 1.0,
             transitions: Transitions::default(),
             dash_offset: 0.0,
-            label_boxes: Vec::new(),
-            label_lines: Vec::new(),
-            label_version: 0,
         }
     }
 
     pub fn resize(&mut self, width: f64, height: f64, pixel_ratio: f64) {
         self.size = (width, height);
         self.pixel_ratio = pixel_ratio;
-        self.transitions.start_from(&self.layout);
+        self.transitions.reset();
         self.lay_out();
     }
 
@@ -142,18 +135,6 @@ impl Painter {
     /// Returns the current layout, without transitions.
     pub fn layout(&self) -> &Layout {
         &self.layout
-    }
-
-    pub fn label_boxes(&self) -> &[(NodeId, Area)] {
-        &self.label_boxes
-    }
-
-    pub fn label_version(&self) -> u32 {
-        self.label_version
-    }
-
-    pub fn label_lines(&self) -> &[LabelLine] {
-        &self.label_lines
     }
 
     fn magnification(&self) -> f64 {
@@ -174,20 +155,21 @@ impl Painter {
     /// Paints a frame. Returns true if a transition is in progress and needs another repaint.
     pub fn paint(&mut self, canvas: &dyn Canvas, frame: &Frame, options: &RenderOptions, elapsed_ms: f64) -> bool {
         let roster = Roster::of(frame);
-        if roster != self.roster || options.arrangement != self.arrangement || options.screen != self.screen {
-            if roster != self.roster {
-                self.transitions.reset();
-            }
+        if options.arrangement != self.arrangement || options.screen != self.screen {
+            // The nodes follow the pointer at once.
+            self.transitions.reset();
+            (self.roster, self.arrangement, self.screen) = (roster, options.arrangement.clone(), options.screen);
+            self.lay_out();
+        } else if roster != self.roster {
             self.roster = roster;
-            self.arrangement = options.arrangement.clone();
-            self.screen = options.screen;
             self.lay_out();
         }
-        let mut transitions = std::mem::take(&mut self.transitions);
-        transitions.begin_frame(if options.reduced_motion { f64::INFINITY } else { elapsed_ms });
-        transitions.update_partition(&frame.node_groups);
-        let layout = transitions.layout(&self.layout);
+        self.transitions.begin_frame(if options.reduced_motion { f64::INFINITY } else { elapsed_ms });
+        if options.is_moving && options.rate > 0.0 && !options.reduced_motion {
+            self.dash_offset = advance_dash_offset(self.dash_offset, elapsed_ms);
+        }
         let scale = self.pixel_ratio * self.magnification();
+        let layout = self.transitions.layout(&self.layout);
         canvas.set_scale(scale);
         let whole = Area { x: 0.0, y: 0.0, w: layout.width, h: layout.height };
         let display_list = self.is_incremental.then(|| RefCell::new(std::mem::take(&mut self.spare)));
@@ -195,54 +177,45 @@ impl Painter {
             canvas.clear(whole);
         }
         let brush = Brush::recording(canvas, &self.palette, display_list.as_ref());
-        let layers = Layers { brush: &brush, layout: &layout, frame, options };
-        let selected_zone = if let Some(Selection::Zone(index)) = options.selection { Some(index) } else { None };
-        draw_regions(&brush, &layout, frame, selected_zone);
-        for (side, clients) in layers.sides_with_clients(&transitions.sides) {
-            brush.with_alpha(transitions.partition_progress, || {
-                partition::draw_side(&brush, &layout, side, &clients, transitions.partition_progress)
-            });
-        }
-        layers.draw_links(&mut transitions);
-        if options.is_moving && options.rate > 0.0 && !options.reduced_motion {
-            self.dash_offset = advance_dash_offset(self.dash_offset, elapsed_ms);
-        }
-        draw_streams(&brush, &layout, frame, self.dash_offset);
-        draw_matrix(&brush, &layout, frame, options.selection);
-        draw_zone_labels(&brush, &layout, frame, selected_zone, options);
-        layers.draw_nodes();
-        let mut markers = layers.draw_vote_arrows(&mut transitions);
-        markers.extend(layers.draw_peer_statuses());
-        let (label_boxes, lines) = layers.draw_labels(&mut transitions, &markers);
-        let mut avoid =
-            if transitions.sides.is_empty() { Vec::new() } else { layers.side_label_obstacles(&label_boxes) };
-        for (side, clients) in layers.sides_with_clients(&transitions.sides) {
-            let tag = partition::client_tag(frame, side, options.strings);
-            brush.with_alpha(transitions.partition_progress, || {
-                let clients = (&clients[..], tag.as_deref());
-                partition::draw_side_label(&brush, &layout, (side, options.strings), clients, &mut avoid)
-            });
-        }
-        layers.draw_messages();
-        if let Some((line, is_cut)) = &options.stroke {
-            draw_stroke(&brush, line, *is_cut);
-        }
+        draw_layers(Scene { brush: &brush, layout: &layout, frame, options }, &mut self.transitions, self.dash_offset);
         if let Some(list) = display_list.map(RefCell::into_inner) {
             list.paint(canvas, self.shown.as_ref(), whole, scale);
             self.spare = self.shown.replace(list).unwrap_or_default();
             self.spare.clear();
         }
-        let is_settled = transitions.is_settled();
-        self.transitions = transitions;
-        self.label_version += u32::from(lines != self.label_lines);
-        (self.label_boxes, self.label_lines) = (label_boxes, lines);
-        !is_settled
+        self.transitions.is_moving()
+    }
+}
+
+/// Draws the elements from the back to the front.
+fn draw_layers(scene: Scene, transitions: &mut Transitions, dash_offset: f64) {
+    let Scene { brush, layout, frame, options } = scene;
+    let wall = if layout.walls.is_empty() { 0.0 } else { transitions.follow(Key::Wall, Some(0.0), 1.0) };
+    let links = drawn_links(frame, layout, options.focus());
+    // The areas that free labels must avoid. A card's margin has its badges.
+    let cards = layout.placements.iter().map(NodePlacement::area).map(|area| area.grown(4.0 * layout.scale));
+    let mut taken: Vec<Area> = cards.chain(layout.panels.iter().map(|panel| panel.1)).collect();
+    taken.extend(layout.matrix.map(|matrix| matrix.grown(40.0)));
+    brush.with_alpha(wall, || draw_sides(scene));
+    draw_regions(scene);
+    draw_links(scene, &links);
+    draw_streams(brush, layout, frame, dash_offset);
+    draw_walls(scene, wall);
+    brush.with_alpha(wall, || draw_side_labels(scene, &mut taken));
+    draw_zone_labels(scene, &mut taken);
+    draw_impairments(scene, &links, &mut taken);
+    draw_nodes(scene, transitions);
+    draw_messages(scene, &mut taken);
+    draw_matrix(brush, layout, frame, options.selection);
+    draw_panels(scene, transitions);
+    if let Some((line, is_cut)) = &options.stroke {
+        draw_stroke(brush, line, *is_cut);
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use describe::{Epoch, EpochKind, Fill, MessageView, NodeKind, NodeView, RoleStyle, Shape, Time};
+    use describe::{Epoch, EpochKind, Fill, MessageView, NodeId, NodeKind, NodeView, RoleStyle, Shape, Time};
     use ui_strings::EN;
     use worker_api::frame::{Health, InFlightMessage, NodeFrame};
 

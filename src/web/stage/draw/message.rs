@@ -1,58 +1,120 @@
 //! Messages in flight. Positions come from the frame's time, so they never run ahead of the simulation.
 
-use describe::{Fill, MessageView, Shape, Time};
-use worker_api::frame::InFlightMessage;
+use describe::{Fill, MessageView, NodeId, Shape, Span};
+use litemap::LiteMap;
+use ui_strings::fill;
+use worker_api::frame::{Frame, InFlightMessage};
 
-use super::link::stub_length;
+use super::Scene;
+use super::link::stop_distance;
+use super::partition::WALL_RADIUS_PX;
+use super::traffic::is_in_stream;
 use crate::brush::{Align, Brush};
 use crate::palette::Tint;
 use crate::placement::geometry::{Area, Point, point};
 use crate::placement::layout::Layout;
+use crate::selection::Selection;
+
+/// Further messages are only counted, in a line of text.
+const MAX_GLYPHS: usize = 300;
+/// While the run plays, messages have labels only if there are at most this many.
+const MAX_MOVING_LABELS: usize = 4;
+const MAX_PAUSED_LABELS: usize = 24;
+/// A stalled message has no time of arrival. It takes this long to the cut, like half of a typical trip.
+const TIME_TO_CUT: Span = Span(300);
 
 /// Returns a message's position and direction, or `None` if an endpoint is not in the layout.
-pub fn message_position(layout: &Layout, message: &InFlightMessage, now: Time) -> Option<(Point, Point)> {
-    let lane = layout.lane(message.from, message.to)?;
-    if let Some(queue_index) = message.stalled_index {
-        let size = queued_size(layout);
-        let bar = stub_length(layout).min(lane.length() * 0.4);
-        let back = bar - size * 0.75 - f64::from(queue_index.min(2)) * (size + 1.0);
-        return Some(lane.locate(back));
-    }
-    let fraction = match message.arrives_at {
-        Some(arrives) => {
-            let whole = arrives.since(message.sent_at).0.max(1) as f64;
-            (now.since(message.sent_at).0 as f64 / whole).clamp(0.0, 1.0)
-        }
-        // A held message waits halfway until the user delivers it.
-        None => 0.5,
+pub fn message_position(layout: &Layout, frame: &Frame, message: &InFlightMessage) -> Option<(Point, Point)> {
+    let InFlightMessage { from, to, sent_at, .. } = *message;
+    let lane = layout.lane(from, to)?;
+    let part = |whole: Span| (frame.at.time.since(sent_at).0 as f64 / whole.0.max(1) as f64).min(1.0);
+    let stop = || {
+        let clearance = WALL_RADIUS_PX * layout.stroke_scale() + glyph_size(layout) * 0.7;
+        (stop_distance(layout, &lane, from, to) - clearance).max(0.0)
     };
-    Some(lane.locate(fraction * lane.length()))
+    let distance = match message.arrives_at {
+        _ if message.stalled_index.is_some() => stop() * part(TIME_TO_CUT),
+        Some(arrives) if is_lane_cut(frame, from, to) => (lane.length() * part(arrives.since(sent_at))).min(stop()),
+        Some(arrives) => lane.length() * part(arrives.since(sent_at)),
+        // A held message waits halfway until the user delivers it.
+        None => lane.length() / 2.0,
+    };
+    Some(lane.locate(distance))
 }
 
-fn queued_size(layout: &Layout) -> f64 {
-    // Three must fit between the node and the bar of a cut lane.
-    if layout.is_compact { 5.5 } else { (stub_length(layout) / 3.0 - 1.0).clamp(5.0, 11.0) }
+fn is_lane_cut(frame: &Frame, from: NodeId, to: NodeId) -> bool {
+    let link = frame.links.binary_search_by_key(&(from.min(to), from.max(to)), |link| (link.a, link.b));
+    link.is_ok_and(|index| if from < to { frame.links[index].a_to_b.is_cut } else { frame.links[index].b_to_a.is_cut })
 }
 
-pub fn glyph_size(layout: &Layout) -> f64 {
-    if layout.is_compact { 13.0 } else { 15.0 * layout.scale().clamp(0.8, 1.4) }
+fn glyph_size(layout: &Layout) -> f64 {
+    14.0 * layout.stroke_scale()
 }
 
-pub fn draw_in_flight(brush: &Brush, layout: &Layout, message: &InFlightMessage, now: Time, selected: bool) {
-    let Some((at, direction)) = message_position(layout, message, now) else { return };
-    let size = if message.stalled_index.is_some() { queued_size(layout) } else { glyph_size(layout) };
-    match message.stalled_index {
-        Some(queue_index) if layout.is_compact || queue_index > 2 => return,
-        _ => {}
+/// Returns the messages that get a glyph, routine ones first. Of those that are stalled on one lane, only the first and
+/// the newest routine one do, and the same of the others.
+pub fn visible_messages(frame: &Frame) -> Vec<&InFlightMessage> {
+    let is_routine = |message: &InFlightMessage| message.view.shape == Shape::Routine;
+    let (stalled, mut visible): (Vec<_>, Vec<_>) =
+        frame.in_flight.iter().partition(|message| message.stalled_index.is_some());
+    let mut per_lane: LiteMap<_, [&InFlightMessage; 2]> = LiteMap::new();
+    for message in stalled {
+        per_lane.entry((message.from, message.to, is_routine(message))).or_insert([message; 2])[1] = message;
     }
-    if selected {
-        brush.circle(at, size * 0.95 + 3.0);
-        brush.stroke(&brush.palette.text, 1.6);
+    for [first, newest] in per_lane.into_iter().map(|(_, ends)| ends) {
+        visible.extend((first.id != newest.id).then_some(first).into_iter().chain([newest]));
     }
-    draw_glyph(brush, at, direction, size, &message.view, message.bytes);
+    visible.retain(|message| !is_in_stream(frame, message));
+    visible.sort_by_key(|message| !is_routine(message));
+    visible
 }
 
-pub fn draw_glyph(brush: &Brush, at: Point, direction: Point, size: f64, tag: &MessageView, bytes: u32) {
+/// Draws the messages. Their labels avoid `taken`, and are added to it.
+pub(crate) fn draw_messages(scene: Scene, taken: &mut Vec<Area>) {
+    let Scene { brush, layout, frame, options } = scene;
+    let (size, messages) = (glyph_size(layout), visible_messages(frame));
+    let hidden = messages.len().saturating_sub(MAX_GLYPHS);
+    let mut moving = Vec::new();
+    for message in &messages[hidden..] {
+        let Some((at, direction)) = message_position(layout, frame, message) else { continue };
+        let is_caused = options.followed_operation.as_ref().is_some_and(|operation| operation.caused(message));
+        if is_caused || options.selection == Some(Selection::Message(message.id)) {
+            brush.circle(at, size * 0.95 + 3.0);
+            brush.stroke(&brush.palette.text, 1.6);
+        }
+        draw_glyph(brush, at, direction, size, &message.view, message.bytes);
+        if message.view.shape != Shape::Routine && message.stalled_index.is_none() {
+            moving.push((message.view.label.as_str(), at, direction));
+        }
+    }
+    if !options.is_moving {
+        moving
+            .iter()
+            .for_each(|(_, at, direction)| draw_direction(brush, at.plus(*direction, size * 0.75 + 6.0), *direction));
+    }
+    if moving.len() <= if options.is_moving { MAX_MOVING_LABELS } else { MAX_PAUSED_LABELS } {
+        let font = brush.palette.mono(500, 11.5 * layout.stroke_scale());
+        taken.extend(moving.iter().map(|(_, at, _)| Area::around(*at, size * 0.4, size * 0.4)));
+        for (label, at, direction) in moving {
+            let places = [direction, Point::default().plus(direction, -1.0)].map(|direction| (at, direction));
+            scene.label_beside(label, font, &brush.palette.text_secondary, places, taken);
+        }
+    }
+    if hidden > 0 {
+        let (text, at) =
+            (fill(options.strings.more_in_flight, &[&hidden]), point(layout.width / 2.0, layout.height - 3.0));
+        brush.outlined_text(&text, at, brush.palette.sans(400, 11.0), &brush.palette.text_secondary, Align::Centre);
+    }
+}
+
+/// Draws an arrow that shows where a paused message is going.
+fn draw_direction(brush: &Brush, tip: Point, direction: Point) {
+    let (back, aside) = (tip.plus(direction, -4.0), direction.right());
+    brush.path(&[back.plus(aside, 3.5), tip, back.plus(aside, -3.5)], false);
+    brush.stroke(&brush.palette.text_secondary, 1.4);
+}
+
+pub(super) fn draw_glyph(brush: &Brush, at: Point, direction: Point, size: f64, tag: &MessageView, bytes: u32) {
     let palette = brush.palette;
     let tint = palette.tint(tag.epoch);
     let fill = match tag.fill {
@@ -64,7 +126,7 @@ pub fn draw_glyph(brush: &Brush, at: Point, direction: Point, size: f64, tag: &M
     let line = 1.8 * (size / 15.0).max(0.75);
     match tag.shape {
         Shape::Routine => {
-            brush.circle(at, (size * 0.17).max(2.0));
+            brush.circle(at, (size * 0.2).max(2.2));
             if matches!(tag.fill, Fill::Reply { positive: false }) {
                 brush.fill(&palette.background);
                 brush.stroke(&tint.line, 1.4);
@@ -108,78 +170,4 @@ fn draw_sign(brush: &Brush, at: Point, half: f64, tag: &MessageView, tint: &Tint
         _ => {}
     }
     brush.canvas.set_line_cap("butt");
-}
-
-/// Draws an arrow ahead of each non-routine message, to show its direction while playback is paused.
-pub fn draw_direction_arrows(brush: &Brush, layout: &Layout, messages: &[InFlightMessage], now: Time) {
-    for message in
-        messages.iter().filter(|message| message.view.shape != Shape::Routine && message.stalled_index.is_none())
-    {
-        let Some((at, direction)) = message_position(layout, message, now) else { continue };
-        let tip = at.plus(direction, glyph_size(layout) * 0.75 + 6.0);
-        let (back, aside) = (tip.plus(direction, -4.0), direction.right());
-        brush.path(&[back.plus(aside, 3.5), tip, back.plus(aside, -3.5)], false);
-        brush.stroke(&brush.palette.text_secondary, 1.4);
-    }
-}
-
-/// Labels non-routine messages. Nearby messages with the same label share one, and overlapping labels are omitted.
-pub fn draw_names(brush: &Brush, layout: &Layout, messages: &[InFlightMessage], now: Time) {
-    let palette = brush.palette;
-    let font_size = if layout.is_compact { 10.0 } else { 11.5 };
-    let font = palette.mono(400, font_size);
-    let mut named: Vec<(Point, &str, Area)> = Vec::new();
-    for message in
-        messages.iter().filter(|message| message.view.shape != Shape::Routine && message.stalled_index.is_none())
-    {
-        let Some((at, direction)) = message_position(layout, message, now) else { continue };
-        let label = message.view.label.as_str();
-        if named.len() >= 24 || named.iter().any(|(other, name, _)| *name == label && other.distance(at) < 40.0) {
-            continue;
-        }
-        let right = direction.right();
-        let off = glyph_size(layout) * 0.5 + 5.0;
-        let (align, base) = if right.x.abs() > 0.5 {
-            let align = if right.x > 0.0 { Align::Left } else { Align::Right };
-            (align, point(at.x + right.x.signum() * (off + 2.0), at.y + 4.0))
-        } else {
-            (Align::Centre, point(at.x, at.y + if right.y > 0.0 { off + 11.0 } else { -off }))
-        };
-        let w = brush.measure(label, font);
-        let x = match align {
-            Align::Left => base.x,
-            Align::Right => base.x - w,
-            Align::Centre => base.x - w / 2.0,
-        };
-        let area = Area { x, y: base.y - font_size, w, h: font_size + 3.0 };
-        let hides_a_node = layout.placements.iter().any(|placement| placement.name_area().gap(&area) < 0.0);
-        if hides_a_node || named.iter().any(|(_, _, other)| other.gap(&area) < 2.0) {
-            continue;
-        }
-        brush.outlined_text(label, base, font, &palette.text_secondary, align);
-        named.push((at, label, area));
-    }
-}
-
-/// Draws the number of messages stalled on a lane if there are more than the three that are drawn.
-pub fn draw_queue_counts(brush: &Brush, layout: &Layout, messages: &[InFlightMessage]) {
-    if layout.is_compact {
-        return;
-    }
-    for last in messages.iter().filter(|message| message.stalled_index.is_some_and(|queue_index| queue_index > 2)) {
-        let more = messages
-            .iter()
-            .any(|other| other.from == last.from && other.to == last.to && other.stalled_index > last.stalled_index);
-        let Some(lane) = layout.lane(last.from, last.to).filter(|_| !more) else { continue };
-        let (at, direction) = lane.locate(stub_length(layout) * 0.5);
-        let at = at.plus(direction.right(), 15.0);
-        let text = format!("×{}", last.stalled_index.unwrap_or(0) + 1);
-        brush.outlined_text(
-            &text,
-            point(at.x, at.y + 4.0),
-            brush.palette.mono(500, 11.0),
-            &brush.palette.text_secondary,
-            Align::Centre,
-        );
-    }
 }

@@ -1,39 +1,73 @@
 //! One module for each kind of element on the stage.
+//!
+//! Each channel has one meaning. Hue is the epoch. The fault colour marks an injected fault, and the harm colour a lost
+//! write, a second lock holder or a violated invariant; both always come with a shape. Filled means agreed, hollow
+//! stored, and dashed uncertain.
 
-pub mod label;
-pub mod large_cluster;
-pub mod lock;
+mod card;
+mod data;
+mod dot;
+mod header;
+pub mod legend;
+pub(crate) mod link;
+pub(crate) mod matrix;
 pub mod message;
-pub mod side_tables;
-pub mod status_badge;
-pub mod stroke;
-
-pub mod link;
-pub mod matrix;
-pub mod node;
+pub(crate) mod node;
 pub mod operation;
-pub mod partition;
-pub mod peer_status;
-pub mod queue;
-pub mod resource_writes;
+pub(crate) mod panel;
+pub(crate) mod partition;
+mod strip;
+pub(crate) mod stroke;
+mod symbols;
 pub mod tally;
-pub mod threads;
+pub(crate) mod threads;
 pub mod traffic;
-pub mod vote_arrow;
-pub mod zone;
+pub(crate) mod zone;
 
-use worker_api::frame::NodeFrame;
+use worker_api::frame::Frame;
 
-use super::placement::geometry::Area;
-use super::placement::layout::{Layout, NodePlacement};
+use crate::brush::{Align, Brush};
+use crate::font::Font;
+use crate::paint::RenderOptions;
+use crate::placement::geometry::{Area, Point, point};
+use crate::placement::layout::Layout;
+use crate::strings::StageStrings;
 
-/// Returns the areas of a node's lock queues, resource writes and threads.
-pub fn attachment_areas(layout: &Layout, placement: &NodePlacement, node: &NodeFrame) -> Vec<Area> {
-    let log =
-        node.view.resource_log.as_ref().and_then(|log| resource_writes::resource_writes_area(layout, placement, log));
-    side_tables::side_table_areas(layout, placement, node)
-        .into_iter()
-        .chain(log)
-        .chain(threads::thread_cards(layout, placement, node))
-        .collect()
+/// The inputs that all elements of one picture share.
+#[derive(Clone, Copy)]
+pub(crate) struct Scene<'a> {
+    pub brush: &'a Brush<'a>,
+    pub layout: &'a Layout,
+    pub frame: &'a Frame,
+    pub options: &'a RenderOptions,
+}
+
+impl Scene<'_> {
+    fn words(&self) -> &'static StageStrings {
+        StageStrings::of(self.options.strings)
+    }
+
+    /// Writes a label beside the first of some `(point, direction)` pairs where it is on the stage and covers nothing in
+    /// `taken`, and adds it to that. Omits it if there is no such place.
+    fn label_beside(
+        &self,
+        text: &str,
+        font: Font,
+        colour: &str,
+        places: impl IntoIterator<Item = (Point, Point)>,
+        taken: &mut Vec<Area>,
+    ) {
+        let (half_width, size) = (self.brush.measure(text, font) / 2.0, font.size_px());
+        let stage = Area { x: 0.0, y: 0.0, w: self.layout.width, h: self.layout.height };
+        let beside = |(at, direction): (Point, Point)| {
+            let right = direction.right();
+            let reach = size + right.x.abs() * half_width + right.y.abs() * size * 0.6;
+            Area::around(at.plus(right, reach), half_width, size * 0.6)
+        };
+        let is_free = |area: &Area| stage.contains(area) && taken.iter().all(|other| other.gap(area) > 2.0);
+        if let Some(area) = places.into_iter().map(beside).find(is_free) {
+            self.brush.outlined_text(text, area.centre().plus(point(0.0, size), 0.36), font, colour, Align::Centre);
+            taken.push(area);
+        }
+    }
 }

@@ -11,9 +11,9 @@ pub fn draw_stroke(brush: &Brush, line: &[Point], is_cut: bool) {
         brush.path(line, false);
         brush.stroke(&palette.background, 5.0);
         brush.path(line, false);
-        brush.stroke(&palette.text, 1.8);
-        brush.circle(*tip, 3.2);
-        brush.fill(&palette.text);
+        brush.stroke(&palette.fault, 2.6);
+        brush.circle(*tip, 4.0);
+        brush.fill(&palette.fault);
     } else {
         brush.path(line, true);
         brush.with_alpha(0.06, || brush.fill(&palette.text));

@@ -1,129 +1,58 @@
-//! A machine's threads, as cards below it with their state and the part of their program around the next instruction.
+//! A machine's threads, side by side on its card, each with the part of its program around the next instruction.
+
+use std::cmp::Ordering;
 
 use describe::ThreadView;
-use ui_strings::{Strings, fill};
+use ui_strings::fill;
 use worker_api::frame::NodeFrame;
 
-use crate::brush::{Align, Brush};
-use crate::font::Font;
-use crate::placement::geometry::{Area, Segment, point};
-use crate::placement::layout::{Layout, NodePlacement, Screen};
+use super::Scene;
+use crate::brush::Align;
+use crate::placement::card::Sections;
+use crate::placement::geometry::{Area, point};
 
-/// Further threads appear only on the board and in the inspector.
-const MAX_THREADS: usize = 6;
-const MAX_CARD_WIDTH_PX: f64 = 184.0;
-const MIN_CARD_WIDTH_PX: f64 = 76.0;
-const GAP_PX: f64 = 10.0;
-const MAX_PROGRAM_LINES: usize = 7;
-/// The thread's name, its state, and what it holds or waits for.
-const HEAD_LINES: usize = 3;
-
-/// Returns the font size and the line height.
-fn text_metrics(layout: &Layout) -> (f64, f64) {
-    if layout.is_compact || layout.screen == Screen::Projector { (11.0, 16.0) } else { (13.0, 21.0) }
-}
-
-/// Returns the area of each thread that has space for a card. Machines side by side share the stage's width.
-pub fn thread_cards(layout: &Layout, placement: &NodePlacement, node: &NodeFrame) -> Vec<Area> {
-    if node.view.threads.is_empty() || node.health.is_down() {
-        return Vec::new();
-    }
-    let machines = layout.placements.len();
-    let room = layout.width / machines.min(2) as f64 - 2.0 * GAP_PX;
-    let fitting = ((room + GAP_PX) / (MIN_CARD_WIDTH_PX + GAP_PX)).max(1.0) as usize;
-    let count = node.view.threads.len().min(MAX_THREADS).min(fitting);
-    let w = ((room + GAP_PX) / count as f64 - GAP_PX).min(MAX_CARD_WIDTH_PX);
-    let total = (w + GAP_PX) * count as f64 - GAP_PX;
-    let left = (placement.at.x - total / 2.0).min(layout.width - GAP_PX - total).max(GAP_PX);
-    let (_, pitch) = text_metrics(layout);
-    let height = |lines: usize| (HEAD_LINES + lines) as f64 * pitch + 2.0 * GAP_PX;
-    let below = placement.at.y + placement.half_size.y;
-    let (y, h) = if machines > 2 {
-        // Inside a ring there is space only for the name and the next instruction.
-        let h = 2.0 * pitch + GAP_PX;
-        ((below + GAP_PX).min(layout.height - h - 4.0), h)
-    } else {
-        let y = below + layout.height * 0.08;
-        let corners = layout.overlays().into_iter().filter(|overlay| overlay.y > 0.0);
-        let bottom = corners.fold(layout.height, |bottom, overlay| bottom.min(overlay.y)) - 4.0;
-        let longest = node.view.threads.iter().map(|thread| thread.lines.len()).max().unwrap_or_default();
-        let lines = (1..=longest.clamp(4, MAX_PROGRAM_LINES)).rev().find(|lines| y + height(*lines) <= bottom);
-        (y, height(lines.unwrap_or(1)))
-    };
-    (0..count).map(|index| Area { x: left + (w + GAP_PX) * index as f64, y, w, h }).collect()
-}
-
-pub fn draw_threads(brush: &Brush, layout: &Layout, node: &NodeFrame, strings: &Strings) {
-    let Some(placement) = layout.placement(node.id) else { return };
-    let foot = point(placement.at.x, placement.at.y + placement.half_size.y + 4.0);
-    for (thread, card) in node.view.threads.iter().zip(thread_cards(layout, placement, node)) {
-        brush.line(Segment { a: foot, b: point(card.centre().x, card.y) }, &brush.palette.border_strong, 1.0);
-        draw_card(brush, layout, thread, card, strings);
+pub(super) fn draw_threads(scene: Scene, node: &NodeFrame, sections: &Sections) {
+    let (area, gap) = (sections.threads, 6.0 * sections.scale);
+    let w = (area.w + gap) / sections.thread_count.max(1) as f64 - gap;
+    for (index, thread) in node.view.threads.iter().take(sections.thread_count).enumerate() {
+        let column = Area { x: area.x + (w + gap) * index as f64, y: area.y + gap / 2.0, w, h: area.h - gap / 2.0 };
+        draw_thread(scene, thread, column, sections);
     }
 }
 
-fn draw_card(brush: &Brush, layout: &Layout, thread: &ThreadView, card: Area, strings: &Strings) {
-    let palette = brush.palette;
-    let (size, pitch) = text_metrics(layout);
-    brush.rounded_rect(card.x, card.y, card.w, card.h, 6.0);
-    brush.fill(&palette.background);
-    brush.stroke(if thread.current.is_some() { &palette.text_secondary } else { &palette.border_strong }, 1.2);
-    let padding = size * 0.7;
-    let write = |text: &str, top: f64, font: Font, colour: &str| {
-        let text = ellipsized(brush, text, font, card.w - 2.0 * padding);
-        brush.text(&text, point(card.x + padding, top + pitch * 0.72), font, colour, Align::Left);
-    };
-    let mut top = card.y + GAP_PX / 2.0;
-    write(&fill(strings.thread_named, &[&thread.title]), top, palette.sans(600, size), &palette.text);
-    top += pitch;
-    if card.h > HEAD_LINES as f64 * pitch {
-        let font = palette.sans(400, size - 1.0);
-        let clauses = thread.state.splitn(HEAD_LINES - 1, [',', '，']);
-        for (clause, line) in clauses.zip(0..) {
-            write(clause.trim(), top + pitch * 0.85 * f64::from(line), font, &palette.text_secondary);
-        }
-        top += (HEAD_LINES - 1) as f64 * pitch;
-        let rule = Segment { a: point(card.x, top), b: point(card.x + card.w, top) };
-        brush.line(rule, &palette.border, 1.0);
-        top += GAP_PX / 2.0;
-    }
-    let rows = ((card.y + card.h - top) / pitch) as usize;
+fn draw_thread(scene: Scene, thread: &ThreadView, column: Area, sections: &Sections) {
+    let (brush, palette) = (scene.brush, scene.brush.palette);
+    let Sections { metrics, scale, .. } = *sections;
+    let (size, pitch, inset) = (metrics.font * scale, metrics.row * scale, metrics.padding * scale * 0.8);
+    brush.rounded_area(column, 6.0 * scale);
+    brush.fill(&palette.background_subtle);
+    let first = Area { x: column.x + inset, y: column.y + pitch * 0.2, w: column.w - 2.0 * inset, h: pitch };
+    let row = |index: usize| first.moved(point(0.0, pitch * index as f64));
+    let title = fill(scene.options.strings.thread_named, &[&thread.title]);
+    brush.text_in(&title, row(0), palette.sans(650, size), &palette.text, Align::Left);
+    brush.text_in(&thread.state, row(1), palette.sans(400, size * 0.9), &palette.text_secondary, Align::Left);
+    let count = metrics.thread_rows - 2;
     let next = thread.current.map_or(thread.lines.len(), |index| index as usize);
-    let first = next.saturating_sub(rows / 2).min(thread.lines.len().saturating_sub(rows));
-    for (index, line) in thread.lines.iter().enumerate().skip(first).take(rows) {
+    let start = next.saturating_sub(count / 2).min(thread.lines.len().saturating_sub(count));
+    for (index, line) in thread.lines.iter().enumerate().skip(start).take(count) {
+        let area = row(2 + index - start);
         if index == next {
-            brush.rounded_rect(card.x + 3.0, top, card.w - 6.0, pitch, 3.0);
+            brush.rounded_area(Area { x: area.x - inset / 2.0, w: area.w + inset, ..area }, 3.0);
             brush.fill(&palette.text);
         }
         let colour = match index.cmp(&next) {
-            std::cmp::Ordering::Less => &palette.text_muted,
-            std::cmp::Ordering::Equal => &palette.text_inverse,
-            std::cmp::Ordering::Greater => &palette.text,
+            Ordering::Less => &palette.text_muted,
+            Ordering::Equal => &palette.text_inverse,
+            Ordering::Greater => &palette.text,
         };
-        write(line, top, palette.mono(400, size), colour);
-        top += pitch;
+        brush.text_in(line, area, palette.mono(400, size * 0.94), colour, Align::Left);
     }
-}
-
-/// Shortens a text to `width` pixels.
-fn ellipsized(brush: &Brush, text: &str, font: Font, width: f64) -> String {
-    if brush.measure(text, font) <= width {
-        return text.to_owned();
-    }
-    let mut shorter = text.char_indices().rev().map(|(end, _)| format!("{}…", &text[..end]));
-    shorter.find(|text| brush.measure(text, font) <= width).unwrap_or_default()
-}
-
-/// Returns the thread's next instruction, or a dash if it has none.
-pub fn current_line(thread: &ThreadView) -> &str {
-    let line = thread.current.and_then(|index| thread.lines.get(index as usize));
-    line.map_or("–", String::as_str)
 }
 
 /// Describes a thread for screen readers: its name, next instruction and state.
 pub fn accessible_text(thread: &ThreadView) -> String {
-    match thread.current {
-        Some(_) => format!("{}: {}, {}", thread.title, current_line(thread), thread.state),
+    match thread.current.and_then(|index| thread.lines.get(index as usize)) {
+        Some(line) => format!("{}: {line}, {}", thread.title, thread.state),
         None => format!("{}: {}", thread.title, thread.state),
     }
 }

@@ -1,12 +1,11 @@
-//! Aggregate traffic. Calls are lines with moving dots, wider at higher rates. A node's load is a fill level, with its
-//! queued requests below it.
+//! Aggregate traffic. Calls are lines with moving dots, wider at higher rates.
 
-use describe::{Load, NodeId, Shape};
+use describe::{NodeId, Shape};
 use worker_api::frame::{Frame, InFlightMessage};
 
-use crate::brush::{Align, Brush};
-use crate::placement::geometry::{Point, Segment, point};
-use crate::placement::layout::{Layout, NodePlacement};
+use crate::brush::Brush;
+use crate::placement::geometry::Segment;
+use crate::placement::layout::Layout;
 use crate::placement::polyline::Polyline;
 
 /// A common multiple of the dash patterns' lengths, so that the offset wraps without a visible jump.
@@ -27,8 +26,8 @@ pub fn is_in_stream(frame: &Frame, message: &InFlightMessage) -> bool {
 }
 
 /// A path with the calls per second that it carries.
-pub struct TrafficLine {
-    pub line: Polyline,
+struct TrafficLine {
+    line: Polyline,
     rate: u32,
     failing: u32,
     is_accusation: bool,
@@ -36,7 +35,7 @@ pub struct TrafficLine {
 
 /// Returns a line for each stream of calls. A caller's streams to one row of instances share their first segment, which
 /// gets a line of its own with their total rate.
-pub fn traffic_lines(layout: &Layout, frame: &Frame) -> Vec<TrafficLine> {
+fn traffic_lines(layout: &Layout, frame: &Frame) -> Vec<TrafficLine> {
     let mut lines = Vec::new();
     for node in &frame.nodes {
         let mut trunks: Vec<TrafficLine> = Vec::new();
@@ -91,43 +90,11 @@ pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, dash_offset: 
     brush.stroke(&palette.critical, 2.0);
     brush.dash(&[2.0, 4.0]);
     for TrafficLine { line, .. } in lines.iter().filter(|traffic| traffic.is_accusation) {
-        brush.polyline(line, &palette.warning, 1.6);
+        brush.polyline(line, &palette.text_secondary, 1.6);
         let tip = Segment { a: line.locate(line.length() - 4.0).0, b: line.point_at(1.0) };
         brush.path(&tip.arrowhead(8.0), true);
-        brush.fill(&palette.warning);
+        brush.fill(&palette.text_secondary);
     }
     brush.solid();
     brush.canvas.set_line_dash_offset(0.0);
-}
-
-/// Fills the current path in proportion to the load. The fill is dark if requests are queued.
-pub fn draw_load(brush: &Brush, placement: &NodePlacement, load: &Load) {
-    let palette = brush.palette;
-    let Point { x: w, y: h } = placement.half_size;
-    let level = 2.0 * h * f64::from(load.active.min(load.capacity)) / f64::from(load.capacity.max(1));
-    brush.canvas.clip();
-    brush.canvas.begin_path();
-    brush.canvas.rect(placement.at.x - w, placement.at.y + h - level, 2.0 * w, level);
-    brush.fill(if load.queued > 0 { &palette.text_secondary } else { &palette.border_strong });
-}
-
-/// Draws one square per queued request, or two squares and a count if they do not fit.
-pub fn draw_waiting(brush: &Brush, placement: &NodePlacement, load: &Load) {
-    if load.queued == 0 {
-        return;
-    }
-    let (size, pitch) = (4.0, 6.0);
-    let capacity = (2.0 * placement.half_size.x / pitch) as u32;
-    let shown = if load.queued > capacity { 2 } else { load.queued };
-    let (left, top) = (placement.at.x - placement.half_size.x + 1.0, placement.at.y + placement.half_size.y + 4.0);
-    brush.canvas.begin_path();
-    for index in 0..shown {
-        brush.canvas.rect(left + pitch * f64::from(index), top, size, size);
-    }
-    brush.fill(&brush.palette.text);
-    if shown < load.queued {
-        let at = point(left + 2.0 * pitch + 1.0, top + 6.0);
-        let font = brush.palette.mono(600, 10.0);
-        brush.text(&load.queued.to_string(), at, font, &brush.palette.text, Align::Left);
-    }
 }

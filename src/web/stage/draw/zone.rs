@@ -1,62 +1,61 @@
 //! Zones: a region behind each zone's nodes, its name, and the round-trip times between neighbouring regions.
 
-use worker_api::frame::Frame;
-
-use crate::brush::{Align, Brush};
-use crate::paint::RenderOptions;
-use crate::placement::geometry::{Area, point};
+use super::Scene;
+use crate::brush::Align;
+use crate::placement::geometry::Area;
 use crate::placement::hit_test::Hit;
-use crate::placement::layout::Layout;
-use crate::placement::zones::{LABEL_CHAR_PX, LABEL_PADDING_PX, RttLabel};
+use crate::placement::layout::{Region, RttLabel};
+use crate::selection::Selection;
 use crate::zones::{is_down, rtt_text, zone_title};
 
-/// Draws the regions. That of a zone whose nodes are all down has a dashed border and no fill.
-pub fn draw_regions(brush: &Brush, layout: &Layout, frame: &Frame, selected: Option<u8>) {
+/// Draws the regions. That of a zone whose nodes are all down has a dashed border in the fault colour.
+pub fn draw_regions(scene: Scene) {
+    let Scene { brush, layout, frame, options } = scene;
     let palette = brush.palette;
-    for ((region, zone), index) in layout.regions.iter().zip(&frame.zones).zip(0..) {
-        let Area { x, y, w, h } = region.area;
-        brush.rounded_rect(x, y, w, h, if layout.is_compact { 10.0 } else { 14.0 });
-        if is_down(frame, zone) {
-            brush.dash(&[5.0, 5.0]);
-        } else {
-            brush.with_alpha(0.55, || brush.fill(&palette.background_subtle));
+    for region in &layout.regions {
+        let is_down = frame.zones.get(usize::from(region.zone)).is_some_and(|zone| is_down(frame, zone));
+        brush.rounded_area(region.area, 13.0 * layout.scale);
+        if is_down {
+            brush.dash(&[7.0, 5.0]);
         }
-        if selected == Some(index) {
+        if options.selection == Some(Selection::Zone(region.zone)) {
             brush.stroke(&palette.text, 1.5);
         } else {
-            brush.stroke(&palette.border_strong, 1.0);
+            brush
+                .stroke(if is_down { &palette.fault } else { &palette.border_strong }, if is_down { 2.0 } else { 1.0 });
         }
         brush.solid();
     }
 }
 
-pub fn draw_zone_labels(brush: &Brush, layout: &Layout, frame: &Frame, selected: Option<u8>, options: &RenderOptions) {
-    let palette = brush.palette;
-    for ((region, zone), index) in layout.regions.iter().zip(&frame.zones).zip(0..) {
-        let (Area { x, y, w, h }, is_selected) = (region.label, selected == Some(index));
-        brush.rounded_rect(x, y, w, h, 6.0);
-        brush.fill(if is_selected { &palette.text } else { &palette.background });
-        brush.stroke(
-            if is_selected || options.hover == Some(Hit::Zone(index)) { &palette.text } else { &palette.text_faint },
-            1.0,
-        );
-        let max_chars = ((w - 2.0 * LABEL_PADDING_PX) / LABEL_CHAR_PX + 0.5) as usize;
-        let colour = if is_selected { &palette.text_inverse } else { &palette.text };
-        let at = point(x + w / 2.0, y + h / 2.0 + 4.2);
+/// Draws the names and the round-trip times, and adds them to `taken`.
+pub fn draw_zone_labels(scene: Scene, taken: &mut Vec<Area>) {
+    let Scene { brush, layout, frame, options } = scene;
+    let (palette, scale) = (brush.palette, layout.scale);
+    for &Region { zone: index, label, .. } in &layout.regions {
+        let Some(zone) = frame.zones.get(usize::from(index)) else { continue };
+        let is_active = options.selection == Some(Selection::Zone(index)) || options.hover == Some(Hit::Zone(index));
+        brush.rounded_area(label, 7.0 * scale);
+        brush.fill(if is_active { &palette.text } else { &palette.background_subtle });
+        let max_chars = (label.w / (7.3 * scale) - 2.0) as usize;
         let name =
             if zone.name.len() == 1 { zone_title(zone, options.strings) } else { shortened(&zone.name, max_chars) };
-        brush.text(&name, at, palette.mono(600, 12.0), colour, Align::Centre);
+        let colour = if is_active { &palette.text_inverse } else { &palette.text };
+        brush.text_in(&name, label, palette.mono(600, 12.0 * scale), colour, Align::Centre);
+        taken.push(label);
     }
-    for RttLabel { zones: (a, b), area } in &layout.rtt_labels {
-        let Some(rtt) = frame.zones.get(*a).and_then(|zone| *zone.round_trips.get(*b)?) else { continue };
-        let (text, size) =
-            if layout.is_compact { (rtt_text(rtt), 10.0) } else { (format!("RTT {}", rtt_text(rtt)), 11.0) };
-        let (font, centre) = (palette.sans(500, size), area.centre());
-        let w = brush.measure(&text, font) + size;
-        brush.rounded_rect(centre.x - w / 2.0, area.y, w, area.h, area.h / 2.0);
+    for &RttLabel { zones: (a, b), area } in &layout.rtt_labels {
+        let Some(rtt) = frame.zones.get(usize::from(a)).and_then(|zone| *zone.round_trips.get(usize::from(b))?) else {
+            continue;
+        };
+        let (font, long) = (palette.sans(500, 11.0 * scale), format!("RTT {}", rtt_text(rtt)));
+        let text = if brush.measure(&long, font) + 8.0 * scale <= area.w { long } else { rtt_text(rtt) };
+        let pill =
+            Area::around(area.centre(), (brush.measure(&text, font) + 8.0 * scale).min(area.w) / 2.0, area.h / 2.0);
+        brush.rounded_area(pill, pill.h);
         brush.fill(&palette.background);
-        brush.stroke(&palette.border_strong, 1.0);
-        brush.text(&text, point(centre.x, centre.y + size * 0.36), font, &palette.text_secondary, Align::Centre);
+        brush.text_in(&text, pill, font, &palette.text_secondary, Align::Centre);
+        taken.push(pill);
     }
 }
 

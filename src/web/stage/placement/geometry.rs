@@ -1,7 +1,5 @@
 //! 2D geometry in screen coordinates, where y grows downwards.
 
-use itertools::Itertools;
-
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Point {
     pub x: f64,
@@ -39,12 +37,6 @@ impl Point {
         point(-self.y, self.x)
     }
 
-    /// Rotates clockwise on screen.
-    pub fn rotated(self, degrees: f64) -> Point {
-        let (sin, cos) = degrees.to_radians().sin_cos();
-        point(self.x * cos - self.y * sin, self.x * sin + self.y * cos)
-    }
-
     pub fn distance(self, other: Point) -> f64 {
         self.to(other).length()
     }
@@ -77,16 +69,16 @@ impl Segment {
         self.point_at(fraction).distance(from)
     }
 
-    /// Moves the segment `by` pixels to the right of its direction.
-    pub fn shifted(&self, by: f64) -> Segment {
-        let right = self.direction().right();
-        Segment { a: self.a.plus(right, by), b: self.b.plus(right, by) }
-    }
-
-    /// Shortens the segment by `from` pixels at its start and `to` pixels at its end.
-    pub fn trimmed(&self, from: f64, to: f64) -> Segment {
-        let direction = self.direction();
-        Segment { a: self.a.plus(direction, from), b: self.b.plus(direction, -to) }
+    /// Returns the fraction of this segment at which `other` crosses it, if it does.
+    pub fn crossing(&self, other: &Segment) -> Option<f64> {
+        let side = |line: &Segment, at: Point| {
+            let (along, to) = (line.a.to(line.b), line.a.to(at));
+            along.x * to.y - along.y * to.x
+        };
+        let (start, end) = (side(other, self.a), side(other, self.b));
+        // A point on the other line counts as being on its right, so a path crosses once where two of its segments meet.
+        let straddles = |one: f64, other: f64| (one < 0.0) != (other < 0.0);
+        (straddles(start, end) && straddles(side(self, other.a), side(self, other.b))).then(|| start / (start - end))
     }
 
     /// Returns the corners of an arrowhead of length `size` at the segment's end.
@@ -134,6 +126,14 @@ impl Area {
 
     pub fn moved(&self, by: Point) -> Area {
         Area { x: self.x + by.x, y: self.y + by.y, ..*self }
+    }
+
+    /// Whether `other` is inside, up to rounding.
+    pub fn contains(&self, other: &Area) -> bool {
+        let outer = self.grown(0.01);
+        [point(other.x, other.y), point(other.x + other.w, other.y + other.h)]
+            .iter()
+            .all(|at| outer.distance(*at) == 0.0)
     }
 
     /// Returns the bounding box of both.
@@ -188,67 +188,17 @@ impl Area {
     }
 }
 
-/// Computes the convex hull with the monotone chain algorithm. Fewer than three distinct points are returned sorted.
-pub fn convex_hull(points: &[Point]) -> Vec<Point> {
-    let across = |a: &Point, b: &Point| a.x.total_cmp(&b.x).then(a.y.total_cmp(&b.y));
-    let mut points = points.iter().copied().collect_vec();
-    points.sort_by(across);
-    points.dedup();
-    if points.len() < 3 {
-        return points;
-    }
-    let turn = |o: Point, p: Point, q: Point| (p.x - o.x) * (q.y - o.y) - (p.y - o.y) * (q.x - o.x);
-    let chain = |points: &mut dyn Iterator<Item = Point>| {
-        let mut chain: Vec<Point> = Vec::new();
-        for next in points {
-            while chain.len() > 1 && turn(chain[chain.len() - 2], chain[chain.len() - 1], next) <= 0.0 {
-                chain.pop();
-            }
-            chain.push(next);
-        }
-        chain.pop();
-        chain
-    };
-    let mut lower = chain(&mut points.iter().copied());
-    lower.extend(chain(&mut points.iter().rev().copied()));
-    lower
-}
-
-/// Returns a hull's edges, offset outwards by `distance`. Arcs around the corners would join them.
-pub fn outline(hull: &[Point], distance: f64) -> Vec<Segment> {
-    let count = hull.len();
-    if count < 2 {
-        return Vec::new();
-    }
-    (0..count).map(|i| Segment { a: hull[i], b: hull[(i + 1) % count] }.shifted(-distance)).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn shifting_moves_to_the_right_of_travel() {
-        let there = Segment { a: point(0.0, 0.0), b: point(10.0, 0.0) };
-        assert_eq!(there.shifted(2.0).a.y, 2.0);
-        let back = Segment { a: there.b, b: there.a };
-        assert_eq!(back.shifted(2.0).a.y, -2.0);
-    }
-
-    #[test]
-    fn a_hull_omits_interior_points() {
-        let square = [point(0.0, 0.0), point(4.0, 0.0), point(4.0, 4.0), point(0.0, 4.0), point(2.0, 1.0)];
-        assert_eq!(convex_hull(&square).len(), 4);
-        assert_eq!(convex_hull(&square[..2]).len(), 2);
-    }
-
-    #[test]
-    fn an_outline_lies_outside() {
-        let square = convex_hull(&[point(0.0, 0.0), point(4.0, 0.0), point(4.0, 4.0), point(0.0, 4.0)]);
-        let centre = point(2.0, 2.0);
-        for side in outline(&square, 3.0) {
-            assert!((side.distance(centre) - 5.0).abs() < 1e-9);
-        }
+    fn segments_cross_only_within_both() {
+        let line = Segment { a: point(0.0, 0.0), b: point(10.0, 0.0) };
+        let upright = |x: f64, top: f64| Segment { a: point(x, top), b: point(x, 5.0) };
+        assert_eq!(line.crossing(&upright(4.0, -5.0)), Some(0.4));
+        assert_eq!(line.crossing(&upright(4.0, 1.0)), None);
+        assert_eq!(line.crossing(&upright(11.0, -5.0)), None);
     }
 
     #[test]
@@ -268,14 +218,13 @@ mod tests {
         assert_eq!(area.distance(point(5.0, 5.0)), 0.0);
         let across = Segment { a: point(-5.0, 5.0), b: point(15.0, 5.0) };
         assert!((area.length_within(&across) - 10.0).abs() < 1e-9);
-        assert_eq!(area.length_within(&across.shifted(20.0)), 0.0);
+        assert_eq!(area.length_within(&Segment { a: point(-5.0, 25.0), b: point(15.0, 25.0) }), 0.0);
     }
 
     #[test]
-    fn segment_distance_and_trimming() {
+    fn segment_distance() {
         let line = Segment { a: point(0.0, 0.0), b: point(10.0, 0.0) };
         assert_eq!(line.distance(point(5.0, 3.0)), 3.0);
         assert_eq!(line.distance(point(13.0, 4.0)), 5.0);
-        assert_eq!(line.trimmed(2.0, 3.0).length(), 5.0);
     }
 }

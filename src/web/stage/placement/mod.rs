@@ -1,16 +1,19 @@
-//! Layout and hit testing for the stage. It uses no browser API.
+//! Where things are on the stage. Everything here is a pure function of a frame and the stage's size, so the canvas,
+//! the buttons over it and the tests all agree.
+//!
+//! A [`roster::Roster`] is what a layout needs to know of a frame. Each node is a [`card`] of a fixed size, which
+//! contains all of its text. `pattern` and `tiles` compose the cards into blocks that cannot overlap, and
+//! [`layout::Layout`] scales the result to the stage.
 
 pub mod arrangement;
-pub mod clients;
+mod block;
+pub mod card;
 pub mod geometry;
 pub mod hit_test;
-pub mod labels;
 pub mod layout;
-mod membership;
 pub mod menu;
-pub mod overlays;
-pub mod pattern;
+mod pattern;
 pub mod polyline;
-mod routing;
-mod service;
-pub mod zones;
+pub mod roster;
+pub mod routing;
+mod tiles;

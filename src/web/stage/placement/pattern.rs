@@ -1,187 +1,222 @@
-//! Chooses a layout pattern from the kinds of nodes, and computes the positions for the column and fan patterns.
+//! Arranges the nodes of one side or zone, in a pattern that follows from the kinds of nodes in the cluster.
 
 use describe::NodeKind;
+use itertools::iproduct;
 
-use super::geometry::{Point, point};
+use super::block::{Axis, Block, Item};
+use super::card::{COMPACT, Card, Metrics};
+use super::geometry::{Area, Point, point};
+use super::roster::{Roster, RosterNode};
+
+/// With more nodes of one kind, they are dots.
+const MAX_SERVER_CARDS: usize = 12;
+const MAX_OTHER_CARDS: usize = 8;
+/// Dots shrink from the largest size so that this many pixels hold all of a ring.
+const DOT_RING_PX: f64 = 1_000.0;
+const MAX_DOT_PX: f64 = 40.0;
+/// The ratios of a ring's width to its height that are tried, with how much each is preferred.
+const RING_ASPECTS: [(f64, f64); 5] = [(1.4, 1.04), (1.0, 1.02), (1.9, 1.0), (0.7, 1.0), (2.6, 0.9)];
+/// The lengths of a line of cards that are tried. Links to a second line are harder to follow.
+const LINE_LENGTHS: [(usize, f64); 3] = [(8, 1.2), (4, 1.05), (3, 1.0)];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum LayoutPattern {
-    /// Servers on a ring, with clients outside it.
+pub enum Pattern {
+    /// Servers on a ring, each client beside its server.
     #[default]
     Ring,
-    /// Clients on the left, brokers in the middle and resources on the right.
-    Columns,
-    /// A coordinator above its participants.
-    Fan,
-    /// A registry, callers and a grid of service instances.
+    /// Clients, then a broker or coordinator, then the servers behind it.
+    Hub,
+    /// A registry, then callers, service instances and their database.
     Service,
 }
 
-impl LayoutPattern {
-    pub fn of(kinds: &[NodeKind]) -> LayoutPattern {
-        let has = |kind| kinds.contains(&kind);
+/// The choices that are the same for all groups of one layout.
+pub struct Style<'a> {
+    pub roster: &'a Roster,
+    /// `None` draws every node as a dot.
+    pub metrics: Option<&'static Metrics>,
+}
+
+impl Style<'_> {
+    pub fn pattern(&self) -> Pattern {
+        let has = |kind| self.roster.count(kind) > 0;
         if has(NodeKind::Instance) {
-            LayoutPattern::Service
-        } else if has(NodeKind::Coordinator) {
-            LayoutPattern::Fan
-        } else if has(NodeKind::Broker) || has(NodeKind::Resource) {
-            LayoutPattern::Columns
+            Pattern::Service
+        } else if has(NodeKind::Broker) || has(NodeKind::Coordinator) {
+            Pattern::Hub
         } else {
-            LayoutPattern::Ring
+            Pattern::Ring
         }
     }
 
-    /// Returns each node's centre, as fractions of the stage.
-    pub fn positions(self, kinds: &[NodeKind], compact: bool) -> Vec<Point> {
-        let count = |kind: NodeKind| kinds.iter().filter(|&&other| other == kind).count();
-        let mut next_index = [0_usize; NodeKind::ALL.len()];
-        kinds
-            .iter()
-            .map(|&kind| {
-                let index = next_index[kind as usize];
-                next_index[kind as usize] += 1;
-                match self {
-                    // A ring of servers leaves space for one resource below it; several go to its right.
-                    LayoutPattern::Columns
-                        if kind == NodeKind::Resource && count(kind) > 1 && count(NodeKind::Server) > 1 =>
-                    {
-                        point(if compact { 0.87 } else { 0.8 }, column_position(kind, index, count(kind), compact).y)
-                    }
-                    LayoutPattern::Columns => column_position(kind, index, count(kind), compact),
-                    LayoutPattern::Fan => fan_position(kind, index, count(kind), compact),
-                    LayoutPattern::Ring | LayoutPattern::Service => point(0.5, 0.5),
-                }
-            })
-            .collect()
+    pub fn gap(&self) -> Point {
+        self.metrics.unwrap_or(&COMPACT).gap
     }
 
-    /// Returns the smallest distance between neighbouring nodes, in pixels.
-    pub fn pitch(self, kinds: &[NodeKind], width: f64, height: f64, compact: bool) -> f64 {
-        let count = |kind: NodeKind| kinds.iter().filter(|&&other| other == kind).count().max(1) as f64;
-        match self {
-            LayoutPattern::Columns => {
-                let (_, radii) = server_ring(compact);
-                // Slightly less than the circumference, since the glyphs are not rotated along the ring.
-                let around = 0.85 * std::f64::consts::TAU * (radii.x * width).min(radii.y * height);
-                (height * 0.66 / (count(NodeKind::Client) - 1.0).max(1.0))
-                    .min(height * 0.3 / (count(NodeKind::Resource) - 1.0).max(0.4))
-                    .min(around / count(NodeKind::Server))
+    /// Returns the arrangement of `nodes` that can be drawn largest in `space`.
+    pub fn arrange(&self, nodes: &[RosterNode], space: Point) -> Block {
+        let natural = if space.x >= space.y { Axis::Horizontal } else { Axis::Vertical };
+        let pattern = self.pattern();
+        let aspects = &RING_ASPECTS[..if pattern == Pattern::Hub { 1 } else { RING_ASPECTS.len() }];
+        let lengths = &LINE_LENGTHS[..if pattern == Pattern::Ring { 1 } else { LINE_LENGTHS.len() }];
+        let candidates = iproduct!([(natural, 1.08), (natural.other(), 1.0)], aspects, lengths);
+        let candidates = candidates.map(|((axis, of_axis), &(aspect, of_aspect), &(per_line, of_length))| {
+            let group = Group { style: self, nodes, axis, aspect, per_line };
+            (group.arrange(pattern), of_axis * of_aspect * of_length)
+        });
+        Block::best(space, candidates)
+    }
+
+    fn metrics_for(&self, kind: NodeKind) -> Option<&'static Metrics> {
+        let limit = if kind == NodeKind::Server { MAX_SERVER_CARDS } else { MAX_OTHER_CARDS };
+        self.metrics.filter(|_| self.roster.count(kind) <= limit)
+    }
+
+    fn dot_size(&self, kind: NodeKind) -> f64 {
+        let count = self.roster.count(kind) as f64;
+        // The other kinds stand in a grid, which holds many more.
+        let room = if kind == NodeKind::Server { DOT_RING_PX / count } else { DOT_RING_PX / 4.0 / count.sqrt() };
+        room.min(MAX_DOT_PX)
+    }
+}
+
+/// One candidate arrangement.
+struct Group<'a> {
+    style: &'a Style<'a>,
+    nodes: &'a [RosterNode],
+    /// The direction from clients to servers.
+    axis: Axis,
+    aspect: f64,
+    per_line: usize,
+}
+
+impl Group<'_> {
+    fn arrange(&self, pattern: Pattern) -> Block {
+        use NodeKind::{Broker, Client, Coordinator, Instance, Resource, Server};
+        let gap = self.axis.orient(self.style.gap()).x;
+        // Links fan out between these lines, and need more space than those of a ring.
+        let stack = |blocks: Vec<Block>| Block::stack(self.axis, gap * 1.5, blocks);
+        match pattern {
+            Pattern::Hub => {
+                stack(vec![self.line(&[Client]), self.line(&[Broker, Coordinator]), self.line(&[Server, Resource])])
             }
-            LayoutPattern::Fan => width * 0.62 / count(NodeKind::Server),
-            LayoutPattern::Ring | LayoutPattern::Service => width,
+            Pattern::Service => {
+                stack(vec![self.ring(), self.line(&[Client]), self.line(&[Instance]), self.line(&[Resource])])
+            }
+            Pattern::Ring if self.style.roster.count(Client) > MAX_OTHER_CARDS || self.of_kind(Server).count() == 0 => {
+                stack(vec![self.line(&[Client]), self.ring(), self.line(&[Resource])])
+            }
+            Pattern::Ring => self.with_satellites(self.ring()),
         }
+    }
+
+    fn of_kind(&self, kind: NodeKind) -> impl Iterator<Item = &RosterNode> {
+        self.nodes.iter().filter(move |node| node.kind == kind)
+    }
+
+    fn blocks(&self, kind: NodeKind) -> Vec<Block> {
+        let (metrics, dot) = (self.style.metrics_for(kind), self.style.dot_size(kind));
+        let block = |node: &RosterNode| {
+            let card = metrics.map(|metrics| Card::new(metrics, node.content));
+            Block::single(Item::Node(node.id, card), card.map_or(point(dot, dot), |card| card.size()))
+        };
+        self.of_kind(kind).map(block).collect()
+    }
+
+    fn ring(&self) -> Block {
+        let is_crowded = self.style.roster.count(NodeKind::Server) > MAX_SERVER_CARDS;
+        let dot_gap = self.style.dot_size(NodeKind::Server) * 0.15;
+        let gap = if is_crowded { point(dot_gap, dot_gap) } else { self.style.gap() };
+        Block::ring(gap, self.aspect, self.blocks(NodeKind::Server))
+    }
+
+    /// The nodes of some kinds, in lines across the axis.
+    fn line(&self, kinds: &[NodeKind]) -> Block {
+        let blocks: Vec<Block> = kinds.iter().flat_map(|kind| self.blocks(*kind)).collect();
+        if self.style.metrics_for(kinds[0]).is_some() {
+            return Block::lines(self.axis.other(), self.spacing(), self.per_line, &blocks);
+        }
+        let (gap, per_line) = (self.style.dot_size(kinds[0]) * 0.5, self.per_line.max(blocks.len().isqrt() + 1));
+        Block::lines(self.axis.other(), point(gap, gap), per_line, &blocks)
+    }
+
+    /// The space between neighbours that have no link. It leaves room for a crown or a badge on a card's upper edge.
+    fn spacing(&self) -> Point {
+        point(self.style.gap().x * 0.6, self.style.gap().y * 0.7)
+    }
+
+    /// Adds the clients and resources before and after a ring, each as close to its server as it can be.
+    fn with_satellites(&self, mut ring: Block) -> Block {
+        let axis = self.axis;
+        let orient = |area: &Area| (axis.orient(area.centre()), axis.orient(point(area.w / 2.0, area.h / 2.0)));
+        let servers: Vec<(Point, Point)> = ring.items.iter().map(|(_, area)| orient(area)).collect();
+        let (gap, spacing) = (axis.orient(self.style.gap()).x, axis.orient(self.spacing()).y);
+        let size = axis.orient(ring.size);
+        let mut depth: f64 = 0.0;
+        for (mut band, sign) in self.bands(&servers).into_iter().zip([-1.0, 1.0]) {
+            band.sort_by(|one, other| one.0.y.total_cmp(&other.0.y));
+            let wishes: Vec<(f64, f64)> = band.iter().map(|(at, block)| (at.y, axis.orient(block.size).y)).collect();
+            for ((server, block), across) in band.into_iter().zip(spread(&wishes, spacing, size.y)) {
+                let own = axis.orient(block.size);
+                let is_in_the_way = |(at, half): &&(Point, Point)| {
+                    *at == server || (at.y - across).abs() < half.y + own.y / 2.0 + spacing
+                };
+                let edges = servers.iter().filter(is_in_the_way).map(|(at, half)| at.x * sign + half.x);
+                let along = edges.fold(0.0, f64::max) + gap + own.x / 2.0;
+                depth = depth.max(gap + own.x);
+                ring.insert(block, axis.orient(point(along * sign, across)));
+            }
+        }
+        let is_whole_cluster = self.nodes.len() == self.style.roster.nodes.len() && servers.len() > 1;
+        if !is_whole_cluster {
+            return ring.trimmed();
+        }
+        // Both bands are reserved, so that the servers stay where they are when a client moves to another one.
+        let reach = ring.items.iter().map(|(_, area)| orient(area)).map(|(at, half)| at.y.abs() + half.y);
+        ring.size = axis.orient(point(size.x + 2.0 * depth, 2.0 * reach.fold(0.0, f64::max)));
+        ring
+    }
+
+    /// Assigns each client and resource to the band before or after the ring, with the position of its server.
+    fn bands(&self, servers: &[(Point, Point)]) -> [Vec<(Point, Block)>; 2] {
+        let mut bands = [Vec::new(), Vec::new()];
+        for (turn, (node, block)) in self.of_kind(NodeKind::Client).zip(self.blocks(NodeKind::Client)).enumerate() {
+            let index = self.of_kind(NodeKind::Server).position(|server| Some(server.id) == node.endpoint);
+            let (server, _) = servers[index.unwrap_or(turn % servers.len())];
+            let is_in_the_middle = server.x.abs() < 1.0;
+            let is_after = if is_in_the_middle { bands[1].len() < bands[0].len() } else { server.x > 0.0 };
+            bands[usize::from(is_after)].push((server, block));
+        }
+        for block in self.blocks(NodeKind::Resource) {
+            // The first corner is free in a ring of three or five, unless a client of the first server takes it.
+            bands[1].push((point(0.0, f64::MIN), block));
+        }
+        bands
     }
 }
 
-/// Spaces `count` values evenly from `from` to `to`. A single value is in the middle.
-fn spread(index: usize, count: usize, from: f64, to: f64) -> f64 {
-    if count < 2 { f64::midpoint(from, to) } else { from + (to - from) * index as f64 / (count - 1) as f64 }
-}
-
-/// The vertical extent of the patterns, as fractions of the stage's height.
-pub const TOP_FRACTION: f64 = 0.235;
-pub const BOTTOM_FRACTION: f64 = 0.8;
-
-fn column_position(kind: NodeKind, index: usize, count: usize, compact: bool) -> Point {
-    let (left, middle, right) = if compact { (0.13, 0.42, 0.68) } else { (0.144, 0.413, 0.663) };
-    match kind {
-        NodeKind::Client => point(left, spread(index, count, TOP_FRACTION, BOTTOM_FRACTION)),
-        NodeKind::Broker => point(middle, spread(index, count, 0.345, 0.6)),
-        NodeKind::Resource | NodeKind::Instance => point(
-            right,
-            spread(index, count, if count < 2 { 0.755 } else { 0.62 }, if count < 2 { 0.755 } else { 0.84 }),
-        ),
-        // Several servers form their own ring.
-        NodeKind::Server | NodeKind::Coordinator if count > 1 => {
-            let angle = std::f64::consts::TAU * index as f64 / count as f64 - std::f64::consts::FRAC_PI_2;
-            let (centre, radii) = server_ring(compact);
-            point(centre.x + radii.x * angle.cos(), centre.y + radii.y * angle.sin())
-        }
-        NodeKind::Server | NodeKind::Coordinator => point(right, 0.33),
-    }
-}
-
-/// Returns the centre and radii of the servers' ring in the column pattern, as fractions of the stage.
-fn server_ring(compact: bool) -> (Point, Point) {
-    if compact { (point(0.53, 0.4), point(0.22, 0.235)) } else { (point(0.47, 0.455), point(0.15, 0.26)) }
-}
-
-fn fan_position(kind: NodeKind, index: usize, count: usize, compact: bool) -> Point {
-    match kind {
-        NodeKind::Coordinator => point(spread(index, count, 0.4, 0.6), if compact { 0.25 } else { 0.242 }),
-        NodeKind::Client if compact => {
-            point(if index.is_multiple_of(2) { 0.1 } else { 0.9 }, 0.3 + 0.2 * (index / 2) as f64)
-        }
-        NodeKind::Client => point(0.088, spread(index, count, 0.33, 0.62)),
-        _ => {
-            // Participants lie on a curve that is lowest in the middle.
-            let across = spread(index, count, -1.0, 1.0);
-            let (rx, depth) = if compact { (0.34, 0.14) } else { (0.265, 0.125) };
-            point(0.5 + rx * across, 0.62 + depth * (1.0 - across * across))
-        }
-    }
+/// Returns positions close to the wished ones, for sorted `(position, length)` pairs, that are `gap` apart and within
+/// `span` around 0 if there is enough space.
+fn spread(wishes: &[(f64, f64)], gap: f64, span: f64) -> Vec<f64> {
+    let needed = wishes.iter().map(|(_, length)| length + gap).sum::<f64>() - gap;
+    let end = span.max(needed) / 2.0;
+    let (mut free_from, mut remaining) = (-end, needed);
+    let place = |&(wish, length): &(f64, f64)| {
+        let start = (wish - length / 2.0).min(end - remaining).max(free_from);
+        (free_from, remaining) = (start + length + gap, remaining - length - gap);
+        start + length / 2.0
+    };
+    wishes.iter().map(place).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::placement::geometry::Area;
-    use crate::placement::layout::{Layout, Screen};
-
-    const SIZES: [(f64, f64); 4] = [(1040.0, 620.0), (620.0, 620.0), (1520.0, 804.0), (390.0, 400.0)];
-
-    fn assert_no_overlap(kinds: &[NodeKind]) {
-        for (width, height) in SIZES {
-            let screen = if width < 400.0 { Screen::Phone } else { Screen::Desktop };
-            let layout = Layout::new(screen, kinds, width, height);
-            for (i, one) in layout.placements.iter().enumerate() {
-                let area = Area::around(one.at, one.half_size.x, one.half_size.y);
-                assert!(area.x >= 0.0 && area.y >= 0.0, "{kinds:?} at {width}x{height}: {one:?}");
-                assert!(
-                    area.x + area.w <= width && area.y + area.h <= height,
-                    "{kinds:?} at {width}x{height}: {one:?}"
-                );
-                for other in &layout.placements[i + 1..] {
-                    let gap = area.gap(&Area::around(other.at, other.half_size.x, other.half_size.y));
-                    assert!(gap > 0.0, "{kinds:?} at {width}x{height}: {one:?} {other:?}");
-                }
-            }
-        }
-    }
 
     #[test]
-    fn nodes_in_columns_do_not_overlap() {
-        for clients in 1..=12 {
-            for resources in 1..=3 {
-                let middle = vec![NodeKind::Broker, NodeKind::Server];
-                assert_no_overlap(
-                    &[vec![NodeKind::Client; clients], middle, vec![NodeKind::Resource; resources]].concat(),
-                );
-            }
-        }
-    }
-
-    #[test]
-    fn a_server_ring_and_its_resource_overlap_nothing() {
-        for servers in 2..=9 {
-            for clients in 1..=6 {
-                assert_no_overlap(
-                    &[vec![NodeKind::Server; servers], vec![NodeKind::Client; clients], vec![NodeKind::Resource]]
-                        .concat(),
-                );
-            }
-        }
-    }
-
-    #[test]
-    fn nodes_in_a_fan_do_not_overlap() {
-        for servers in 1..=8 {
-            for clients in 1..=4 {
-                assert_no_overlap(
-                    &[vec![NodeKind::Coordinator], vec![NodeKind::Server; servers], vec![NodeKind::Client; clients]]
-                        .concat(),
-                );
-            }
-        }
+    fn spreading_keeps_free_wishes_and_separates_equal_ones() {
+        assert_eq!(spread(&[(-50.0, 20.0), (50.0, 20.0)], 10.0, 200.0), [-50.0, 50.0]);
+        assert_eq!(spread(&[(90.0, 20.0), (90.0, 20.0)], 10.0, 200.0), [60.0, 90.0]);
+        assert_eq!(spread(&[(0.0, 20.0); 3], 10.0, 20.0), [-30.0, 0.0, 30.0], "the span is too short");
     }
 }

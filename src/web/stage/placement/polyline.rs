@@ -41,6 +41,16 @@ impl Polyline {
         }
     }
 
+    /// Returns the distance along the path at which it first crosses one of `others`.
+    pub fn first_crossing(&self, others: &[Segment]) -> Option<f64> {
+        let mut start = 0.0;
+        self.segments().find_map(|segment| {
+            let fraction = others.iter().filter_map(|other| segment.crossing(other)).min_by(f64::total_cmp);
+            start += segment.length();
+            fraction.map(|fraction| start - (1.0 - fraction) * segment.length())
+        })
+    }
+
     /// Returns the point at a fraction of the length.
     pub fn point_at(&self, fraction: f64) -> Point {
         self.locate(fraction * self.length()).0

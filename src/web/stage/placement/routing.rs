@@ -10,16 +10,20 @@ use describe::{NodeId, NodeKind};
 use rustc_hash::FxHashMap;
 
 use super::geometry::{Area, Point, Segment, point};
-use super::layout::{Layout, NodePlacement};
+use super::layout::{Layout, NodePlacement, Pattern};
 use super::polyline::Polyline;
 
-/// The distances that a route tries to keep from other nodes, best first, as fractions of a server's radius.
-const MARGINS: [f64; 3] = [0.4, 0.18, 0.04];
+/// The distances that a route tries to keep from other nodes, best first, in pixels at scale 1.
+const MARGINS: [f64; 3] = [11.0, 5.0, 1.5];
 /// The heights of the candidate arcs, as fractions of the distance between their ends.
 const ARC_HEIGHTS: [f64; 9] = [0.05, 0.09, 0.13, 0.17, 0.22, 0.28, 0.36, 0.46, 0.6];
 const ARC_SEGMENTS: u32 = 16;
 /// Half the distance between the two lanes of a link, at scale 1.
 const LANE_OFFSET_PX: f64 = 3.6;
+/// The space between a node and the ends of its links, at scale 1.
+const END_GAP_PX: f64 = 4.0;
+/// With more nodes, links are straight: they are dots, and there would be thousands of routes.
+const MAX_ROUTED_NODES: usize = 24;
 
 /// A path between two nodes' centres.
 struct Route {
@@ -31,7 +35,17 @@ struct Route {
 /// The routes computed so far, from the lower id to the higher. Clones of a layout share it, so code that moves a node must
 /// replace it. It does not affect equality.
 #[derive(Clone, Default)]
-pub struct RouteCache(Rc<RefCell<Routes>>);
+pub struct RouteCache {
+    routes: Rc<RefCell<Routes>>,
+    is_straight: bool,
+}
+
+impl RouteCache {
+    /// Makes all links straight, for nodes that are moving.
+    pub fn straight() -> RouteCache {
+        RouteCache { is_straight: true, ..RouteCache::default() }
+    }
+}
 
 type Routes = FxHashMap<(NodeId, NodeId), Rc<Route>>;
 
@@ -65,11 +79,11 @@ impl Layout {
 
     /// Returns the lane for messages from `from` to `to`, on the right of the centre line.
     pub fn lane(&self, from: NodeId, to: NodeId) -> Option<Polyline> {
-        let offset = (LANE_OFFSET_PX * self.scale().max(0.7)).min(self.route(from, to)?.margin * 0.75);
+        let offset = (LANE_OFFSET_PX * self.scale.max(0.7)).min(self.route(from, to)?.margin * 0.75);
         Some(self.link_path(from, to)?.shifted(offset))
     }
 
-    /// Returns the segments of several links' centre lines, as obstacles for labels and menus.
+    /// Returns the segments of several links' centre lines, as obstacles for menus.
     pub fn link_segments(&self, links: impl Iterator<Item = (NodeId, NodeId)>) -> Vec<Segment> {
         let mut segments = Vec::new();
         links.filter_map(|(a, b)| self.link_path(a, b)).for_each(|path| segments.extend(path.segments()));
@@ -77,7 +91,7 @@ impl Layout {
     }
 
     /// Returns the direction in which the link to `to` leaves `from`.
-    pub fn departure(&self, from: NodeId, to: NodeId) -> Option<Point> {
+    fn departure(&self, from: NodeId, to: NodeId) -> Option<Point> {
         let route = self.route(from, to)?;
         let points = route.path.points();
         let (start, next) = if from <= to { (0, 1) } else { (points.len() - 1, points.len() - 2) };
@@ -85,40 +99,47 @@ impl Layout {
     }
 
     /// Returns the distance from a node's centre at which its lanes to `to` begin.
-    pub(super) fn clearance(&self, from: NodeId, to: NodeId) -> Option<f64> {
+    fn clearance(&self, from: NodeId, to: NodeId) -> Option<f64> {
         let (placement, direction) = (self.placement(from)?, self.departure(from, to)?);
-        let gap = 12.0 * self.scale().max(0.6);
-        if placement.kind == NodeKind::Server {
-            return Some(placement.half_size.x + gap);
-        }
         let across = placement.half_size.x / direction.x.abs().max(1e-6);
         let down = placement.half_size.y / direction.y.abs().max(1e-6);
-        Some(across.min(down) + gap * if placement.kind == NodeKind::Instance { 0.2 } else { 0.6 })
+        let edge = if placement.is_round() { placement.half_size.x } else { across.min(down) };
+        Some(edge + END_GAP_PX * self.scale)
     }
 
     fn route(&self, one: NodeId, other: NodeId) -> Option<Rc<Route>> {
         let (a, b) = (one.min(other), one.max(other));
-        if let Some(route) = self.routes.0.borrow().get(&(a, b)) {
+        if let Some(route) = self.routes.routes.borrow().get(&(a, b)) {
             return Some(route.clone());
         }
-        let others = self.placed().filter(|(id, _)| *id != a && *id != b).map(|(_, placement)| placement).collect();
+        let is_routed =
+            !self.routes.is_straight && (self.placements.len() <= MAX_ROUTED_NODES || self.pattern == Pattern::Service);
+        let others = self.placements.iter().filter(|other| is_routed && other.id != a && other.id != b).collect();
         let router = Router { layout: self, from: self.placement(a)?, to: self.placement(b)?, others };
         let route = Rc::new(router.route());
-        self.routes.0.borrow_mut().insert((a, b), route.clone());
+        self.routes.routes.borrow_mut().insert((a, b), route.clone());
         Some(route)
     }
 }
 
 impl NodePlacement {
-    /// Whether a segment comes within `margin` pixels of the glyph.
+    pub fn is_round(&self) -> bool {
+        self.card.is_none() && self.kind == NodeKind::Server
+    }
+
+    /// Whether a segment comes within `margin` pixels of the node.
     pub fn blocks(&self, segment: &Segment, margin: f64) -> bool {
-        let (Segment { a, b }, area) = (segment, self.glyph().grown(margin));
+        let (Segment { a, b }, area) = (segment, self.area().grown(margin));
         let is_near = a.x.max(b.x) > area.x
             && a.x.min(b.x) < area.x + area.w
             && a.y.max(b.y) > area.y
             && a.y.min(b.y) < area.y + area.h;
-        let is_round = self.half_size.x == self.half_size.y;
-        is_near && if is_round { segment.distance(self.at) < area.w / 2.0 } else { area.length_within(segment) > 0.0 }
+        is_near
+            && if self.is_round() {
+                segment.distance(self.at) < area.w / 2.0
+            } else {
+                area.length_within(segment) > 0.0
+            }
     }
 }
 
@@ -133,7 +154,7 @@ impl Router<'_> {
     /// Falls back to a straight line if an end is enclosed, as when the user drags one node onto another.
     fn route(&self) -> Route {
         let straight = Polyline::new(self.from.at, [], self.to.at);
-        let margins = MARGINS.map(|fraction| fraction * self.layout.radius);
+        let margins = MARGINS.map(|margin| margin * self.layout.scale);
         let simple = |margin: f64| {
             let mut candidates = [straight.clone()].into_iter().chain(self.along_row()).chain(self.arcs());
             Some(Route { path: candidates.find(|path| self.blocker(path, margin).is_none())?, margin })
@@ -174,7 +195,7 @@ impl Router<'_> {
     /// Returns the path through the gap above a row of instances, if exactly one end is an instance and others of its row
     /// lie between the ends.
     fn along_row(&self) -> Option<Polyline> {
-        let is_instance = |placement: &NodePlacement| placement.kind == NodeKind::Instance;
+        let is_instance = |placement: &NodePlacement| placement.kind == NodeKind::Instance && placement.card.is_none();
         let (outside, instance) = match (is_instance(self.from), is_instance(self.to)) {
             (false, true) => (self.from, self.to),
             (true, false) => (self.to, self.from),
@@ -183,7 +204,7 @@ impl Router<'_> {
         let (side, half) = ((outside.at.x - instance.at.x).signum(), instance.half_size);
         let row = self.others.iter().filter(|other| is_instance(other) && (other.at.y - instance.at.y).abs() < 0.5);
         let reach = row.map(|other| (other.at.x - instance.at.x) * side).fold(0.0, f64::max);
-        let y = instance.at.y - half.y * 1.53;
+        let y = instance.at.y - half.y * 1.5;
         let via =
             [point(instance.at.x + side * (reach + half.x * 2.0), y), point(instance.at.x + side * half.x * 0.4, y)];
         let path = Polyline::new(outside.at, via, instance.at);
@@ -205,7 +226,7 @@ impl Router<'_> {
     /// Runs Dijkstra's algorithm on the visibility graph of the obstacles' corners.
     fn shortest_path(&self, obstacles: &[&NodePlacement], margin: f64) -> Option<Polyline> {
         let corners = obstacles.iter().flat_map(|obstacle| {
-            let Area { x, y, w, h } = obstacle.glyph().grown(margin * 1.05);
+            let Area { x, y, w, h } = obstacle.area().grown(margin * 1.05);
             [point(x, y), point(x + w, y), point(x + w, y + h), point(x, y + h)]
         });
         // Searches from `to` (index 0) to `from` (index 1), so that the predecessors are in the path's order.
@@ -236,17 +257,17 @@ impl Router<'_> {
 mod tests {
     use super::*;
     use crate::placement::arrangement::Arrangement;
-    use crate::placement::layout::Screen;
+    use crate::placement::layout::tests::layout_of;
 
     #[test]
     fn a_link_bends_only_around_a_node_that_is_dragged_into_its_way() {
-        let layout = Layout::new(Screen::Desktop, &[NodeKind::Server; 3], 1040.0, 620.0);
+        let layout = layout_of(&worker_api::frame::Frame::cluster(3, 0));
         let (a, b) = (NodeId(1), NodeId(2));
         let straight = layout.axis(a, b).unwrap();
         assert_eq!(straight.points().len(), 2);
         let mut arrangement = Arrangement::default();
-        arrangement.move_node(NodeId(0), straight.point_at(0.5), (1040.0, 620.0));
+        arrangement.move_node(NodeId(0), straight.point_at(0.5), (1440.0, 660.0));
         let layout = layout.arranged(&arrangement);
-        assert!(layout.lane(b, a).unwrap().distance(layout.placements[0].at) > layout.radius + 5.0);
+        assert!(layout.lane(b, a).unwrap().distance(layout.placements[0].at) > layout.placements[0].half_size.y);
     }
 }

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 
 use text::escape_markup;
 
-pub use self::still::{label_boxes, render_svg};
+pub use self::still::render_svg;
 use crate::canvas::{Canvas, Numbers, Op};
 use crate::placement::geometry::Area;
 
@@ -259,7 +259,7 @@ impl Canvas for SvgCanvas {
         }
         let size = font.split_whitespace().find_map(|word| word.strip_suffix("px")?.parse::<f64>().ok());
         let each = if font.contains("mono") { 0.6 } else { 0.54 };
-        size.unwrap_or_default() * each * text.chars().count() as f64
+        size.unwrap_or_default() * text.chars().map(|char| if char >= '\u{3000}' { 1.0 } else { each }).sum::<f64>()
     }
 
     /// Only resets the transform: the SVG uses the stage's own coordinates.

@@ -1,13 +1,11 @@
 //! Renders the stage without a browser: for the picture that index.html shows while the page loads, and for tests.
 
-use describe::NodeId;
 use ui_strings::EN;
 use worker_api::frame::Frame;
 
 use super::SvgCanvas;
 use crate::paint::{Painter, RenderOptions};
 use crate::palette::Palette;
-use crate::placement::geometry::Area;
 use crate::placement::layout::Screen;
 
 /// Returns a reference to a CSS variable, with a system colour as the fallback until the theme is set.
@@ -16,7 +14,7 @@ fn colour(name: &str) -> String {
         "--font-sans" | "--font-mono" => return format!("var({name})"),
         "--color-bg-subtle" | "--color-text-inverse" => "Canvas",
         "--color-border" | "--color-border-strong" | "--color-network-link" | "--color-track" => "GrayText",
-        name if name.ends_with("-bg") || name.starts_with("--color-on-") => "Canvas",
+        name if name.ends_with("-bg") || name.ends_with("-surface") || name.starts_with("--color-on-") => "Canvas",
         _ => "CanvasText",
     };
     format!("var({name},{fallback})")
@@ -25,23 +23,13 @@ fn colour(name: &str) -> String {
 /// Renders a frame as the stage would show it.
 pub fn render_svg(frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> String {
     let canvas = SvgCanvas::default();
-    paint_frame(&canvas, frame, screen, (width, height));
+    let mut painter = Painter::new(Palette::from_variables(colour));
+    painter.resize(width, height, 1.0);
+    painter.paint(&canvas, frame, &RenderOptions { reduced_motion: true, screen, ..RenderOptions::new(&EN) }, 0.0);
     format!(
         "<svg viewBox=\"0 0 {width} {height}\" fill=\"none\" stroke-linejoin=\"round\" aria-hidden=\"true\">{}</svg>",
         canvas.elements()
     )
-}
-
-fn paint_frame(canvas: &SvgCanvas, frame: &Frame, screen: Screen, (width, height): (f64, f64)) -> Painter {
-    let mut painter = Painter::new(Palette::from_variables(colour));
-    painter.resize(width, height, 1.0);
-    painter.paint(canvas, frame, &RenderOptions { reduced_motion: true, screen, ..RenderOptions::new(&EN) }, 0.0);
-    painter
-}
-
-/// Returns the area of each node's label.
-pub fn label_boxes(frame: &Frame, screen: Screen, size: (f64, f64)) -> Vec<(NodeId, Area)> {
-    paint_frame(&SvgCanvas::default(), frame, screen, size).label_boxes().to_vec()
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use describe::{Row, Span};
 use ui_strings::{Strings, fill};
 use worker_api::frame::{Frame, NodeFrame, ZoneFrame};
 
-use crate::draw::label::role_text;
+use crate::descriptions::role_text;
 use crate::selection::node_names;
 use crate::zones::strings::ZoneStrings;
 

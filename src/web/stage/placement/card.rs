@@ -1,0 +1,170 @@
+//! The size and the sections of a node's card. Lengths are in pixels at scale 1.
+
+use describe::NodeKind;
+use worker_api::frame::NodeFrame;
+
+use super::geometry::{Area, Point, point};
+
+/// Further threads appear only on the board and in the inspector.
+const MAX_THREADS: usize = 4;
+
+/// The dimensions of one size of card.
+#[derive(Debug, PartialEq)]
+pub struct Metrics {
+    pub width: f64,
+    pub padding: f64,
+    pub header: f64,
+    /// The radius of the shape around the node's name.
+    pub emblem: f64,
+    pub font: f64,
+    pub row: f64,
+    pub strip: f64,
+    pub max_data_rows: usize,
+    pub operation_rows: usize,
+    /// A thread's name and state, and then its program.
+    pub thread_rows: usize,
+    /// The smallest space between two cards that have a link.
+    pub gap: Point,
+}
+
+pub static FULL: Metrics = Metrics {
+    width: 172.0,
+    padding: 9.0,
+    header: 50.0,
+    emblem: 16.0,
+    font: 13.0,
+    row: 19.0,
+    strip: 23.0,
+    max_data_rows: 3,
+    operation_rows: 2,
+    thread_rows: 7,
+    gap: point(64.0, 40.0),
+};
+
+/// For phones, figures and crowded stages.
+pub static COMPACT: Metrics = Metrics {
+    width: 116.0,
+    padding: 5.0,
+    header: 35.0,
+    emblem: 11.5,
+    font: 11.0,
+    row: 15.0,
+    strip: 17.0,
+    max_data_rows: 2,
+    operation_rows: 1,
+    thread_rows: 6,
+    gap: point(24.0, 28.0),
+};
+
+/// What the nodes of one kind have to show.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Content {
+    data: usize,
+    has_operations: bool,
+    /// A log, a resource's writes or a load.
+    has_strip: bool,
+    threads: usize,
+}
+
+impl Content {
+    pub fn of<'a>(nodes: impl Iterator<Item = &'a NodeFrame>) -> Content {
+        let mut all = Content::default();
+        for NodeFrame { kind, view, .. } in nodes {
+            // A server with a log has a row from the start, so that its first write does not change the layout.
+            all.data = all.data.max(view.data.len()).max(usize::from(view.log.is_some() && *kind == NodeKind::Server));
+            all.has_operations |= *kind == NodeKind::Client;
+            all.has_strip |=
+                view.log.is_some() || view.resource_log.is_some() || view.load.is_some() || *kind == NodeKind::Instance;
+            all.threads = all.threads.max(view.threads.len().min(MAX_THREADS));
+        }
+        all
+    }
+}
+
+/// A rectangle with a node's name, role and data.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Card {
+    pub metrics: &'static Metrics,
+    content: Content,
+}
+
+/// The sections of a card on the stage, from the top. Those below the header exclude the padding, and may be empty.
+pub struct Sections {
+    pub metrics: &'static Metrics,
+    pub scale: f64,
+    pub header: Area,
+    pub data: Rows,
+    pub operations: Rows,
+    pub strip: Area,
+    pub threads: Area,
+    pub thread_count: usize,
+}
+
+/// Lines of equal height.
+#[derive(Clone, Copy)]
+pub struct Rows {
+    first: Area,
+    pub count: usize,
+}
+
+impl Rows {
+    pub fn iter(self) -> impl Iterator<Item = Area> {
+        (0..self.count).map(move |index| self.first.moved(point(0.0, self.first.h * index as f64)))
+    }
+}
+
+impl Card {
+    pub fn new(metrics: &'static Metrics, content: Content) -> Card {
+        Card { metrics, content }
+    }
+
+    fn data_rows(&self) -> usize {
+        self.content.data.min(self.metrics.max_data_rows)
+    }
+
+    fn operation_rows(&self) -> usize {
+        if self.content.has_operations { self.metrics.operation_rows } else { 0 }
+    }
+
+    /// The heights of the data, the operations, the strip and the threads.
+    fn heights(&self) -> [f64; 4] {
+        let Metrics { row, strip, thread_rows, .. } = *self.metrics;
+        [
+            row * self.data_rows() as f64,
+            row * self.operation_rows() as f64,
+            if self.content.has_strip { strip } else { 0.0 },
+            if self.content.threads > 0 { row * (thread_rows as f64 + 0.6) } else { 0.0 },
+        ]
+    }
+
+    pub fn size(&self) -> Point {
+        let Metrics { width, header, padding, .. } = *self.metrics;
+        let body: f64 = self.heights().iter().sum();
+        let foot = if body > 0.0 { padding } else { 0.0 };
+        point(width * self.content.threads.max(1) as f64, header + body + foot)
+    }
+
+    /// Divides `area`, which is this card at some scale.
+    pub fn sections(&self, area: Area) -> Sections {
+        let (metrics, scale) = (self.metrics, area.w / self.size().x);
+        let header = Area { h: metrics.header * scale, ..area };
+        let mut y = area.y + header.h;
+        let [data, operations, strip, threads] = self.heights().map(|height| {
+            let padding = metrics.padding * scale;
+            let section = Area { x: area.x + padding, y, w: area.w - 2.0 * padding, h: height * scale };
+            y += section.h;
+            section
+        });
+        let rows = |section: Area, count| Rows { first: Area { h: metrics.row * scale, ..section }, count };
+        Sections {
+            metrics,
+            scale,
+            header,
+            data: rows(data, self.data_rows()),
+            operations: rows(operations, self.operation_rows()),
+            strip,
+            threads,
+            thread_count: self.content.threads,
+        }
+    }
+}
