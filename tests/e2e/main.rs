@@ -19,6 +19,7 @@ mod opening;
 mod page;
 mod published;
 mod readme;
+mod sheet;
 mod shots;
 mod side_by_side;
 mod site;

@@ -48,6 +48,7 @@ cargo xtask <command>
   shots    take screenshots of the page into target/e2e/; takes the flags of e2e
              <page#link>       of this address in the site
              --scenes          of instants that show each kind of drawing, or those with a word in their name
+             --sheet           of every system healthy, crashed and partitioned, or those with a word in their name
              --readme          export the README's animation into docs/ instead
   bench    measure all parts, or the named ones; ratios are medians of rounds in which the two sides take turns
              native            the simulator (`netsplit bench`)

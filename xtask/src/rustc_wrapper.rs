@@ -18,6 +18,8 @@ const OPTIMISED: [&str; 3] = ["it", "checkers", "two_phase_commit"];
 
 /// Makes cargo call rustc through this program, also if `command` starts cargo indirectly.
 pub fn install(command: &mut Command) -> &mut Command {
+    // Incremental compilation makes the first build a quarter slower. `CARGO_INCREMENTAL=1` turns it on.
+    command.envs(env::var_os("CARGO_INCREMENTAL").is_none().then_some(("CARGO_INCREMENTAL", "0")));
     command.env("RUSTC_WORKSPACE_WRAPPER", target().join(format!("tool/xtask{}", env::consts::EXE_SUFFIX)))
 }
 

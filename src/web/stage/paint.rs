@@ -87,6 +87,8 @@ pub struct Painter {
     /// The canvas size in CSS pixels.
     size: (f64, f64),
     pixel_ratio: f64,
+    /// The space above the stage, on a canvas that has other things too.
+    top: f64,
     transitions: Transitions,
     /// The animation phase of the traffic lines.
     dash_offset: f64,
@@ -111,9 +113,16 @@ impl Painter {
             screen: Screen::default(),
             size: (0.0, 0.0),
             pixel_ratio: 1.0,
+            top: 0.0,
             transitions: Transitions::default(),
             dash_offset: 0.0,
         }
+    }
+
+    /// Makes a painter from [`Painter::new`] draw the stage `top` pixels below the canvas's edge.
+    #[must_use]
+    pub fn below(self, top: f64) -> Painter {
+        Painter { top, ..self }
     }
 
     pub fn resize(&mut self, width: f64, height: f64, pixel_ratio: f64) {
@@ -174,10 +183,21 @@ impl Painter {
         let whole = Area { x: 0.0, y: 0.0, w: layout.width, h: layout.height };
         let display_list = self.is_incremental.then(|| RefCell::new(std::mem::take(&mut self.spare)));
         if display_list.is_none() {
-            canvas.clear(whole);
+            canvas.clear(Area { y: self.top, ..whole });
         }
         let brush = Brush::recording(canvas, &self.palette, display_list.as_ref());
-        draw_layers(Scene { brush: &brush, layout: &layout, frame, options }, &mut self.transitions, self.dash_offset);
+        let mut draw = || {
+            draw_layers(
+                Scene { brush: &brush, layout: &layout, frame, options },
+                &mut self.transitions,
+                self.dash_offset,
+            )
+        };
+        if self.top == 0.0 {
+            draw()
+        } else {
+            brush.shifted_down(self.top, draw)
+        }
         if let Some(list) = display_list.map(RefCell::into_inner) {
             list.paint(canvas, self.shown.as_ref(), whole, scale);
             self.spare = self.shown.replace(list).unwrap_or_default();

@@ -18,6 +18,7 @@ string_table! {
         committed: "committed", "已提交";
         stored: "not committed", "未提交";
         partition: "partition", "网络分区";
+        nothing_to_cut: "Nothing was cut. Draw across a line between two nodes.", "没有断开任何链路。请划过两个节点之间的连线。";
         heal_partition: "Heal the partition", "恢复网络分区";
     }
 }

@@ -83,7 +83,8 @@ fn every_course_figure_is_free_of_clutter() {
         let Some(CourseReply::Chapter(compiled)) = reply else { panic!("{path}: {reply:?}") };
         for block in compiled.blocks {
             let Block::Figure(figure) = block else { continue };
-            let (name, source) = (format!("{}/{}", chapter.name, figure.name), RunSource::Script { text: figure.script });
+            let (name, source) =
+                (format!("{}/{}", chapter.name, figure.name), RunSource::Script { text: figure.script });
             failures.extend(check_run(&name, source, figure.start.time, &FIGURE_STAGES));
         }
     }
@@ -95,7 +96,8 @@ fn every_course_figure_is_free_of_clutter() {
 fn every_cluster_is_free_of_clutter_in_zones() {
     let (mut rosters, mut failures) = (Vec::new(), Vec::new());
     for (name, text) in SYSTEMS.iter().flat_map(|system| system.scenarios()) {
-        let (system, mut settings) = catalogue::settings(&Script::parse(text).expect("parses")).expect("valid settings");
+        let (system, mut settings) =
+            catalogue::settings(&Script::parse(text).expect("parses")).expect("valid settings");
         let mut frame = system.start(&settings, RecordOptions::default()).frame();
         frame.nodes.iter_mut().for_each(|node| node.view.is_idle = false);
         if rosters.contains(&Roster::of(&frame)) {

@@ -64,7 +64,11 @@ pub struct Picture<'a> {
 
 impl Picture<'_> {
     /// Paints a paused frame, which has the most labels.
-    pub fn paint<'a>(frame: &'a Frame, (screen, width, height): (Screen, f64, f64), strings: &'static Strings) -> Picture<'a> {
+    pub fn paint<'a>(
+        frame: &'a Frame,
+        (screen, width, height): (Screen, f64, f64),
+        strings: &'static Strings,
+    ) -> Picture<'a> {
         let (canvas, mut painter) = (TextRecorder::default(), Painter::new(Palette::from_variables(str::to_owned)));
         painter.resize(width, height, 1.0);
         painter.paint(&canvas, frame, &RenderOptions { screen, ..RenderOptions::new(strings) }, 0.0);
@@ -111,7 +115,12 @@ impl Picture<'_> {
             let path = self.layout.link_path(a, b).expect("both ends are visible");
             let mut others = self.layout.placements.iter().filter(|other| ![a, b].contains(&other.id));
             let other = others.find(|other| path.segments().any(|segment| other.blocks(&segment, 0.0)))?;
-            Some(format!("{}-{} passes behind {}", node_name(self.frame, a), node_name(self.frame, b), self.name(other)))
+            Some(format!(
+                "{}-{} passes behind {}",
+                node_name(self.frame, a),
+                node_name(self.frame, b),
+                self.name(other)
+            ))
         })
     }
 
@@ -122,7 +131,10 @@ impl Picture<'_> {
         let sides = layout.sides.iter().map(|(index, area)| (&frame.status.sides[*index].members, *area));
         for placement in &layout.placements {
             let is_in_a_zone = frame.zones.iter().any(|zone| zone.members.contains(&placement.id));
-            let groups = [(zones.clone().collect_vec(), is_in_a_zone), (sides.clone().collect_vec(), !frame.status.sides.is_empty())];
+            let groups = [
+                (zones.clone().collect_vec(), is_in_a_zone),
+                (sides.clone().collect_vec(), !frame.status.sides.is_empty()),
+            ];
             for (areas, belongs) in groups {
                 let touched = areas.iter().filter(|(_, area)| area.overlap(&placement.area()) > 0.0).collect_vec();
                 let is_right = match touched[..] {

@@ -1,6 +1,7 @@
 //! The actions that apply to a selection. An action's shortcut and icon are derived from its script command.
 
 use stage::cut_gesture;
+use stage::links::link_between;
 use stage::node_set::NodeSet;
 use stage::selection::{Selection, node_name};
 use text::Text;
@@ -27,9 +28,7 @@ pub fn for_selection(view: &View, selection: Selection, strings: &Strings) -> Ve
 fn for_frame(frame: &Frame, selection: Selection, strings: &Strings) -> Vec<NodeAction> {
     let found = match selection {
         Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node.actions.clone()),
-        Selection::Link(a, b) => {
-            frame.links.iter().find(|link| (link.a, link.b) == (a, b)).map(|link| for_link(frame, link, strings))
-        }
+        Selection::Link(a, b) => Some(for_link(frame, &link_between(frame, a, b), strings)),
         Selection::Message(number) => frame
             .in_flight
             .iter()

@@ -8,6 +8,9 @@ use describe::NodeId;
 use super::card::Card;
 use super::geometry::{Area, Point, point};
 
+/// Nothing is drawn larger than this, however much space there is.
+pub const MAX_SCALE: f64 = 1.25;
+
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Item {
     /// Without a card, the node is a dot.
@@ -121,7 +124,7 @@ impl Block {
 
     /// Returns the candidate that can be drawn largest in `space`, counting each as `preference` times its scale.
     pub fn best(space: Point, candidates: impl IntoIterator<Item = (Block, f64)>) -> Block {
-        let score = |(block, preference): &(Block, f64)| block.scale_in(space) * preference;
+        let score = |(block, preference): &(Block, f64)| block.scale_in(space).min(MAX_SCALE) * preference;
         // Of equal candidates, the first wins.
         let best = candidates.into_iter().min_by(|one, other| score(other).total_cmp(&score(one)));
         best.map(|(block, _)| block).unwrap_or_default()

@@ -38,7 +38,7 @@ impl Layout {
     pub fn scissors_avoiding(&self, a: NodeId, b: NodeId, taken: &[Point]) -> Option<Point> {
         let (axis, usual) = (self.link_path(a, b)?, self.scissors(a, b)?);
         let is_free = |at: &Point| taken.iter().all(|other| other.distance(*at) > SCISSORS_CLEARANCE_PX);
-        let others = [0.42, 0.5, 0.58, 1.0 - SCISSORS_FRACTION].map(|fraction| axis.point_at(fraction));
+        let others = [0.42, 0.5, 0.58, 1.0 - SCISSORS_FRACTION, 0.8].map(|fraction| axis.point_at(fraction));
         std::iter::once(usual).chain(others).find(is_free).or(Some(usual))
     }
 
@@ -92,7 +92,21 @@ impl Layout {
         self.best_handle(
             a,
             b,
-            &[0.27, SCISSORS_FRACTION, 0.42, 0.46, 0.73, 0.5, 0.54, 0.58, 1.0 - SCISSORS_FRACTION],
+            &[
+                0.06,
+                0.94,
+                0.16,
+                0.84,
+                0.27,
+                SCISSORS_FRACTION,
+                0.42,
+                0.46,
+                0.73,
+                0.5,
+                0.54,
+                0.58,
+                1.0 - SCISSORS_FRACTION,
+            ],
             &taken,
         )
     }

@@ -5,7 +5,7 @@ use itertools::Itertools;
 use worker_api::frame::{Frame, NodeFrame};
 
 use super::arrangement::Arrangement;
-use super::block::{Block, Item};
+use super::block::{Block, Item, MAX_SCALE};
 use super::card::{COMPACT, Card, FULL, Metrics, Sections};
 use super::geometry::{Area, Point, Segment, point};
 pub use super::pattern::Pattern;
@@ -92,7 +92,6 @@ const COMPACT_WIDTH_PX: f64 = 560.0;
 const PROJECTOR_WIDTH_PX: f64 = 960.0;
 /// The sizes of card in order of preference, each with the smallest scale at which it is used.
 const CARD_SIZES: [(Option<&Metrics>, f64); 3] = [(Some(&FULL), 0.85), (Some(&COMPACT), 0.68), (None, 0.0)];
-const MAX_SCALE: f64 = 1.25;
 /// Spare space lengthens the links by at most this factor.
 const MAX_STRETCH: f64 = 1.6;
 /// From this many members on, the membership matrix is shown.

@@ -1,11 +1,13 @@
-//! One exported frame: the cluster view with its clock, above a band with the newest sentence.
+//! One exported frame: the status sentence and the clock, the cluster, its legend, and a band with the newest sentence.
 
 use js_sys::Uint8Array;
 use stage::brush::{Align, Brush};
 use stage::canvas::Canvas;
+use stage::draw::legend::draw_legend;
+use stage::font::Font;
 use stage::paint::{Painter, RenderOptions};
 use stage::palette::Palette;
-use stage::placement::geometry::point;
+use stage::placement::geometry::Area;
 use stage::svg::SvgCanvas;
 use text::escape_markup;
 use ui_strings::format;
@@ -19,7 +21,11 @@ use crate::platform::http;
 
 /// The picture's size in CSS pixels.
 pub const WIDTH: f64 = 800.0;
-const STAGE_HEIGHT: f64 = 500.0;
+const STATUS_HEIGHT: f64 = 52.0;
+const STAGE_HEIGHT: f64 = 424.0;
+const LEGEND_HEIGHT: f64 = 24.0;
+const CAPTION_TOP: f64 = STATUS_HEIGHT + STAGE_HEIGHT + LEGEND_HEIGHT;
+const CLOCK_WIDTH: f64 = 110.0;
 const HEIGHT: f64 = 560.0;
 const MARGIN: f64 = 20.0;
 const LINE_HEIGHT: f64 = 21.0;
@@ -34,7 +40,7 @@ struct Composer {
 
 impl Composer {
     fn new(scale: f64) -> Option<Composer> {
-        let mut painter = Painter::new(read_palette()?);
+        let mut painter = Painter::new(read_palette()?).below(STATUS_HEIGHT);
         painter.resize(WIDTH, STAGE_HEIGHT, scale);
         Some(Composer { painter, palette: read_palette()? })
     }
@@ -43,16 +49,27 @@ impl Composer {
     fn paint(&mut self, canvas: &dyn Canvas, view: &SharedView, options: &RenderOptions, elapsed_ms: f64) {
         self.painter.paint(canvas, &view.frame, options, elapsed_ms);
         let (brush, palette) = (Brush::new(canvas, &self.palette), &self.palette);
-        brush.text(&clock_text(view), point(MARGIN, 34.0), palette.mono(500, 18.0), &palette.text, Align::Left);
+        let clock = Area { x: WIDTH - MARGIN - CLOCK_WIDTH, y: 0.0, w: CLOCK_WIDTH, h: STATUS_HEIGHT };
+        brush.text_in(&clock_text(view), clock, palette.mono(500, 14.0), &palette.text_secondary, Align::Right);
+        let status = Area { x: MARGIN, w: clock.x - MARGIN, ..clock };
+        draw_paragraph(&brush, &view.frame.status.sentence, status, palette.sans(650, 16.0), Align::Left);
+        let legend =
+            Area { x: MARGIN, y: CAPTION_TOP - LEGEND_HEIGHT - 4.0, w: WIDTH - 2.0 * MARGIN, h: LEGEND_HEIGHT };
+        draw_legend(&brush, &view.frame, legend, options.strings);
         brush.canvas.set_fill_style_str(&palette.background_subtle);
-        brush.canvas.fill_rect(0.0, STAGE_HEIGHT, WIDTH, HEIGHT - STAGE_HEIGHT);
-        let (font, caption) = (palette.sans(500, 16.0), current_caption(view).replace('`', ""));
-        let lines = wrap(&caption, |line| brush.measure(line, font) <= WIDTH - 2.0 * MARGIN);
-        let top = (STAGE_HEIGHT + HEIGHT - LINE_HEIGHT * lines.len() as f64) / 2.0;
-        for (line, row) in lines.iter().zip(1..) {
-            let baseline = top + LINE_HEIGHT * f64::from(row) - 5.0;
-            brush.text(line, point(WIDTH / 2.0, baseline), font, &palette.text, Align::Centre);
-        }
+        brush.canvas.fill_rect(0.0, CAPTION_TOP, WIDTH, HEIGHT - CAPTION_TOP);
+        let caption = Area { y: CAPTION_TOP, h: HEIGHT - CAPTION_TOP, ..legend };
+        draw_paragraph(&brush, current_caption(view), caption, palette.sans(500, 16.0), Align::Centre);
+    }
+}
+
+/// Draws up to two lines in the middle of `area`.
+fn draw_paragraph(brush: &Brush, text: &str, area: Area, font: Font, align: Align) {
+    let lines = wrap(&text.replace('`', ""), |line| brush.measure(line, font) <= area.w);
+    let top = area.centre().y - LINE_HEIGHT * lines.len() as f64 / 2.0;
+    for (line, row) in lines.iter().zip(0..) {
+        let line_area = Area { y: top + LINE_HEIGHT * f64::from(row), h: LINE_HEIGHT, ..area };
+        brush.text_in(line, line_area, font, &brush.palette.text, align);
     }
 }
 
@@ -92,6 +109,7 @@ impl Raster {
     }
 
     pub fn paint(&mut self, view: &SharedView, options: &RenderOptions, elapsed_ms: f64) {
+        self.canvas.clear(Area { x: 0.0, y: 0.0, w: WIDTH, h: HEIGHT });
         self.composer.paint(&self.canvas, view, options, elapsed_ms);
         // The painter clears the stage, so the background goes in afterwards, behind everything.
         self.canvas.context.save();

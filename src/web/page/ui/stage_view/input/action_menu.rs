@@ -1,6 +1,6 @@
-//! The menu of actions, arranged in an arc next to the selection.
+//! The menu of actions, in a column next to the selection.
 
-use stage::placement::layout::{Layout, Side};
+use stage::placement::layout::Layout;
 use stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TOUCH_ROW_PITCH_PX};
 use stage::selection::Selection;
 use ui_strings::Strings;
@@ -46,9 +46,6 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     let pitch = if coarse { TOUCH_ROW_PITCH_PX } else { ROW_PITCH_PX };
     let Some(menu) = MenuLayout::of(layout, &view.frame, selection, closed, pitch) else { return Html::default() };
     let list = menu.list_area(layout, rest.len());
-    // Toasts move out of the banner while the menu reaches into it.
-    let top = menu.button_area(layout, 0, 0.0).y.min(if *open { list.y } else { f64::MAX });
-    let is_in_banner = layout.banner_area().is_some_and(|banner| top < banner.h);
     let list_style =
         format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;max-height:{:.0}px", list.x, list.y, list.w, list.h);
     let row_style = |row: usize, label: &str| position_style(&menu, layout, row, label);
@@ -58,7 +55,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     };
     let button = |(i, action): (usize, &NodeAction)| html! { <div class="action-menu-item" key={i} style={row_style(i, &action.label)}>{ action_button(i, action, on_intent) }</div> };
     html! {
-        <div class={if is_in_banner { "action-menu in-banner" } else { "action-menu" }} role="toolbar" aria-label={selection.to_text(&view.frame)}>
+        <div class="action-menu" role="toolbar" aria-label={selection.to_text(&view.frame)}>
             <>{ for first.iter().enumerate().map(button) }</>
             if let Some(number) = message_id {
                 <div class="action-menu-item" style={row_style(first.len(), strings.why)}>
@@ -81,14 +78,15 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     }
 }
 
-/// Returns the CSS that positions a row next to the menu's anchor, within the stage.
+/// Returns the CSS that positions a row next to the selection, within the stage.
 fn position_style(menu: &MenuLayout, layout: &Layout, row: usize, label: &str) -> String {
     let area = menu.button_area(layout, row, button_width(label));
     let y = area.centre().y;
-    // The width is an estimate, so the edge that faces the anchor is the one to fix.
-    match menu.anchor.side {
-        Side::Left => format!("right:{:.1}px;top:{y:.1}px", layout.width - area.x - area.w),
-        Side::Right => format!("left:{:.1}px;top:{y:.1}px", area.x),
+    // The width is an estimate, so the edge that faces the selection is the one to fix.
+    if menu.is_on_the_left {
+        format!("right:{:.1}px;top:{y:.1}px", layout.width - area.x - area.w)
+    } else {
+        format!("left:{:.1}px;top:{y:.1}px", area.x)
     }
 }
 

@@ -1,16 +1,18 @@
-//! Transparent buttons over the canvas, for keyboards, screen readers and tests: one per node, zone, link and
-//! operation bubble, and one per group of messages while playback is paused.
+//! Transparent buttons over the canvas, for keyboards, screen readers and tests: one per node, zone, drawn link and
+//! operation, and one per group of messages while playback is paused. Also the visible buttons on links and walls.
 
-use describe::{NodeId, NodeKind};
+use describe::NodeId;
+use stage::cut_gesture::heal_partition_command;
 use stage::descriptions::{link_description, node_description, operation_description};
-use stage::draw::message::message_position;
-use stage::draw::operation::OperationBubbles;
-use stage::draw::partition::{side_of, side_text};
-use stage::draw::traffic::is_in_stream;
-use stage::placement::geometry::{Point, point};
+use stage::draw::message::{message_position, visible_messages};
+use stage::draw::operation::operation_rows;
+use stage::links::{DrawnLink, link_between};
+use stage::placement::geometry::Point;
 use stage::placement::hit_test::{HANDLE_RADIUS_PX, Hit};
 use stage::placement::layout::Layout;
+use stage::placement::roster::side_index;
 use stage::selection::{Selection, node_name};
+use stage::strings::StageStrings;
 use stage::zones::zone_description;
 use ui_strings::glossary::Glossary;
 use ui_strings::{Strings, fill};
@@ -28,7 +30,8 @@ use crate::ui::widgets::icons::icon;
 pub struct HitTargets<'a> {
     pub view: &'a SharedView,
     pub layout: &'a Layout,
-    /// The position of each link's button, in the order of the frame's links.
+    pub links: &'a [DrawnLink],
+    /// The position of each link's button.
     pub handles: &'a [Option<Point>],
     pub selection: Option<Selection>,
     /// The hovered or selected link, which shows its scissors.
@@ -41,8 +44,8 @@ pub struct HitTargets<'a> {
     pub on_intent: &'a Callback<Intent>,
 }
 
-/// With more links than this, intact links to instances have no buttons.
-const MAX_FOCUSABLE_LINKS: usize = 60;
+/// With more links than this, there is no space for their buttons to avoid messages.
+const MAX_MOVABLE_HANDLES: usize = 60;
 
 impl HitTargets<'_> {
     pub fn render(&self) -> Html {
@@ -59,36 +62,29 @@ impl HitTargets<'_> {
                 Intent::Select(joined.unwrap_or(Some(Selection::Node(id))))
             });
             html! {
-                <button key={node.name.clone()} class="hit-target round" style={box_style(placement.at, placement.half_size.x + 7.0, placement.half_size.y + 7.0)}
+                <button key={node.name.clone()} class={if placement.is_round() { "hit-target round" } else { "hit-target card" }} style={box_style(placement.at, placement.half_size.x + 3.0, placement.half_size.y + 3.0)}
                     aria-label={label.clone()} title={glossary.explain(&label)}
                     aria-pressed={aria_pressed(selection.is_some_and(|selection| selection.has_node(id)))}
                     onkeydown={(selection == Some(Selection::Node(id))).then(|| Callback::from(focus_menu_on_tab))} onclick={select}
                     onfocus={on_focus(Hit::Node(id))} onblur={on_blur.clone()} />
             }
         });
-        let zones = layout.regions.iter().zip(&frame.zones).zip(0..).map(|((region, zone), index)| {
+        let zones = frame.zones.iter().zip(0..).filter_map(|(zone, index)| {
+            let region = layout.regions.iter().find(|region| region.zone == index)?;
             let (here, area) = (Selection::Zone(index), region.label.grown(if layout.is_compact { 8.0 } else { 2.0 }));
             let label = zone_description(frame, zone, strings);
-            html! {
+            Some(html! {
                 <button key={zone.name.clone()} class="hit-target" style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
                     aria-label={label.clone()} title={label} aria-pressed={aria_pressed(selection == Some(here))}
                     onkeydown={(selection == Some(here)).then(|| Callback::from(focus_menu_on_tab))}
                     onclick={Intent::Select(Some(here)).on_click(on_intent)} onfocus={on_focus(Hit::Zone(index))} onblur={on_blur.clone()} />
-            }
+            })
         });
-        // Hundreds of links to instances would make tabbing useless, so only cut or selected ones get a button.
-        let is_instance =
-            |id: NodeId| layout.placement(id).is_some_and(|placement| placement.kind == NodeKind::Instance);
-        let has_many_links = frame.links.len() > MAX_FOCUSABLE_LINKS;
+        let has_many_links = self.links.len() > MAX_MOVABLE_HANDLES;
         let paused_messages = self.paused_messages();
         let mut handles: Vec<Point> = self.handles.iter().flatten().copied().collect();
-        let links = frame.links.iter().zip(self.handles).filter_map(|(link, handle)| {
+        let links = self.links.iter().zip(self.handles).filter_map(|(DrawnLink { link, .. }, handle)| {
             let here = Selection::Link(link.a, link.b);
-            let is_plain = !link.a_to_b.is_cut && !link.b_to_a.is_cut && selection != Some(here);
-            if has_many_links && is_plain && (is_instance(link.a) || is_instance(link.b)) {
-                return None;
-            }
-            // With this many links there is no space to avoid messages.
             let at = if has_many_links { (*handle)? } else { layout.handle_avoiding(link.a, link.b, (*handle)?, &paused_messages, &handles)? };
             handles.push(at);
             let label = link_description(frame, link, strings);
@@ -99,18 +95,10 @@ impl HitTargets<'_> {
                     onfocus={on_focus(Hit::Link(link.a, link.b))} onblur={on_blur.clone()} />
             })
         });
-        // Icons are too small to be buttons.
-        let bubbles = frame
-            .nodes
-            .iter()
-            .filter_map(|node| OperationBubbles::of(layout, frame, node.id))
-            .filter(|one| one.has_text);
-        let areas: Vec<_> = bubbles.flat_map(|one| one.areas().collect::<Vec<_>>()).collect();
-        let operations = areas.into_iter().map(|(operation, area)| {
+        let operations = operation_rows(layout, frame).into_iter().map(|(operation, area)| {
             let here = Selection::Operation(operation.id);
-            let (half, high) = (area.w / 2.0, area.h / 2.0);
             html! {
-                <button key={here.to_text(frame)} class="hit-target pill" style={box_style(point(area.x + half, area.y + high), half, high)}
+                <button key={here.to_text(frame)} class="hit-target" style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
                     aria-label={operation_description(frame, operation, strings)} aria-pressed={aria_pressed(selection == Some(here))}
                     onclick={Intent::Select(Some(here)).on_click(on_intent)} />
             }
@@ -122,6 +110,7 @@ impl HitTargets<'_> {
                 <>{ for links }</>
                 <>{ for zones }</>
                 <>{ for operations }</>
+                { self.heal_button() }
                 if !self.is_playing { { for self.message_targets() } }
                 if let Some(pair) = self.highlighted { { self.link_tools(pair, &paused_messages) } }
             </div>
@@ -131,22 +120,18 @@ impl HitTargets<'_> {
     /// Returns the positions of the messages while paused. They are clickable, so link buttons avoid them.
     fn paused_messages(&self) -> Vec<Point> {
         let frame = &self.view.frame;
-        let messages = frame.in_flight.iter().filter(|_| !self.is_playing);
-        messages.filter_map(|message| Some(message_position(self.layout, message, frame.at.time)?.0)).collect()
+        let messages = if self.is_playing { Vec::new() } else { visible_messages(frame) };
+        messages.into_iter().filter_map(|message| Some(message_position(self.layout, frame, message)?.0)).collect()
     }
 
     /// Returns a button per message, up to 60. Messages that are close together share one.
     fn message_targets(&self) -> Vec<Html> {
         let HitTargets { view, layout, selection, strings, on_intent, .. } = *self;
-        let now = view.frame.at.time;
         let mut taken: Vec<Point> = Vec::new();
         let mut buttons = Vec::new();
-        for message in &view.frame.in_flight {
-            let Some((at, _)) = message_position(layout, message, now) else { continue };
-            if buttons.len() >= 60
-                || is_in_stream(&view.frame, message)
-                || taken.iter().any(|other| other.distance(at) < 12.0)
-            {
+        for message in visible_messages(&view.frame).into_iter().rev() {
+            let Some((at, _)) = message_position(layout, &view.frame, message) else { continue };
+            if buttons.len() >= 60 || taken.iter().any(|other| other.distance(at) < 12.0) {
                 continue;
             }
             taken.push(at);
@@ -161,11 +146,22 @@ impl HitTargets<'_> {
         buttons
     }
 
+    /// Renders the button at the start of a partition's wall, which heals it.
+    fn heal_button(&self) -> Option<Html> {
+        let wall = self.layout.walls.first()?;
+        let (at, label) = (wall.a.plus(wall.direction(), 16.0), StageStrings::of(self.strings).heal_partition);
+        let heal = Intent::RunCommand(heal_partition_command(&self.view.frame));
+        Some(html! {
+            <button class="cut-button heal-partition" style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} aria-label={label}
+                title={label} onclick={heal.on_click(self.on_intent)}>{ icon("mend") }</button>
+        })
+    }
+
     /// Renders a link's ports and its scissors button, which cuts the link or heals it.
     fn link_tools(&self, (a, b): (NodeId, NodeId), paused_messages: &[Point]) -> Html {
         let HitTargets { view, layout, selection, strings, on_intent, .. } = *self;
         let frame = &view.frame;
-        let Some(link) = frame.links.iter().find(|link| (link.a, link.b) == (a, b)) else { return Html::default() };
+        let link = &link_between(frame, a, b);
         let actions = actions::for_link(frame, link, strings);
         let action = actions::by_key(&actions, "x");
         let (Some(action), Some(at)) = (action, layout.scissors_avoiding(a, b, paused_messages)) else {
@@ -214,9 +210,9 @@ fn aria_pressed(is_pressed: bool) -> &'static str {
     if is_pressed { "true" } else { "false" }
 }
 
-/// Describes a node, adding a client's side during a partition.
+/// Describes a node, and whether its side of a partition can serve.
 fn accessible_name(frame: &Frame, node: &NodeFrame, strings: &Strings) -> String {
     let name = node_description(node, strings);
-    let side = side_of(&frame.node_groups, &frame.links, node.id).filter(|_| node.kind == NodeKind::Client);
-    side.map_or_else(|| name.clone(), |side| format!("{name}, {}", side_text(side, strings)))
+    let side = side_index(frame, node.id).map(|index| &frame.status.sides[index]);
+    side.map_or_else(|| name.clone(), |side| format!("{name}{}{}", strings.comma, side.label))
 }

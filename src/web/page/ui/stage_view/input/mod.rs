@@ -12,16 +12,17 @@ use std::rc::Rc;
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
 use stage::cut_gesture;
-use stage::draw::message;
-use stage::draw::operation::OperationBubbles;
+use stage::draw::message::{message_position, visible_messages};
+use stage::draw::operation::operation_rows;
 use stage::gesture::{DragAction, Gesture, GestureOutcome, Pointer, Tool};
+use stage::links::drawn_links;
 use stage::placement::geometry::{Point, point};
 use stage::placement::hit_test::{Hit, MOUSE_TOLERANCE_PX, TOUCH_TOLERANCE_PX};
 use stage::placement::layout::{Layout, Screen, magnification};
 use stage::selection::Selection;
+use stage::strings::StageStrings;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, MouseEvent, PointerEvent, WheelEvent};
-use worker_api::frame::Frame;
 use yew::{Callback, NodeRef, hook, use_effect_with, use_mut_ref};
 
 use crate::model::intent::Intent;
@@ -203,17 +204,14 @@ fn on_up(input: &Rc<RefCell<PointerInput>>, event: &PointerEvent) {
         }
         GestureOutcome::Cut(line) => {
             driver.services.cut_key.used();
-            let lines = view.and_then(|view| cut_commands(&view.frame, &layout, &line));
-            lines.map_or(Intent::DismissNotice, Intent::RunCommand)
+            let lines = view.and_then(|view| cut_gesture::cut_commands(&view.frame, &layout, &line));
+            let reason = StageStrings::of(driver.renderer.options.borrow().strings).nothing_to_cut;
+            lines.map_or(Intent::ShowNotice(reason.to_owned()), Intent::RunCommand)
         }
     };
     driver.update_options(|options| options.stroke = None);
     drop(this);
     on_intent.emit(intent);
-}
-
-fn cut_commands(frame: &Frame, layout: &Layout, line: &[Point]) -> Option<String> {
-    cut_gesture::cut_commands(frame, &cut_gesture::crossed_links(frame, layout, line))
 }
 
 /// Zooms on Ctrl+wheel, which is also how browsers report a trackpad pinch. A plain wheel scrolls the page.
@@ -297,26 +295,23 @@ impl PointerInput {
         }
     }
 
-    /// Returns the object at a point, preferring nodes, then zone labels, operations, messages and links.
+    /// Returns the object at a point, preferring operations, then nodes, zone labels, messages and links.
     fn pick(&self, at: Point, is_touch: bool) -> Option<Selection> {
         let driver = &self.props.driver;
         let (view, layout) = (driver.view()?, driver.layout()?);
+        // An operation's row is too low for a finger.
+        let mut rows = operation_rows(&layout, &view.frame).into_iter().filter(|_| !is_touch);
+        if let Some((operation, _)) = rows.find(|(_, area)| area.distance(at) == 0.0) {
+            return Some(Selection::Operation(operation.id));
+        }
         if let Some(id) = layout.node_at(at) {
             return Some(Selection::Node(id));
         }
         if let Some(index) = layout.zone_at(at) {
             return Some(Selection::Zone(index));
         }
-        let bubbles = view.frame.nodes.iter().filter_map(|node| OperationBubbles::of(&layout, &view.frame, node.id));
-        // Icons are too small for touch.
-        let areas = bubbles.filter(|one| one.has_text || !is_touch).flat_map(|one| one.areas().collect::<Vec<_>>());
-        let mut under_pointer = areas.filter(|(_, area)| area.distance(at) == 0.0);
-        if let Some((operation, _)) = under_pointer.next() {
-            return Some(Selection::Operation(operation.id));
-        }
-        let now = view.frame.at.time;
-        let near = view.frame.in_flight.iter().filter_map(|message| {
-            let distance = message::message_position(&layout, message, now)?.0.distance(at);
+        let near = visible_messages(&view.frame).into_iter().filter_map(|message| {
+            let distance = message_position(&layout, &view.frame, message)?.0.distance(at);
             (distance < 13.0).then_some((distance, message.id))
         });
         if let Some((_, number)) = near.min_by(|p, q| p.0.total_cmp(&q.0)) {
@@ -332,7 +327,8 @@ impl PointerInput {
     /// Returns the node at a point, or else the nearest link within `tolerance` pixels.
     fn hit_at(&self, at: Point, tolerance: f64) -> Option<Hit> {
         let (view, layout) = (self.props.driver.view()?, self.props.driver.layout()?);
-        layout.hit_test(at, tolerance, view.frame.links.iter().map(|link| (link.a, link.b)))
+        let links = drawn_links(&view.frame, &layout, self.props.driver.renderer.options.borrow().selection);
+        layout.hit_test(at, tolerance, links.iter().map(|drawn| (drawn.link.a, drawn.link.b)))
     }
 }
 
