@@ -1,5 +1,6 @@
 //! Views, scenarios and the consistency guarantee. The public modules are generic over [`crate::leased::LeasedLocks`].
 
+mod availability;
 pub mod board;
 pub mod messages;
 mod nodes;
@@ -10,9 +11,9 @@ use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
 use describe::{
-    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, FailpointPreset,
-    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView,
-    Panels, Requirement, TrackValue, Translation, WaitsFor, deadlines, scenarios,
+    Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, FailpointPreset, FuzzHints, Guarantee,
+    HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, TrackValue,
+    Translation, scenarios,
 };
 use sim::{NodeId, World};
 use text::Text;
@@ -87,23 +88,6 @@ impl Panels for LockQueue {
 
     fn response_text(response: &Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for LockQueue {
-    const TTL_OPTION: &'static str = "lease";
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        shared_views::waits(world)
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        let is_met = Self::leader(world).is_some();
-        vec![Requirement::one_of("lock server", [world.config().server()], is_met)]
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, shared_views::timer_purpose)
     }
 }
 

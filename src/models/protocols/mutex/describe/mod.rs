@@ -1,5 +1,6 @@
 //! Views, scenarios and the consistency guarantee.
 
+mod availability;
 mod board;
 mod ownership;
 
@@ -7,18 +8,17 @@ use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
 use describe::{
-    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Fill, FuzzHints,
-    Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Party,
-    Row, Shape, ThreadView, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, scenarios,
+    Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Fill, FuzzHints, Guarantee, HistoryChecking,
+    LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Row, Shape, ThreadView, TrackValue,
+    Translation, scenarios,
 };
 use sim::{NodeId, Settings, Time, World};
 use text::{Text, text};
 
 use super::machine::Machine;
-use super::memory::{Lock, ThreadId};
+use super::memory::Lock;
 use super::message::{MESSAGES, Message, Reply};
 use super::program::{Instruction, LockName};
-use super::properties::stuck_reason;
 use super::thread::{Thread, ThreadState};
 use super::{Mutex, Node, Operation, Response, Timer};
 
@@ -69,40 +69,6 @@ impl Panels for Mutex {
 
     fn response_text(response: &Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Mutex {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        super::properties::locks(world)
-            .flat_map(|(machine, name, lock)| {
-                let owner = lock
-                    .owner
-                    .map(|owner| Party::new(owner.text(), text!("holds lock {name}"), Some(NodeId(owner.machine))));
-                lock.waiters.iter().map(move |id| WaitsFor {
-                    waiter: Party::new(id.text(), text!("waiting for lock {name}"), Some(NodeId(id.machine))),
-                    description: text!("lock {name}"),
-                    lock: Some(name.to_string()),
-                    from: owner.iter().cloned().collect(),
-                    required: 1,
-                    blocked_reason: blocked_reason(world, machine, name, *id),
-                })
-            })
-            .collect()
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, |timer| match timer {
-            Timer::LockTimeout(thread) => Some(TimerPurpose::fixed(text!(
-                "the lock wait of {thread} times out",
-                thread = format!("t{}", thread + 1)
-            ))),
-            Timer::RemoteOwnerTimeout(name) => {
-                let limit = TimerPurpose::new(text!("the remote owner of lock {name} is presumed dead"), "silence");
-                Some(limit.releasing(text!("lock {name}")))
-            }
-            Timer::Step(_) => None,
-        })
     }
 }
 
@@ -220,21 +186,6 @@ impl HistoryChecking for Mutex {
         let value = if response.is_none() { Value::list([lock, Value::Nil]) } else { lock };
         Some(CheckerOp { function, value })
     }
-}
-
-/// Returns the reason why `waiter` is blocked forever. Returns `None` if it or a thread in its cycle has a timeout, or
-/// if the owner is remote and may therefore be presumed dead.
-fn blocked_reason(world: &World<Mutex>, machine: &Machine, name: LockName, waiter: ThreadId) -> Option<Text> {
-    let owner = machine.memory.locks.get(&name)?.owner;
-    let cycle = machine.memory.wait_cycle(waiter).or_else(|| machine.memory.wait_cycle(owner?));
-    let mut members = cycle.into_iter().flatten().map(|(member, _)| member).chain([waiter]);
-    let has_timeout = |id: ThreadId| {
-        world.host(NodeId(id.machine)).timers().any(|(timer, _)| *timer == Timer::LockTimeout(id.thread))
-    };
-    if members.any(has_timeout) || owner.is_some_and(|owner| owner.machine != machine.me.0) {
-        return None;
-    }
-    stuck_reason(world, machine, name, waiter)
 }
 
 fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {

@@ -1,5 +1,6 @@
 //! Views of the protocol for the page and the command line.
 
+mod availability;
 mod board;
 pub mod cluster;
 pub mod messages;
@@ -9,12 +10,12 @@ use checker_types::ModelKind;
 use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
-    EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup,
-    NodeView, Panels, Requirement, Translation, WaitsFor, deadlines, scenarios,
+    AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
+    Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    Translation, scenarios,
 };
 use sim::{NodeId, Settings, World};
-use text::{Text, text};
+use text::Text;
 
 pub use self::board::log_section;
 pub use self::cluster::quorum_leader;
@@ -77,34 +78,6 @@ impl Panels for Raft {
 
     fn response_text(response: &Self::Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Raft {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let mut waits = Vec::new();
-        for id in world.roster().ids() {
-            if let Some(Node::Client(client)) = world.node(id) {
-                let request = client.requests.first();
-                waits.extend(request.map(|request| {
-                    WaitsFor::new(
-                        id,
-                        text!("a response to `{call}`", call = Text::verbatim(&request.call)),
-                        [client.server],
-                    )
-                }));
-            }
-        }
-        waits.extend(cluster::server_waits(world));
-        waits
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, cluster::timer_purpose)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Availability: which side of a partition accepts writes, and which nodes are waiting for which.
 
 use describe::reachability::{Reachability, unambiguous_server};
-use describe::{NodeGroup, Requirement, TimerPurpose, WaitsFor};
+use describe::{Availability, Deadline, NodeGroup, Requirement, TimerPurpose, WaitsFor, deadlines};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -10,6 +10,20 @@ use crate::config::Durability;
 use crate::node::{Node, ServerRole};
 use crate::properties::servers;
 use crate::{Replication, Timer};
+
+impl Availability for Replication {
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        waits(world)
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        requirements(world)
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, timer_purpose)
+    }
+}
 
 /// Returns the sides of a partition; empty unless the servers are partitioned.
 pub fn node_groups(world: &World<Replication>) -> Vec<NodeGroup> {

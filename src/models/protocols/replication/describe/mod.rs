@@ -10,9 +10,9 @@ use checker_types::ModelKind;
 use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
-    AckedWrite, AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline,
-    Epoch, EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction,
-    NodeGroup, NodeView, Panels, Requirement, StoreGuarantee, StoreMode, Translation, WaitsFor, deadlines, scenarios,
+    AckedWrite, AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind,
+    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
+    Panels, StoreGuarantee, StoreMode, Translation, scenarios,
 };
 use machines::key_value::{Op, Response};
 use sim::{NodeId, World};
@@ -83,20 +83,6 @@ impl Panels for Replication {
 
     fn response_text(response: &Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Replication {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        availability::waits(world)
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        availability::requirements(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, availability::timer_purpose)
     }
 }
 

@@ -1,13 +1,14 @@
 //! Views of the protocol for the page and the command line.
 
+mod availability;
 mod board;
 pub mod messages;
 pub mod nodes;
 
 use describe::board::Section;
 use describe::{
-    Availability, ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric,
-    MetricSource, ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
+    ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric, MetricSource,
+    ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
 };
 use sim::{NodeId, Settings, World};
 use text::Text;
@@ -64,8 +65,6 @@ impl Panels for Swim {
         response.text()
     }
 }
-
-impl Availability for Swim {}
 
 impl Controls for Swim {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![

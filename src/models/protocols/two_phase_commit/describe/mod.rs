@@ -1,6 +1,7 @@
 //! Views, scenarios, model checking hints and the consistency guarantee.
 
 mod actions;
+mod availability;
 mod board;
 mod messages;
 mod nodes;
@@ -11,9 +12,9 @@ use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
 use describe::{
-    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, FailpointPreset,
-    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup,
-    NodeView, Panels, TrackValue, Translation, WaitsFor, deadlines, scenarios,
+    Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, FailpointPreset, FuzzHints, Guarantee,
+    HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    TrackValue, Translation, scenarios,
 };
 use machines::bank::{Account, INITIAL_BALANCE, Transaction};
 use sim::{NodeId, NodeKind, World};
@@ -80,16 +81,6 @@ impl Panels for TwoPhaseCommit {
             Response::Committed => text!("committed"),
             Response::Read(_) => Text::data(response),
         }
-    }
-}
-
-impl Availability for TwoPhaseCommit {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        waiting::waits(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, waiting::timer_purpose)
     }
 }
 

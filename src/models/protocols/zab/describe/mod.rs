@@ -1,6 +1,7 @@
 //! Views of the protocol for the page and the command line.
 
 pub mod acked_writes;
+mod availability;
 mod board;
 pub mod cluster;
 pub mod log;
@@ -12,9 +13,9 @@ use checker_types::ModelKind;
 use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
-    EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup,
-    NodeView, Panels, Requirement, Translation, WaitsFor, deadlines, scenarios,
+    AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
+    Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    Translation, scenarios,
 };
 use sim::{NodeId, Settings, World};
 use text::Text;
@@ -74,20 +75,6 @@ impl Panels for Zab {
 
     fn response_text(response: &Self::Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Zab {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        cluster::waits(world)
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        requirements::leader_quorum(world, Self::leader(world).is_some())
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, requirements::timer_purpose)
     }
 }
 

@@ -1,5 +1,6 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
+mod availability;
 mod board;
 mod health;
 mod history;
@@ -9,19 +10,18 @@ mod nodes;
 
 use describe::board::Section;
 use describe::{
-    AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
-    HistoryChecking, LegendLine, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
-    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor,
-    deadlines, lock_tracks, scenarios,
+    AckedWrites, CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
+    LegendLine, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape,
+    StoreMode, Table, TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
 use raft::embedding::{leader, replica_digests, servers};
 use sim::{NodeId, Settings, World, concat_slices};
-use text::{Text, text};
+use text::Text;
 
 use super::client::Client;
 use super::server::Server;
-use super::{Consul, Message, Node, Operation, Outcome, Timer};
+use super::{Consul, Message, Node, Operation, Outcome};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("agent", "The Consul process on each node; it owns the node's service registrations and health checks"),
@@ -133,53 +133,6 @@ impl Panels for Consul {
 
     fn response_text(response: &Outcome) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Consul {
-    const TTL_OPTION: &'static str = "session_ttl";
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let request = |(id, client): (NodeId, &Client)| {
-            let (rpc, server) = client.pending_request()?;
-            let request = Text::verbatim(rpc.method.to_string());
-            Some(WaitsFor::new(id, text!("a response to `{request}`"), [server]))
-        };
-        let mut waits: Vec<WaitsFor> = clients(world).filter_map(request).collect();
-        for (id, client) in clients(world) {
-            for lock in client.locks.iter().filter(|lock| !lock.is_held()) {
-                let holder = locks::blocker(world, &lock.key, id);
-                let description = text!("lock \"{name}\"", name = Text::verbatim(&lock.key));
-                waits.push(WaitsFor::new(id, description, holder).for_lock(&lock.key));
-            }
-        }
-        waits.extend(cluster::server_waits(world));
-        for id in world.config().raft.server_ids() {
-            let is_holding = matches!(world.node(id), Some(Node::Server(server)) if server.is_holding_requests());
-            if is_holding && waits.iter().all(|wait| wait.waiter.node != Some(id)) {
-                let others = world.config().servers(world.config().datacenter(id)).filter(|other| *other != id);
-                waits.push(WaitsFor::new(id, text!("a leader"), others).requiring(1));
-            }
-        }
-        waits
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, |timer| match timer {
-            Timer::Raft(timer) => cluster::timer_purpose(timer),
-            Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
-            Timer::Lock(_) => Some(TimerPurpose::fixed("the lock is retried")),
-            Timer::Retry(_) => Some(TimerPurpose::fixed("the request is retried")),
-            Timer::KeepAlive(_) => Some(TimerPurpose::fixed("the connection is checked")),
-            Timer::Watch(_) => Some(TimerPurpose::fixed("the watch is retried")),
-            Timer::SessionExpiry(_) => Some(TimerPurpose::new("the session expires", "session_ttl")),
-            Timer::AntiEntropy => Some(TimerPurpose::new("the next anti-entropy sync starts", "sync_interval")),
-            _ => None,
-        })
     }
 }
 

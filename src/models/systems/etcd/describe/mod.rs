@@ -1,5 +1,6 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
+mod availability;
 mod board;
 mod history;
 mod locks;
@@ -9,20 +10,18 @@ mod revisions;
 
 use describe::board::Section;
 use describe::{
-    AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
-    HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Requirement,
-    Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor, deadlines, lock_tracks,
-    scenarios,
+    AckedWrites, CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
+    LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape, StoreMode, Table,
+    TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
 use raft::embedding::{is_leader, leader, replica_digests, servers};
 use sim::{NodeId, Settings, World, concat_slices};
-use text::{Text, text};
+use text::Text;
 
 use super::client::Client;
-use super::client::lock::Phase;
 use super::server::Server;
-use super::{Etcd, Message, Node, Operation, Outcome, Timer, input, relay};
+use super::{Etcd, Message, Node, Operation, Outcome, input, relay};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
     (
@@ -123,51 +122,6 @@ impl Panels for Etcd {
 
     fn response_text(response: &Outcome) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Etcd {
-    const TTL_OPTION: &'static str = "ttl";
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let mut waits = Vec::new();
-        for (id, client) in clients(world) {
-            if let Some(rpc) = client.rpcs.first() {
-                let target = text!("a response to `{call}`", call = Text::verbatim(&rpc.call));
-                waits.push(match rpc.member() {
-                    Some(member) => WaitsFor::new(id, target, [member]),
-                    None => WaitsFor::new(id, target, client.balancer.members()).requiring(1),
-                });
-            }
-            for lock in client.locks.iter().filter(|lock| lock.phase == Phase::Waiting) {
-                let holder = locks::blocker(world, &lock.name, id);
-                waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder).for_lock(&lock.name));
-            }
-        }
-        for id in world.roster().ids() {
-            let Some(Node::Relay(relay)) = world.node(id) else { continue };
-            waits.extend(relay.rpcs.values().find_map(|rpc| {
-                let relay::RpcKind::Call { call, .. } = &rpc.kind else { return None };
-                let call = Text::verbatim(Operation::Call(call.clone()));
-                Some(WaitsFor::new(id, text!("a response to `{call}`"), [rpc.member]))
-            }));
-        }
-        waits.extend(cluster::server_waits(world));
-        waits
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, |timer| match timer {
-            Timer::Raft(timer) => cluster::timer_purpose(timer),
-            Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
-            Timer::Retry(_) => Some(TimerPurpose::fixed("the client retries")),
-            Timer::Shutdown => Some(TimerPurpose::fixed("the member stops waiting and continues its shutdown")),
-            _ => None,
-        })
     }
 }
 

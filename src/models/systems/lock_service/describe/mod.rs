@@ -1,20 +1,21 @@
 //! Views, scenarios and the consistency guarantee, composed from those of `lock_queue` and `zab`.
 
+mod availability;
 mod nodes;
 
 use describe::board::Section;
 use describe::{
-    Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints, Guarantee,
-    HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView,
-    Panels, Requirement, Shape, TrackValue, Translation, WaitsFor, deadlines, scenarios,
+    CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, Guarantee, HistoryChecking, LegendLine,
+    MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView, Panels, Shape, TrackValue,
+    Translation, scenarios,
 };
 use lock_queue::describe::{self as locks, messages as lock_messages, ownership, shared_views};
 use sim::{NodeId, World};
 use text::Text;
-use zab::describe::{cluster, epoch, messages as zab_messages, requirements};
+use zab::describe::{cluster, epoch, messages as zab_messages};
 
 use super::properties::leader;
-use super::{LockService, Message, Node, Operation, Response, Timer};
+use super::{LockService, Message, Node, Operation, Response};
 
 impl ClusterView for LockService {
     const ROLES: &'static [&'static str] =
@@ -88,28 +89,6 @@ impl Panels for LockService {
             Response::Lock(response) => response.text(),
             Response::Zab(outcomes) => Text::verbatim(outcomes.to_string()),
         }
-    }
-}
-
-impl Availability for LockService {
-    const TTL_OPTION: &'static str = "lease";
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
-        let mut waits = shared_views::waits(world);
-        waits.extend(cluster::server_waits(world, &|client| home_server(world, client), servers));
-        waits
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        requirements::leader_quorum(world, Self::leader(world).is_some())
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, |timer| match timer {
-            Timer::Zab(timer) => requirements::timer_purpose(timer),
-            Timer::Lock(timer) => shared_views::timer_purpose(timer),
-        })
     }
 }
 

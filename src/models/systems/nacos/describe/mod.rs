@@ -1,5 +1,6 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
+mod availability;
 mod board;
 mod locks;
 mod messages;
@@ -9,10 +10,9 @@ use checker_types::ModelKind;
 use describe::board::Section;
 use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, Fill,
-    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
-    Panels, Requirement, Shape, StoreGuarantee, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation,
-    WaitsFor, deadlines, lock_tracks, scenarios,
+    AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, Fill, FuzzHints, Guarantee,
+    HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape,
+    StoreGuarantee, StoreMode, Table, TimeSeries, TrackValue, Translation, WaitsFor, lock_tracks, scenarios,
 };
 use machines::key_value;
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
@@ -147,31 +147,6 @@ impl Panels for Nacos {
 
     fn response_text(response: &Outcome) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Nacos {
-    const TTL_OPTION: &'static str = "lock_ttl";
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let waits = world.roster().ids().filter_map(|id| node_wait(id, world.node(id)?));
-        let raft_waits = if uses_raft(world) { cluster::server_waits(world) } else { Vec::new() };
-        waits.chain(locks::waits(world)).chain(raft_waits).collect()
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        if uses_raft(world) { cluster::requirements(world) } else { Vec::new() }
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, |timer| match timer {
-            Timer::Raft(timer) => cluster::timer_purpose(timer),
-            Timer::Request(_) => Some(TimerPurpose::new("times out its request", "request_timeout")),
-            Timer::Reconnect => Some(TimerPurpose::fixed("tries another server")),
-            Timer::Redo => Some(TimerPurpose::fixed("repeats its unconfirmed registrations and subscriptions")),
-            Timer::Exit => Some(TimerPurpose::new("finishes shutting down", "shutdown_time")),
-            _ => None,
-        })
     }
 }
 

@@ -1,0 +1,57 @@
+//! Availability: what clients need, and which nodes are waiting for which.
+
+use describe::{Availability, Deadline, Requirement, TimerPurpose, WaitsFor, deadlines};
+use raft::describe::cluster;
+use sim::{NodeId, World};
+use text::{Text, text};
+
+use super::{clients, locks};
+use crate::client::Client;
+use crate::{Consul, Node, Timer};
+
+impl Availability for Consul {
+    const TTL_OPTION: &'static str = "session_ttl";
+
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        let request = |(id, client): (NodeId, &Client)| {
+            let (rpc, server) = client.pending_request()?;
+            let request = Text::verbatim(rpc.method.to_string());
+            Some(WaitsFor::new(id, text!("a response to `{request}`"), [server]))
+        };
+        let mut waits: Vec<WaitsFor> = clients(world).filter_map(request).collect();
+        for (id, client) in clients(world) {
+            for lock in client.locks.iter().filter(|lock| !lock.is_held()) {
+                let holder = locks::blocker(world, &lock.key, id);
+                let description = text!("lock \"{name}\"", name = Text::verbatim(&lock.key));
+                waits.push(WaitsFor::new(id, description, holder).for_lock(&lock.key));
+            }
+        }
+        waits.extend(cluster::server_waits(world));
+        for id in world.config().raft.server_ids() {
+            let is_holding = matches!(world.node(id), Some(Node::Server(server)) if server.is_holding_requests());
+            if is_holding && waits.iter().all(|wait| wait.waiter.node != Some(id)) {
+                let others = world.config().servers(world.config().datacenter(id)).filter(|other| *other != id);
+                waits.push(WaitsFor::new(id, text!("a leader"), others).requiring(1));
+            }
+        }
+        waits
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        cluster::requirements(world)
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, |timer| match timer {
+            Timer::Raft(timer) => cluster::timer_purpose(timer),
+            Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
+            Timer::Lock(_) => Some(TimerPurpose::fixed("the lock is retried")),
+            Timer::Retry(_) => Some(TimerPurpose::fixed("the request is retried")),
+            Timer::KeepAlive(_) => Some(TimerPurpose::fixed("the connection is checked")),
+            Timer::Watch(_) => Some(TimerPurpose::fixed("the watch is retried")),
+            Timer::SessionExpiry(_) => Some(TimerPurpose::new("the session expires", "session_ttl")),
+            Timer::AntiEntropy => Some(TimerPurpose::new("the next anti-entropy sync starts", "sync_interval")),
+            _ => None,
+        })
+    }
+}

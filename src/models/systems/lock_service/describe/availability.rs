@@ -1,0 +1,31 @@
+//! Availability: what clients need, and which nodes are waiting for which.
+
+use describe::{Availability, ClusterView, Deadline, Requirement, WaitsFor, deadlines};
+use lock_queue::describe::shared_views;
+use sim::World;
+use zab::describe::{cluster, requirements};
+
+use super::home_server;
+use crate::{LockService, Timer};
+
+impl Availability for LockService {
+    const TTL_OPTION: &'static str = "lease";
+
+    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
+        let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());
+        let mut waits = shared_views::waits(world);
+        waits.extend(cluster::server_waits(world, &|client| home_server(world, client), servers));
+        waits
+    }
+
+    fn requirements(world: &World<Self>) -> Vec<Requirement> {
+        requirements::leader_quorum(world, Self::leader(world).is_some())
+    }
+
+    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
+        deadlines(world, |timer| match timer {
+            Timer::Zab(timer) => requirements::timer_purpose(timer),
+            Timer::Lock(timer) => shared_views::timer_purpose(timer),
+        })
+    }
+}
