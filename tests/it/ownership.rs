@@ -57,8 +57,8 @@ fn a_paused_holder_overlaps_with_the_next_holder() {
     assert!(trapped.to.is_some(), "c1 resumed");
     assert_eq!(*metric(&view, "Stale writes rejected"), MetricValue::Count(1));
     assert_eq!(*metric(&view, "Stale writes accepted"), MetricValue::Count(0));
-    assert_eq!(*metric(&view, "Acquisitions"), MetricValue::Count(2));
-    let MetricValue::Duration { elapsed, is_running: false } = metric(&view, "Two clients claim the lock") else {
+    assert_eq!(*metric(&view, "Grants"), MetricValue::Count(2));
+    let MetricValue::Duration { elapsed, is_running: false } = metric(&view, "Time with two holders") else {
         panic!("it has ended")
     };
     assert!(elapsed.0 > 0);
@@ -152,10 +152,7 @@ fn servers_without_a_quorum_are_blocked_whether_cut_off_or_alone() {
     assert!(reasons_after(2).is_empty(), "three of five are a quorum");
     let reasons = reasons_after(22);
     assert_eq!(reasons.len(), 2, "{reasons:?}");
-    assert!(
-        reasons.iter().all(|reason| reason == "only 2 of 5 servers (n4, n5) can take part, and a quorum needs 3"),
-        "{reasons:?}"
-    );
+    assert!(reasons.iter().all(|reason| reason == "n4 and n5 cannot reach a quorum (3 of 5 voters)"), "{reasons:?}");
 }
 
 #[test]
@@ -173,7 +170,7 @@ fn a_blocked_transaction_names_the_nodes_that_could_resolve_it() {
     let view = request_view(&mut session, Request::Seek { to: before });
     let badge = node(&view, "n1").view.badge.as_ref().expect("in doubt");
     assert_eq!((badge.certainty, badge.label.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
-    assert_eq!(badge.detail, "locks 1, blocks 1");
+    assert_eq!(badge.detail, "voted yes, locks 1, blocks 1");
     assert!(badge.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
     assert_eq!(node(&view, "n3").view.badge.as_ref().expect("n3 knows the outcome").certainty, Certainty::Settled);
     let description = "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \

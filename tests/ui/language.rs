@@ -71,7 +71,7 @@ async fn an_election_is_shown_in_chinese() {
 #[wasm_bindgen_test]
 async fn a_lock_is_shown_in_chinese() {
     let page = open_at_time(PAUSED_HOLDER, "4s").await;
-    page.wait_for_text("Two clients claim the lock").await;
+    page.wait_for_text("Time with two holders").await;
     switch_to_chinese(&page).await;
     page.wait_for_text("两个客户端都自认持锁").await;
     assert_no_english(&page, "the stage").await;

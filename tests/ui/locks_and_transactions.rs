@@ -25,7 +25,7 @@ fn readout_value(page: &Page, label: &str) -> String {
 #[wasm_bindgen_test]
 async fn a_stale_write_is_rejected_only_with_fencing() {
     let page = open_at_time(PAUSED_HOLDER, "4s").await;
-    page.wait_for_text("Two clients claim the lock").await;
+    page.wait_for_text("Time with two holders").await;
     page.press("End").await;
     page.wait_until("the stale write is rejected", |page| readout_value(page, "Stale writes rejected") == "1").await;
     page.wait_for_text("No invariant violated").await;

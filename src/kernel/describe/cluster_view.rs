@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, Protocol, TraceEvent, World};
 use text::Text;
 
-use crate::{Epoch, LegendLine, LockView, MembershipMatrix, MessageView, NodeView};
+use crate::{Datum, Epoch, LegendLine, LockView, MembershipMatrix, MessageView, NodeView};
 
 /// How a system's nodes and messages appear on the stage.
 pub trait ClusterView: Protocol {
@@ -28,6 +28,17 @@ pub trait ClusterView: Protocol {
 
     /// Describes a node. While it is down, the view is derived from its disk.
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView;
+
+    /// Returns [`NodeView::data`] for the replicas of one state, whose keys are chosen together; see
+    /// [`replica_data`](crate::replica_data). Called once per displayed frame.
+    fn replica_data(_world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        Vec::new()
+    }
+
+    /// Returns the words in which `is` conditions search.
+    fn condition_label(world: &World<Self>, id: NodeId) -> Text {
+        Self::node_view(world, id).description()
+    }
 
     /// Describes a message in flight.
     fn message_view(world: &World<Self>, from: NodeId, body: &Self::Message) -> MessageView;

@@ -1,6 +1,6 @@
 //! Scenarios, commands and node menus.
 
-use sim::{NodeId, Protocol, World};
+use sim::{NodeId, NodeKind, Protocol, World};
 use text::Text;
 
 use crate::StoreMode;
@@ -25,6 +25,9 @@ pub trait Controls: Protocol {
     /// The workloads of a resilience report that are not among [`Protocol::WORKLOADS`], from which the fuzzer samples.
     const STEADY_WORKLOADS: &'static [&'static str] = &[];
 
+    /// The five options that matter most. If empty, they are the first five.
+    const MAIN_OPTIONS: &'static [&'static str] = &[];
+
     /// Returns a hash of the client-visible data of each running server, to detect convergence in a comparison.
     fn replica_hashes(_world: &World<Self>) -> Vec<u64> {
         Vec::new()
@@ -35,9 +38,25 @@ pub trait Controls: Protocol {
         label.to_owned()
     }
 
-    /// Returns the protocol's commands in a node's menu.
+    /// Returns the protocol's commands in a node's menu. The fuzzer samples those of the initial state by position.
     fn node_actions(_world: &World<Self>, _id: NodeId) -> Vec<NodeAction> {
         Vec::new()
+    }
+
+    /// Returns the labels of the commands that come before the faults in a node's menu, best first. The first two that are
+    /// enabled are used. If there are no labels, they are the first two commands of a client or an instance.
+    fn preferred_actions(_world: &World<Self>, _id: NodeId) -> &'static [&'static str] {
+        &[]
+    }
+
+    /// Returns commands to other nodes that recover from the crash of this one, such as a promotion.
+    fn failover_actions(_world: &World<Self>, _crashed: NodeId) -> Vec<(NodeId, NodeAction)> {
+        Vec::new()
+    }
+
+    /// Whether a node's menu offers disk faults.
+    fn has_disk(world: &World<Self>, id: NodeId) -> bool {
+        matches!(world.roster().get(id).kind, NodeKind::Server | NodeKind::Broker | NodeKind::Coordinator)
     }
 
     /// Returns the failpoints that a node's menu offers.
@@ -61,6 +80,53 @@ impl NodeAction {
     pub fn list(actions: &[(&'static str, &str)]) -> Vec<NodeAction> {
         let action = |&(label, input): &(_, &str)| NodeAction { label, input: input.to_owned(), disabled_reason: None };
         actions.iter().map(action).collect()
+    }
+
+    pub fn new(label: &'static str, input: impl Into<String>) -> NodeAction {
+        NodeAction { label, input: input.into(), disabled_reason: None }
+    }
+
+    /// Disables the action for `reason` if `condition` holds.
+    pub fn disabled_if(self, condition: bool, reason: &'static str) -> NodeAction {
+        NodeAction { disabled_reason: self.disabled_reason.or(condition.then(|| reason.into())), ..self }
+    }
+}
+
+/// A client's part in a lock, from which its lock commands follow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LockUse<'a> {
+    name: &'a str,
+    is_requested: bool,
+    is_held: bool,
+}
+
+impl<'a> LockUse<'a> {
+    /// Selects the lock that `client` uses, or else one that another client uses, or else `printer`. `requests` has each
+    /// client's locks, and whether it holds them.
+    pub fn of(client: NodeId, requests: impl Iterator<Item = (NodeId, &'a str, bool)>) -> LockUse<'a> {
+        let best = requests.min_by_key(|(id, _, is_held)| (*id != client, !is_held));
+        let (id, name, is_held) =
+            best.map_or((None, "printer", false), |(id, name, is_held)| (Some(id), name, is_held));
+        let is_requested = id == Some(client);
+        LockUse { name, is_requested, is_held: is_requested && is_held }
+    }
+
+    pub fn lock(self) -> NodeAction {
+        NodeAction::new("Lock", format!("lock {}", self.name))
+            .disabled_if(self.is_requested, "the lock is already held or requested")
+    }
+
+    /// Writes `value` to the resource that the lock guards.
+    pub fn write(self, label: &'static str, value: &str) -> NodeAction {
+        self.for_holder(NodeAction::new(label, format!("write {} {value}", self.name)))
+    }
+
+    pub fn unlock(self) -> NodeAction {
+        self.for_holder(NodeAction::new("Unlock", format!("unlock {}", self.name)))
+    }
+
+    fn for_holder(self, action: NodeAction) -> NodeAction {
+        action.disabled_if(!self.is_held, "lock not held")
     }
 }
 

@@ -8,7 +8,7 @@
 //! | [`ClusterView`] | A [`NodeView`] per node and a [`MessageView`] per message |
 //! | [`Controls`] | Scenarios, commands and node menus |
 //! | [`Panels`] | The [`board`], timeline tracks, metrics, charts and tables |
-//! | [`Availability`] | Waits, requirements and deadlines, for explaining outages |
+//! | [`Availability`] | The [`ServiceState`] for the status sentence; waits, requirements and deadlines for outages |
 //! | [`HistoryChecking`] | The consistency guarantee to clients |
 //! | [`FuzzHints`], [`ModelCheckHints`] | Faults, settings and inputs to explore |
 //! | [`Translation`] | Translation tables |
@@ -23,6 +23,7 @@ mod availability;
 pub mod board;
 mod cluster_view;
 mod controls;
+mod data;
 mod fuzz_hints;
 mod history_checking;
 mod lock_views;
@@ -37,6 +38,7 @@ pub mod reachability;
 mod requirements;
 #[doc(hidden)]
 pub mod scenario;
+pub mod service;
 pub mod simple;
 mod state_section;
 mod stores;
@@ -50,7 +52,8 @@ pub use sim::{NodeId, NodeKind, OperationId, Span, Time};
 
 pub use self::availability::Availability;
 pub use self::cluster_view::{ClusterView, NodeGroup};
-pub use self::controls::{Controls, FailpointPreset, NodeAction};
+pub use self::controls::{Controls, FailpointPreset, LockUse, NodeAction};
+pub use self::data::{RECENT_ENTRIES, Replica, VisibleData, fence_data, replica_data};
 pub use self::fuzz_hints::FuzzHints;
 pub use self::history_checking::{CheckerOp, Guarantee, HistoryChecking};
 pub use self::lock_views::{lock_section, lock_tracks};
@@ -63,10 +66,11 @@ pub use self::node::{
     Tally, ThreadView, Vote, gauges,
 };
 pub use self::ownership::{
-    Admission, Badge, BelievedLock, Certainty, Holder, LockView, ResourceLog, ResourceWrite, Waiter,
+    Admission, Badge, BelievedLock, Certainty, Holder, LockView, ResourceLog, ResourceWrite, Waiter, with_free_locks,
 };
 pub use self::panels::{AckedWrite, AckedWrites, Panels};
 pub use self::requirements::{Deadline, Requirement, TimerPurpose, deadlines};
+pub use self::service::ServiceState;
 pub use self::state_section::state_section;
 pub use self::stores::{StoreGuarantee, StoreMode, key_value_operation};
 pub use self::tracks::{Metric, MetricSource, TrackKind, TrackValue};

@@ -2,12 +2,14 @@
 
 use std::fmt::Display;
 
+use machines::OpSummary;
 use serde::{Deserialize, Serialize};
 use text::Text;
 
 use crate::Epoch;
 
 const MAX_LOG_CELLS: u64 = 16;
+const MAX_SUMMARY_CHARS: usize = 6;
 
 /// The tail of a log, drawn as cells with pointers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,6 +50,22 @@ pub struct LogCell {
     pub command: Option<String>,
     pub epoch: Option<Epoch>,
     pub state: CellState,
+}
+
+impl LogCell {
+    /// Formats [`LogCell::summary`]. A long key is shortened to its first letter before the value is cut.
+    pub fn summarize(op: &OpSummary) -> String {
+        let mut summary = op.to_string();
+        if summary.chars().count() > MAX_SUMMARY_CHARS
+            && let Some((key, value)) = summary.split_once('=')
+        {
+            summary = key.chars().take(1).chain(['=']).chain(value.chars()).collect();
+        }
+        if summary.chars().count() > MAX_SUMMARY_CHARS {
+            summary = summary.chars().take(MAX_SUMMARY_CHARS - 1).chain(['…']).collect();
+        }
+        summary
+    }
 }
 
 /// How far an entry has progressed. Volatile entries are dashed, committed ones filled, and applied ones underlined.

@@ -10,9 +10,9 @@ use crate::{Badge, BelievedLock, CallStream, Load, LockView, LogView, ResourceLo
 /// The displayed state of one node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeView {
-    /// The role in a word or two: `primary`, `backup of n1`.
+    /// The role in a plain word or two, at most 16 characters: `primary`, `backup`.
     pub label: Text,
-    /// Another label that `is` conditions match but the page does not show, for a role that is irrelevant in this run.
+    /// The role in full, if `label` abbreviates it: `backup of n1`. The stage does not draw it.
     pub hidden_label: Text,
     /// A short second line below the label: `SNAP 40 %`, `votes n5`.
     pub detail: Text,
@@ -71,6 +71,22 @@ impl NodeView {
     /// Creates a view whose label is the name of its role.
     pub fn of_role(role: &'static str) -> NodeView {
         NodeView { label: role.into(), role: role.to_owned(), ..NodeView::default() }
+    }
+
+    /// Replaces the label by a plainer one, and keeps the present one as the full label.
+    pub fn with_short_label(self, label: impl Into<Text>) -> NodeView {
+        NodeView { hidden_label: self.full_label().clone(), label: label.into(), ..self }
+    }
+
+    /// Returns the role in full, for the inspector and for explanations.
+    pub fn full_label(&self) -> &Text {
+        if self.hidden_label.is_empty() { &self.label } else { &self.hidden_label }
+    }
+
+    /// Returns the full label, followed by the detail.
+    pub fn description(&self) -> Text {
+        let label = self.full_label().clone();
+        if self.detail.is_empty() { label } else { Text::clauses([label, self.detail.clone()]) }
     }
 
     /// Whether the node takes part in an election. If so, its first tally is the vote count.

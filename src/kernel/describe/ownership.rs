@@ -50,6 +50,17 @@ impl LockView {
     }
 }
 
+/// Adds the locks among `names` that are missing, as free ones, and sorts all by name.
+pub fn with_free_locks(mut locks: Vec<LockView>, names: impl IntoIterator<Item = String>) -> Vec<LockView> {
+    for resource in names {
+        if locks.iter().all(|lock| lock.resource != resource) {
+            locks.push(LockView { resource, holders: Vec::new(), waiters: Vec::new(), next_token: None });
+        }
+    }
+    locks.sort_by(|a, b| a.resource.cmp(&b.resource));
+    locks
+}
+
 /// The holder of a lock.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Holder {

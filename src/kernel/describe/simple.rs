@@ -14,7 +14,7 @@ use text::{Inspect, Text, text};
 
 use crate::{
     Availability, ClusterView, Controls, Epoch, Fill, FuzzHints, HistoryChecking, LegendLine, MessageView,
-    ModelCheckHints, NodeView, Panels, Requirement, RoleStyle, Shape, Translation, gauges,
+    ModelCheckHints, NodeView, Panels, Requirement, RoleStyle, ServiceState, Shape, Translation, gauges,
 };
 
 /// The volatile state and the behaviour of one server. Messages are datagrams, and a crash loses all state.
@@ -177,6 +177,12 @@ impl<N: SimpleNode> ClusterView for Cluster<N> {
 }
 
 impl<N: SimpleNode> Availability for Cluster<N> {
+    fn service(world: &World<Self>) -> ServiceState {
+        let service = ServiceState::of_running(world);
+        let leads = |id| world.node(id).is_some_and(|node| node.view(world.roster()).role_style == RoleStyle::Leader);
+        if N::HAS_LEADER { service.led_without_quorum(world, &leads) } else { service }
+    }
+
     fn requirements(world: &World<Self>) -> Vec<Requirement> {
         let leader = || Requirement::one_of("leader", world.roster().ids(), Self::leader(world).is_some());
         N::HAS_LEADER.then(leader).into_iter().collect()
@@ -185,6 +191,10 @@ impl<N: SimpleNode> Availability for Cluster<N> {
 
 impl<N: SimpleNode> Controls for Cluster<N> {
     const SCENARIOS: &'static [(&'static str, &'static str)] = N::SCENARIOS;
+
+    fn has_disk(_world: &World<Self>, _id: NodeId) -> bool {
+        false
+    }
 }
 
 impl<N: SimpleNode> Translation for Cluster<N> {

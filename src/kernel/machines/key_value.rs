@@ -6,6 +6,8 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use text::{Inspect, Text, text};
 
+use crate::OpSummary;
+
 /// A key or a value. It contains no whitespace.
 pub type Word = Arc<str>;
 
@@ -151,6 +153,15 @@ impl super::Machine for KeyValue {
 
     fn read(&self, op: &Op) -> Response {
         self.read(op.key())
+    }
+
+    fn summarize(op: &Op) -> OpSummary {
+        match op {
+            Op::Get { .. } => OpSummary::None,
+            Op::Put { key, value } | Op::Cas { key, value, .. } => OpSummary::put(key, value),
+            Op::Append { key, value } => OpSummary::Append { key: key.to_string(), value: value.to_string() },
+            Op::Delete { key } => OpSummary::Delete { key: key.to_string() },
+        }
     }
 
     fn response_text(response: &Response) -> Text {

@@ -16,6 +16,7 @@ pub mod multi_register;
 pub mod mutex;
 pub mod queue;
 pub mod register;
+mod summary;
 
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
@@ -23,6 +24,7 @@ use std::hash::Hash;
 use text::{Inspect, Text};
 
 pub use bytes::Bytes;
+pub use summary::OpSummary;
 
 /// A replicated state machine: the same operations in the same order give the same responses and the same state.
 pub trait Machine: Clone + Default + Eq + Hash + Debug + Inspect + Send + Sync + 'static {
@@ -39,6 +41,11 @@ pub trait Machine: Clone + Default + Eq + Hash + Debug + Inspect + Send + Sync +
     /// Whether an operation is read-only, so that any replica may answer it with [`Machine::read`].
     fn is_read(op: &Self::Op) -> bool;
     fn read(&self, op: &Self::Op) -> Self::Response;
+    /// Describes an operation's effect for users.
+    fn summarize(_op: &Self::Op) -> OpSummary {
+        OpSummary::None
+    }
+
     /// Formats a response for users.
     fn response_text(response_text: &Self::Response) -> Text {
         Text::data(response_text)

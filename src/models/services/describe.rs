@@ -34,7 +34,7 @@ pub fn node_view<P: ServiceSystem>(world: &World<P>, id: NodeId, client_view: No
         None => return client_view,
     };
     view.rows.extend(client_view.rows);
-    view
+    NodeView { endpoint: client_view.endpoint, data: client_view.data, ..view }
 }
 
 /// A view with only the role, as for a node that is down.
@@ -123,15 +123,22 @@ pub fn message_view(message: &Message) -> MessageView {
 }
 
 pub fn node_actions<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
-    let application = world.node(id).and_then(P::application);
-    let actions: &[(&'static str, &str)] = match application {
-        Some(Application::Caller(_)) => &[("Call", "call"), ("100 req/s", "rate 100"), ("Stop traffic", "rate 0")],
-        Some(Application::Instance(instance)) if instance.is_database() => &[],
-        Some(Application::Instance(instance)) if instance.phase == Phase::Off => &[("Start", "start")],
-        Some(Application::Instance(_)) => &[("Drain", "drain")],
-        Some(Application::Scaler(_)) | None => &[],
-    };
-    NodeAction::list(actions)
+    match world.node(id).and_then(P::application) {
+        Some(Application::Caller(caller)) => vec![
+            NodeAction::new("Call", "call"),
+            NodeAction::new("100 req/s", "rate 100").disabled_if(caller.rate == 100, "this is the current rate"),
+            NodeAction::new("Stop traffic", "rate 0").disabled_if(caller.rate == 0, "this is the current rate"),
+        ],
+        Some(Application::Instance(instance)) if instance.is_database() => Vec::new(),
+        Some(Application::Instance(instance)) if instance.phase == Phase::Off => {
+            vec![NodeAction::new("Start", "start")]
+        }
+        Some(Application::Instance(instance)) => vec![
+            NodeAction::new("Drain", "drain")
+                .disabled_if(instance.phase == Phase::Draining, "the instance is already draining"),
+        ],
+        Some(Application::Scaler(_)) | None => Vec::new(),
+    }
 }
 
 const OUTCOMES: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead instances"];

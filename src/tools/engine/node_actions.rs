@@ -1,14 +1,22 @@
 //! The entries of a node's action menu.
 
 use describe::{Describe, FailpointPreset};
-use sim::{Health, NodeId, World};
+use sim::{Health, NodeId, NodeKind, World};
 use text::{Text, text};
 use worker_api::frame::NodeAction;
 
 use crate::command::NodeSelector;
 
-fn action(label: &'static str, command: String, disabled_reason: Option<Text>, is_primary: bool) -> NodeAction {
-    NodeAction { label: label.into(), command, disabled_reason, is_primary }
+const MAX_PRIMARY: usize = 4;
+const MAX_PREFERRED: usize = 2;
+
+fn action(label: impl Into<Text>, command: String, disabled_reason: Option<Text>) -> NodeAction {
+    NodeAction { label: label.into(), command, disabled_reason, is_primary: false }
+}
+
+/// The menu entry for a protocol's command to the node `name`.
+fn command(name: &str, command: &describe::NodeAction) -> NodeAction {
+    action(command.label, format!("{name} {}", command.input), command.disabled_reason.clone())
 }
 
 /// The facts that decide a node's actions. With them, the list is built by code that is compiled only once.
@@ -19,20 +27,30 @@ struct NodeState<'a> {
     has_slow_disk: bool,
     is_disk_failing: bool,
     has_clock_drift: bool,
-    /// A clock jump is a primary action for a node that relies on its clock for a lease.
-    depends_on_clock: bool,
+    has_disk: bool,
     /// For each other node, whether the link to it is cut.
     cuts: Vec<bool>,
+    kind: NodeKind,
     operator_actions: Vec<describe::NodeAction>,
+    preferred_labels: &'static [&'static str],
+    /// Commands to other nodes, each with that node's name. Empty unless this node is down.
+    failover_actions: Vec<(&'a str, describe::NodeAction)>,
     failpoints: &'static [FailpointPreset],
     /// Empty unless the node is down.
     start_flags: Vec<String>,
+}
+
+impl NodeState<'_> {
+    fn down_reason(&self) -> Option<Text> {
+        (!self.health.is_alive()).then(|| text!("{name} is down", name = self.name))
+    }
 }
 
 pub fn node_actions<P: Describe>(world: &World<P>, id: NodeId) -> Vec<NodeAction> {
     let host = world.host(id);
     let others = world.roster().ids().filter(|other| *other != id);
     let examples = P::START_FLAGS.iter().filter(|_| !host.health.is_alive());
+    let failover = if host.health.is_alive() { Vec::new() } else { P::failover_actions(world, id) };
     list_actions(NodeState {
         name: world.roster().name(id),
         health: host.health,
@@ -40,84 +58,121 @@ pub fn node_actions<P: Describe>(world: &World<P>, id: NodeId) -> Vec<NodeAction
         has_slow_disk: host.extra_sync_latency().0 > 0,
         is_disk_failing: host.is_disk_failing(),
         has_clock_drift: host.clock.ppm != 0,
-        depends_on_clock: !P::node_view(world, id).beliefs.is_empty(),
+        has_disk: P::has_disk(world, id),
         cuts: others.map(|other| world.network().faults(id, other).cut).collect(),
+        kind: world.roster().get(id).kind,
         operator_actions: P::node_actions(world, id),
+        preferred_labels: P::preferred_actions(world, id),
+        failover_actions: failover.into_iter().map(|(other, action)| (world.roster().name(other), action)).collect(),
         failpoints: P::failpoints(world, id),
         start_flags: examples.filter_map(|(example, _)| start_flags(world, id, example)).collect(),
     })
 }
 
 fn list_actions(node: NodeState<'_>) -> Vec<NodeAction> {
-    let NodeState { name, health, depends_on_clock, .. } = node;
-    let down = matches!(health, Health::Crashed | Health::PowerLost);
-    let mut actions = if down {
-        vec![action("Restart", format!("restart {name}"), None, true)]
-    } else {
-        vec![action("Crash", format!("crash {name}"), None, true)]
-    };
-    let is_down = down.then(|| text!("{name} is down"));
-    match health {
-        Health::Paused => actions.push(action("Resume", format!("resume {name}"), None, true)),
-        _ => actions.push(action("Pause", format!("pause {name}"), is_down.clone(), true)),
-    }
-    let step_clock = action("Clock jump +1 s", format!("clock {name} +1s"), None, depends_on_clock);
-    if depends_on_clock {
-        actions.push(step_clock.clone());
-    }
+    let mut actions = common_actions(&node);
+    let enabled = actions.iter_mut().filter(|action| action.disabled_reason.is_none());
+    enabled.take(MAX_PRIMARY).for_each(|action| action.is_primary = true);
+    actions.sort_by_key(|action| !action.is_primary);
+    actions.extend(rare_faults(&node));
+    actions
+}
+
+/// The actions that can be primary, best first: undoing a fault, the preferred commands, faults, and the other commands.
+fn common_actions(node: &NodeState<'_>) -> Vec<NodeAction> {
+    let NodeState { name, health, .. } = *node;
     let is_isolated = !node.cuts.contains(&false);
-    if !is_isolated {
-        actions.push(action("Isolate", format!("isolate {name}"), None, true));
+    let on_node = |label: &'static str, verb: &str| action(label, format!("{verb} {name}"), None);
+    let (mut actions, mut faults) = (Vec::new(), Vec::new());
+    if health.is_alive() {
+        faults.push(on_node("Crash", "crash"));
+    } else {
+        actions.push(on_node("Restart", "restart"));
     }
-    if node.cuts.contains(&true) {
-        actions.push(action("Reconnect", format!("rejoin {name}"), None, is_isolated));
+    for (other, failover) in &node.failover_actions {
+        let label = text!("{action} {node}", action = Text::from(failover.label), node = other);
+        actions.push(NodeAction { label, ..command(other, failover) });
     }
-    for operator_action in node.operator_actions {
-        let disabled_reason = is_down.clone().or(operator_action.disabled_reason);
-        actions.push(action(operator_action.label, format!("{name} {}", operator_action.input), disabled_reason, true));
+    actions.extend((health == Health::Paused).then(|| on_node("Resume", "resume")));
+    let reconnect = node.cuts.contains(&true).then(|| on_node("Reconnect", "rejoin"));
+    if is_isolated {
+        actions.extend(reconnect.clone());
+    } else {
+        faults.push(on_node("Isolate", "isolate"));
     }
+
+    let free_places = MAX_PRIMARY.saturating_sub(actions.len() + faults.len());
+    let preferred = preferred_commands(node, free_places.min(MAX_PREFERRED));
+    actions.extend(preferred.iter().map(|preferred| command(name, preferred)));
+    actions.append(&mut faults);
+    actions.extend(reconnect.filter(|_| !is_isolated));
+    if health != Health::Paused {
+        actions.push(NodeAction { disabled_reason: node.down_reason(), ..on_node("Pause", "pause") });
+    }
+    for other in node.operator_actions.iter().filter(|other| !preferred.contains(other)) {
+        let disabled_reason = node.down_reason().or(other.disabled_reason.clone());
+        actions.push(NodeAction { disabled_reason, ..command(name, other) });
+    }
+    actions
+}
+
+fn preferred_commands<'a>(node: &'a NodeState<'_>, count: usize) -> Vec<&'a describe::NodeAction> {
+    let enabled =
+        || node.operator_actions.iter().filter(|action| action.disabled_reason.is_none() && node.health.is_alive());
+    if node.preferred_labels.is_empty() && matches!(node.kind, NodeKind::Client | NodeKind::Instance) {
+        return enabled().take(count).collect();
+    }
+    node.preferred_labels
+        .iter()
+        .filter_map(|label| enabled().find(|action| action.label == *label))
+        .take(count)
+        .collect()
+}
+
+fn rare_faults(node: &NodeState<'_>) -> Vec<NodeAction> {
+    let name = node.name;
+    let mut actions = Vec::new();
     for failpoint in node.failpoints {
         actions.push(action(
             failpoint.label,
             format!("{} {name} before {}", failpoint.command, failpoint.before),
-            is_down.clone(),
-            false,
+            node.down_reason(),
         ));
     }
-    if down {
-        for flags in node.start_flags {
-            let label = text!("Restart with {flags}", flags = Text::verbatim(&flags));
-            actions.push(NodeAction {
-                label,
-                command: format!("restart {name} {flags}"),
-                disabled_reason: None,
-                is_primary: false,
-            });
-        }
-    } else {
-        let is_stopping = node.is_stopping.then(|| text!("{node} is already shutting down", node = name));
-        actions.push(action("Orderly shutdown", format!("stop {name}"), is_stopping, false));
+    for flags in &node.start_flags {
+        let label = text!("Restart with {flags}", flags = Text::verbatim(flags));
+        actions.push(action(label, format!("restart {name} {flags}"), None));
     }
-    actions.push(action("Power loss", format!("crash {name} power"), is_down.clone(), false));
-    actions.push(action("Power loss with a torn write", format!("crash {name} torn"), is_down, false));
-    actions.push(if node.has_slow_disk {
-        action("Restore disk speed", format!("slow-disk {name} 0s"), None, false)
-    } else {
-        action("Slow down the disk", format!("slow-disk {name} 200ms"), None, false)
-    });
-    actions.push(if node.is_disk_failing {
-        action("Stop disk errors", format!("disk-error {name} off"), None, false)
-    } else {
-        action("Fail disk writes", format!("disk-error {name}"), None, false)
-    });
-    let running_reason = (!down).then(|| text!("crash the node first"));
-    actions.push(action("Wipe the disk", format!("wipe {name}"), running_reason, false));
-    actions.extend(Some(step_clock).filter(|_| !depends_on_clock));
-    let skewed = node.has_clock_drift;
-    let rate = if skewed { 0 } else { 100_000 };
-    let label = if skewed { "Stop clock drift" } else { "Clock drift +10%" };
-    actions.push(action(label, format!("clock {name} rate {rate}ppm"), None, false));
+    if node.health.is_alive() {
+        let is_stopping = node.is_stopping.then(|| text!("{node} is already shutting down", node = name));
+        actions.push(action("Orderly shutdown", format!("stop {name}"), is_stopping));
+    }
+    actions.push(action("Power loss", format!("crash {name} power"), node.down_reason()));
+    if node.has_disk || node.has_slow_disk || node.is_disk_failing {
+        actions.extend(disk_faults(node));
+    }
+    actions.push(action("Clock jump +1 s", format!("clock {name} +1s"), None));
+    let (label, rate) = if node.has_clock_drift { ("Stop clock drift", 0) } else { ("Clock drift +10%", 100_000) };
+    actions.push(action(label, format!("clock {name} rate {rate}ppm"), None));
     actions
+}
+
+fn disk_faults(node: &NodeState<'_>) -> [NodeAction; 4] {
+    let name = node.name;
+    [
+        action("Power loss with a torn write", format!("crash {name} torn"), node.down_reason()),
+        if node.has_slow_disk {
+            action("Restore disk speed", format!("slow-disk {name} 0s"), None)
+        } else {
+            action("Slow down the disk", format!("slow-disk {name} 200ms"), None)
+        },
+        if node.is_disk_failing {
+            action("Stop disk errors", format!("disk-error {name} off"), None)
+        } else {
+            action("Fail disk writes", format!("disk-error {name}"), None)
+        },
+        action("Wipe the disk", format!("wipe {name}"), node.health.is_alive().then(|| text!("crash the node first"))),
+    ]
 }
 
 /// Adapts the flags of an example in `START_FLAGS` to a node: a list of nodes becomes this node and the running ones of

@@ -6,8 +6,8 @@ use std::fmt::{self, Write as _};
 use text::Inspect;
 
 use super::{Grant, Lock, LockTable, Op, Outcome, RequestId, RequestStatus, Rules, Waiter};
-use crate::Machine;
 use crate::key_value::Word;
+use crate::{Machine, OpSummary};
 
 /// A log entry: an operation and the rules for applying it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -54,6 +54,17 @@ impl Machine for LockTable {
 
     fn apply(&mut self, Entry { op, rules }: &Entry) -> Outcomes {
         Outcomes(LockTable::apply(self, op, *rules).0)
+    }
+
+    fn summarize(entry: &Entry) -> OpSummary {
+        match &entry.op {
+            Op::Acquire { resource, .. } | Op::Seize { resource, .. } => OpSummary::Lock { name: resource.to_string() },
+            Op::Release { resource, .. } => OpSummary::Unlock { name: resource.to_string() },
+            Op::Accept { .. } => OpSummary::Other("accept"),
+            Op::Cancel { .. } | Op::TimeOut { .. } => OpSummary::Other("cancel"),
+            Op::Expire { .. } | Op::ExpireOffer { .. } => OpSummary::Other("expire"),
+            Op::Confirm { .. } => OpSummary::None,
+        }
     }
 
     /// Every operation may change the table.

@@ -9,7 +9,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 use describe::simple::{Cluster, SimpleNode};
-use describe::{NodeView, RoleStyle, scenarios};
+use describe::{NodeView, RoleStyle, Tally, Vote, scenarios};
 use sim::{Context, Event, Milestone, NodeId, OptionSpec, Property, PropertyResult, Roster, Settings, Span, World};
 use text::{Inspect, Text, text};
 
@@ -42,6 +42,7 @@ enum Role {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Node {
+    me: NodeId,
     servers: u16,
     timeout: Span,
     role: Role,
@@ -132,7 +133,7 @@ impl SimpleNode for Node {
 
     fn boot(settings: &Settings, ctx: &mut Context<'_, Bully>) -> Node {
         let (servers, timeout) = (settings.number("servers") as u16, settings.span("timeout"));
-        let mut node = Node { servers, timeout, role: Role::Candidate { is_answered: false } };
+        let mut node = Node { me: ctx.me(), servers, timeout, role: Role::Candidate { is_answered: false } };
         node.start_election(ctx);
         node
     }
@@ -161,7 +162,11 @@ impl SimpleNode for Node {
             }
             Role::Leader => ("leader", RoleStyle::Leader, text!("sends heartbeats")),
         };
-        NodeView { role_style, detail, ..NodeView::of_role(role) }
+        let vote = |id| (NodeId(id), if id == self.me.0 { Vote::Granted } else { Vote::Pending });
+        let votes = (self.me.0..self.servers).map(vote).collect();
+        let tally = Tally { title: text!("wins unless a higher server answers"), needed: 1, votes };
+        let tallies = if self.role == (Role::Candidate { is_answered: false }) { vec![tally] } else { Vec::new() };
+        NodeView { role_style, detail, tallies, ..NodeView::of_role(role) }
     }
 }
 

@@ -291,7 +291,7 @@ fn respond(
         }
         Notification::TimedOut if !is_duplicate => {
             ctx.mark_as(config::TIMED_OUT, "{0} timed out waiting for lock \"{1}\"", args());
-            ctx.note("{0} times out waiting for lock \"{1}\" and leaves the queue", args());
+            ctx.note("{0} times out waiting for lock \"{1}\"", args());
             ctx.output(Output::EndReported { request });
         }
         Notification::Cancelled if !is_duplicate => {

@@ -183,10 +183,14 @@ impl Server {
             self.send_snapshot(from, common_index, ctx);
             return;
         }
-        ctx.note(
-            "The logs of {0} and {1} match up to {2}; {1} is at {3} and gets the missing entries",
-            [self.me.into(), from.into(), common_index.into(), backup_last_index.into()],
-        );
+        let args = [self.me.into(), from.into(), common_index.into()];
+        if backup_last_index > common_index {
+            ctx.note("The logs of {0} and {1} match up to {2}; {1} must discard its later entries", args);
+        } else if log.last().index > common_index {
+            ctx.note("The logs of {0} and {1} match up to {2}; {1} gets the missing entries", args);
+        } else {
+            ctx.note("The logs of {0} and {1} match up to {2}; {1} is up to date", args);
+        }
         let target = self.journal.durable_index();
         let Some(peer_state) = self.peer_state_mut(from) else { return };
         peer_state.state = FollowerProgress::Replicating;

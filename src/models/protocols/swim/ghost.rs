@@ -106,7 +106,7 @@ pub struct Ghost {
     pub has_indirect_ack: bool,
     pub failure: Option<Failure>,
     pub suspicions: u64,
-    /// How often a running member was declared dead.
+    /// How often a running or paused member was declared dead.
     pub false_positives: u64,
     pub refutations: u64,
     pub checks: PropertyChecks,
@@ -139,7 +139,8 @@ impl Ghost {
             }
             TraceEvent::Crashed { .. } | TraceEvent::Paused => {
                 self.last_disturbed_at = now;
-                self.agent(node).is_down = true;
+                // A paused member is slow, not dead.
+                self.agent(node).is_down = !matches!(observation.event, TraceEvent::Paused);
                 self.failure =
                     Some(Failure { node, at: now, suspected_at: None, declared_dead_at: None, last_informed_at: None });
             }

@@ -185,7 +185,11 @@ impl Agent {
         } else {
             ctx.mark_as("declares dead", "declares {0} dead", [about.into()]);
         }
-        ctx.note("{0} declares {1} dead: the suspicion was not refuted in time", [self.me.into(), about.into()]);
+        if self.config.bugs.no_suspicion {
+            ctx.note("{0} declares {1} dead without waiting for a refutation", [self.me.into(), about.into()]);
+        } else {
+            ctx.note("{0} declares {1} dead: the suspicion was not refuted in time", [self.me.into(), about.into()]);
+        }
         self.on_dead(about, self.peer(about).state.incarnation, self.me, ctx);
     }
 }

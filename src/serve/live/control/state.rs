@@ -42,6 +42,6 @@ fn node(Runner { engine, info, .. }: &Runner, id: NodeId) -> Option<Value> {
         Health::Crashed => "crashed",
         Health::PowerLost => "power_lost",
     };
-    let (role, label) = (frame.view.role, frame.view.label.as_str());
+    let (role, label) = (&frame.view.role, frame.view.full_label().as_str());
     Some(json!({"name": frame.name, "kind": kind, "health": health, "role": role, "label": label}))
 }

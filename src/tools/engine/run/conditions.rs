@@ -58,7 +58,8 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             Condition::Unchecked { name } => matches!(self.property_status(name), Some(PropertyStatus::Unchecked(_))),
             Condition::State { node, label: words, expected } => {
                 let words = P::migrate_label(words);
-                let holds = |id| self.legacy.matches(&self.label(id), |label| affirms(label, &words)) == *expected;
+                let is_described = |id| self.legacy.matches(&self.label(id), |label| affirms(label, &words));
+                let holds = |id| (is_described(id) || *P::node_view(&self.world, id).label == *words) == *expected;
                 self.resolve_nodes(node).is_ok_and(|ids| ids.into_iter().all(holds))
             }
             Condition::Counter { node, name, at_least, expected } => {
@@ -192,11 +193,7 @@ impl<P: Describe> Run<P> {
 
     /// The label that `is` conditions match, prefixed with `paused` or `down` if the node is not running.
     fn label(&self, id: NodeId) -> Text {
-        let view = P::node_view(&self.world, id);
-        let mut label = view.label;
-        for part in [view.hidden_label, view.detail].into_iter().filter(|part| !part.is_empty()) {
-            label = Text::clauses([label, part]);
-        }
+        let label = P::condition_label(&self.world, id);
         match self.world.host(id).health {
             Health::Up => label,
             Health::Paused => text!("paused {label}"),

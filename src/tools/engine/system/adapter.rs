@@ -62,6 +62,13 @@ impl<P: Describe> System for SystemAdapter<P> {
         P::OPTIONS
     }
 
+    fn main_options(&self) -> Vec<&'static str> {
+        match P::MAIN_OPTIONS {
+            [] => P::OPTIONS.iter().take(5).map(|spec| spec.name).collect(),
+            names => names.to_vec(),
+        }
+    }
+
     fn seeded_bugs(&self) -> &'static [SeededBug] {
         P::SEEDED_BUGS
     }

@@ -36,6 +36,8 @@ pub trait System: Sync {
     fn summary(&self) -> &'static str;
     fn sample_input(&self) -> &'static str;
     fn options(&self) -> &'static [OptionSpec];
+    /// The names of the five options that matter most.
+    fn main_options(&self) -> Vec<&'static str>;
     fn seeded_bugs(&self) -> &'static [SeededBug];
     /// The roles by which a script can select a node.
     fn roles(&self) -> &'static [&'static str];

@@ -24,8 +24,8 @@ fn label_and_style(body: &Message) -> (String, Shape, Fill) {
         }
         Message::Consume { .. } => ("CONSUME".to_owned(), Shape::Routine, Fill::Request),
         Message::Heartbeat => ("HEARTBEAT".to_owned(), Shape::Routine, Fill::Request),
-        Message::ConsumerAck { number } => (format!("CONSUMER_ACK {number}"), Shape::Routine, YES),
-        Message::PublishAck { .. } => ("PUBLISH_ACK".to_owned(), Shape::Routine, YES),
+        Message::ConsumerAck { number } => (format!("ACK {number}"), Shape::Routine, YES),
+        Message::PublishAck { .. } => ("CONFIRM".to_owned(), Shape::Routine, YES),
         Message::News { news: notification, .. } => response_label_and_style(*notification),
         Message::Write { token, .. } => (format!("WRITE #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { token, .. } => (format!("WRITTEN #{token}"), Shape::Decision, Fill::Committed),
@@ -89,6 +89,6 @@ pub fn legend() -> Vec<LegendLine> {
         LegendLine::new(Shape::Decision, Fill::Committed, "grant or write ack"),
         LegendLine::new(Shape::Decision, YES, "response"),
         LegendLine::new(Shape::Decision, NO, "rejection"),
-        LegendLine::new(Shape::Routine, Fill::Request, "renewals and acks"),
+        LegendLine::new(Shape::Routine, Fill::Request, "background traffic"),
     ]
 }

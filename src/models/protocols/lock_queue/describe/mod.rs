@@ -12,12 +12,13 @@ use checker_types::Value;
 use describe::board::Section;
 use describe::{
     Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, FailpointPreset, FuzzHints, Guarantee,
-    HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, TrackValue,
-    Translation, scenarios,
+    HistoryChecking, LegendLine, LockView, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels,
+    TrackValue, Translation, scenarios,
 };
-use sim::{NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::Text;
 
+use super::leased::LeasedLocks;
 use super::node::Node;
 use super::{LockQueue, Message, Operation, Response};
 
@@ -55,6 +56,10 @@ impl ClusterView for LockQueue {
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         messages::message_view(body)
+    }
+
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        Self::table(world).map_or_else(Vec::new, |table| ownership::all_locks(world, table))
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -150,7 +155,16 @@ impl Controls for LockQueue {
         ("deduplication", "The server remembers each request until its client confirms the final response"),
         ("deadlock", "Clients wait for each other's locks in a cycle"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["clients", "resources", "lease", "wait", "renewal"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
+
+    fn preferred_actions(_world: &World<Self>, _id: NodeId) -> &'static [&'static str] {
+        &["Unlock", "Lock"]
+    }
+
+    fn has_disk(world: &World<Self>, id: NodeId) -> bool {
+        world.roster().get(id).kind != NodeKind::Client
+    }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         shared_views::node_actions(world, id)

@@ -1,11 +1,11 @@
 //! Node views for the stage and the inspector.
 
-use describe::{NodeView, Row};
+use describe::{Datum, NodeView, Row};
 use sim::{NodeId, World};
 use text::{Text, text};
 
 use super::ownership::queues;
-use super::shared_views::{client_view, lessor_gauges, resource_view, table_rows};
+use super::shared_views::{client_view, lessor_gauges, resource_data, resource_view, table_rows};
 use crate::broker::Broker;
 use crate::node::Node;
 use crate::server::Server;
@@ -40,14 +40,15 @@ fn broker_view(broker: &Broker) -> NodeView {
             .take(6)
             .map(|(_, command)| Row::new(Text::verbatim(command.name()), Text::data(command.request()))),
     );
-    NodeView { label, role: "broker".to_owned(), rows, ..NodeView::default() }
+    NodeView { hidden_label: label, rows, data: vec![Datum::new("queue", stored)], ..NodeView::of_role("broker") }
 }
 
 fn server_view(world: &World<LockQueue>, id: NodeId, server: &Server) -> NodeView {
     let mut rows = table_rows(world, &server.table);
     rows.push(Row::new("broker", if server.is_consuming { "connected" } else { "reconnecting" }));
     NodeView {
-        label: if server.is_consuming { "lock server" } else { "lock server, no broker" }.into(),
+        label: text!("lock server"),
+        hidden_label: if server.is_consuming { "lock server" } else { "lock server, no broker" }.into(),
         role: "server".to_owned(),
         gauges: lessor_gauges(world, id),
         rows,
@@ -72,5 +73,11 @@ fn disk_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
             ("resource", Text::verbatim(world.config().resource_name(id)), rows)
         }
     };
-    NodeView { label, role: role.to_owned(), rows, ..NodeView::default() }
+    let view = NodeView { label, role: role.to_owned(), rows, ..NodeView::default() };
+    match world.roster().get(id).role {
+        Role::Client => NodeView { endpoint: Some(world.config().broker()), ..view },
+        Role::Broker => NodeView { data: vec![Datum::new("queue", stable.queue.len())], ..view },
+        Role::Server => view,
+        Role::Resource => NodeView { data: resource_data(stable.value.as_ref()), ..view }.with_short_label("resource"),
+    }
 }

@@ -2,17 +2,17 @@
 
 use describe::{
     Admission, BelievedLock, Certainty, Gauge, Holder, LockView, Metric, MetricSource, ResourceLog, ResourceWrite,
-    TrackKind, TrackValue, Waiter,
+    TrackKind, TrackValue, Waiter, with_free_locks,
 };
 use machines::key_value::Word;
-use machines::lock_table::{Grant, Lock};
+use machines::lock_table::{Grant, Lock, LockTable};
 use sim::{Health, NodeId, NodeKind, World};
 use text::{Text, text};
 
 use crate::Timer;
 use crate::acquisition::{Acquisition, AcquisitionState};
 use crate::client::Client;
-use crate::config::{HELD, STALE_WRITE_ACCEPTED, STALE_WRITE_REFUSED};
+use crate::config::{OFFERED, STALE_WRITE_ACCEPTED, STALE_WRITE_REFUSED};
 use crate::leased::{LeasedLocks, clients, find_timer};
 use crate::resource::{self, Resource};
 
@@ -38,7 +38,17 @@ fn certainty(grant: Grant) -> Certainty {
 
 /// Returns the holder and the wait queue of each lock.
 pub fn queues<S: LeasedLocks>(world: &World<S>) -> Vec<LockView> {
-    let Some(table) = S::table(world) else { return Vec::new() };
+    S::table(world).map_or_else(Vec::new, |table| queues_in(world, table))
+}
+
+/// Returns every resource's lock in `table`, including the free ones.
+pub fn all_locks<S: LeasedLocks>(world: &World<S>, table: &LockTable) -> Vec<LockView> {
+    let config = S::lock_config(world.config());
+    let names = world.roster().of_kind(NodeKind::Resource).map(|id| config.resource_name(id).to_owned());
+    with_free_locks(queues_in(world, table), names)
+}
+
+fn queues_in<S: LeasedLocks>(world: &World<S>, table: &LockTable) -> Vec<LockView> {
     let name = |client: u16| world.roster().name(NodeId(client)).to_owned();
     let lessor_gauge = |timer, label| gauge(world, S::lessor_node(world)?, timer, label);
     let holder = |resource: &str, grant: Grant| {
@@ -100,7 +110,12 @@ pub fn beliefs<S: LeasedLocks>(world: &World<S>, id: NodeId, client: &Client) ->
         Some(BelievedLock {
             resource: resource.to_string(),
             token: Some(token_label(number)),
-            certainty: grant.map_or(Certainty::Uncertain, certainty),
+            // While every server is down, nothing can take the lock away.
+            certainty: if S::table(world).is_some() {
+                grant.map_or(Certainty::Uncertain, certainty)
+            } else {
+                Certainty::Settled
+            },
             gauge: gauge(world, id, Timer::LocalLease(resource.clone()), text!("local lease")),
         })
     };
@@ -211,11 +226,11 @@ pub fn metrics<S: LeasedLocks>(world: &World<S>) -> Vec<Metric> {
     });
     let metric = |label, source, is_main| Metric { label, source, is_main, must_be_zero: false };
     vec![
-        metric("Two clients claim the lock", MetricSource::TotalDuration(contested.collect()), true),
+        metric("Time with two holders", MetricSource::TotalDuration(contested.collect()), true),
         metric("Holder on the server", MetricSource::Text(holders), true),
         metric("Time held", MetricSource::TotalDuration(held.collect()), false),
         metric("Longest wait", MetricSource::LongestDuration(waiting.collect()), false),
-        metric("Acquisitions", MetricSource::MilestoneCount(HELD), false),
+        metric("Grants", MetricSource::MilestoneCount(OFFERED), false),
         metric("Stale writes rejected", MetricSource::MilestoneCount(STALE_WRITE_REFUSED), false),
         Metric {
             must_be_zero: true,

@@ -1,6 +1,6 @@
 //! Views shared by all systems with leased locks: clients, resources, the lock table and the wait-for graph.
 
-use describe::{FailpointPreset, Gauge, NodeAction, NodeView, Party, Row, TimerPurpose, WaitsFor};
+use describe::{Datum, FailpointPreset, Gauge, LockUse, NodeAction, NodeView, Party, Row, TimerPurpose, WaitsFor};
 use machines::key_value::Word;
 use machines::lock_table::{LockTable, RequestStatus};
 use sim::{NodeId, NodeKind, Time, World};
@@ -10,7 +10,7 @@ use super::ownership::{beliefs, gauge, grant, resource_log, token_label};
 use crate::Timer;
 use crate::acquisition::{Acquisition, AcquisitionState};
 use crate::client::Client;
-use crate::leased::{LeasedLocks, clients, self_declared_holders};
+use crate::leased::{LeasedLocks, clients};
 use crate::resource::Resource;
 
 pub const CLIENT_FAILPOINTS: &[FailpointPreset] = &[
@@ -100,14 +100,21 @@ pub fn client_view<S: LeasedLocks>(world: &World<S>, id: NodeId, client: &Client
         }
     }
     gauges.truncate(2);
-    NodeView {
+    let view = NodeView {
         label: if label.is_empty() { text!("client") } else { label },
         role: role.unwrap_or("client").to_owned(),
         gauges,
         rows,
         beliefs: beliefs(world, id, client),
+        endpoint: Some(client.endpoint),
         ..NodeView::default()
-    }
+    };
+    view.with_short_label(match role {
+        Some("holder") => text!("holder"),
+        Some("believer") => text!("stale holder"),
+        Some(_) => text!("waiting"),
+        None => text!("client"),
+    })
 }
 
 /// Returns countdowns for the first two lease or offer timers of the lessor's server.
@@ -154,7 +161,9 @@ pub fn resource_view<S: LeasedLocks>(world: &World<S>, id: NodeId, resource: &Re
         rows.push(Row::new(outcome, text!("{value} from {client}", value = Text::verbatim(&write.value))));
     }
     NodeView {
-        label: text!(
+        label: text!("resource"),
+        data: resource_data(resource.value.as_ref()),
+        hidden_label: text!(
             "{name}, highest #{highest}",
             name = Text::verbatim(S::lock_config(world.config()).resource_name(id)),
             highest = resource.highest_token
@@ -255,19 +264,21 @@ fn describe_deadlock<S: LeasedLocks>(world: &World<S>, cycle: &[(u16, Word)]) ->
     text!("deadlock ({waits}), which only a lease expiry or a wait timeout can break")
 }
 
+/// Returns the last value that a resource accepted.
+pub fn resource_data(value: Option<&Word>) -> Vec<Datum> {
+    value.map(|value| Datum::new("value", value)).into_iter().collect()
+}
+
 /// Returns the lock, write and unlock buttons of a client.
 pub fn node_actions<S: LeasedLocks>(world: &World<S>, id: NodeId) -> Vec<NodeAction> {
     if world.roster().get(id).kind != NodeKind::Client {
         return Vec::new();
     }
-    let holds = self_declared_holders(world).iter().any(|(client, _, _)| *client == id);
-    let disabled_reason = (!holds).then(|| text!("lock not held"));
-    let action = |label, input: &str, disabled_reason| NodeAction { label, input: input.to_owned(), disabled_reason };
-    vec![
-        action("Lock", "lock printer", None),
-        action("Write", "write printer hello", disabled_reason.clone()),
-        action("Unlock", "unlock printer", disabled_reason),
-    ]
+    let requests = clients(world).flat_map(|(id, client, now)| {
+        client.acquisitions().map(move |(name, acquisition)| (id, &**name, acquisition.valid_token(now).is_some()))
+    });
+    let lock = LockUse::of(id, requests);
+    vec![lock.lock(), lock.write("Write", "hello"), lock.unlock()]
 }
 
 pub fn failpoints<S: LeasedLocks>(world: &World<S>, id: NodeId) -> &'static [FailpointPreset] {

@@ -8,9 +8,9 @@ use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
 use describe::{
-    Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Fill, FuzzHints, Guarantee, HistoryChecking,
-    LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Row, Shape, ThreadView, TrackValue,
-    Translation, scenarios,
+    Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Datum, Fill, FuzzHints, Guarantee,
+    HistoryChecking, LegendLine, LockView, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Row,
+    Shape, ThreadView, TrackValue, Translation, scenarios,
 };
 use sim::{NodeId, Settings, Time, World};
 use text::{Text, text};
@@ -35,6 +35,10 @@ impl ClusterView for Mutex {
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         message_view(body)
+    }
+
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        ownership::all_locks(world)
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -112,7 +116,16 @@ impl Controls for Mutex {
         ("robust", "If the owner's process dies, the next thread acquires the lock with EOWNERDEAD"),
         ("consistent", "The state that a dead owner left has been repaired (pthread_mutex_consistent)"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["machines", "threads", "program", "handover", "reentrant"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
+
+    fn has_disk(_world: &World<Self>, _id: NodeId) -> bool {
+        false
+    }
+
+    fn preferred_actions(_world: &World<Self>, _id: NodeId) -> &'static [&'static str] {
+        &["Lock, add, unlock"]
+    }
 
     fn node_actions(_world: &World<Self>, _id: NodeId) -> Vec<NodeAction> {
         NodeAction::list(&[("Lock, add, unlock", "any lock a; add; unlock a")])
@@ -225,6 +238,8 @@ fn view(world: &World<Mutex>, machine: &Machine) -> NodeView {
             .map(|(index, thread)| program_view(world, machine, index as u8, thread))
             .collect(),
         queues: ownership::queues(machine),
+        beliefs: ownership::beliefs(world, machine),
+        data: (machine.me == super::machine::FIRST_MACHINE).then(|| Datum::new("x", memory.x)).into_iter().collect(),
         ..NodeView::of_role("machine")
     }
 }

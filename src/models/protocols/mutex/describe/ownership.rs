@@ -1,16 +1,16 @@
 //! Lock ownership for the stage, the timeline and the metrics: as recorded in the lock and as seen by each thread.
 
-use describe::{Certainty, Holder, LockView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
+use describe::{BelievedLock, Certainty, Holder, LockView, Metric, MetricSource, TrackKind, TrackValue, Waiter};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use crate::Mutex;
 use crate::config::{ACQUIRED, Config, HANDED_OVER, UPDATE_LOST};
-use crate::machine::Machine;
+use crate::machine::{FIRST_MACHINE, Machine};
 use crate::memory::{Lock, ThreadId};
 use crate::program::LockName;
 use crate::properties::{locks, machines};
-use crate::thread::Thread;
+use crate::thread::{Thread, ThreadState};
+use crate::{Mutex, Node};
 
 pub fn queues(machine: &Machine) -> Vec<LockView> {
     let queue = |(name, lock): (&LockName, &Lock)| LockView {
@@ -22,14 +22,55 @@ pub fn queues(machine: &Machine) -> Vec<LockView> {
     machine.memory.locks.iter().map(queue).collect()
 }
 
+/// Returns the locks of all machines. If each machine has its own, their names start with the machine's.
+pub fn all_locks(world: &World<Mutex>) -> Vec<LockView> {
+    let qualified = |machine: &Machine| {
+        let mut locks = queues(machine);
+        locks.iter_mut().for_each(|lock| lock.resource = lock_name(world, machine, &lock.resource));
+        locks
+    };
+    machines(world).flat_map(qualified).collect()
+}
+
+fn lock_name(world: &World<Mutex>, machine: &Machine, name: &str) -> String {
+    let is_own = machine.config.machines > 1 && !machine.config.shares_locks;
+    if is_own { format!("{} {name}", world.roster().name(machine.me)) } else { name.to_owned() }
+}
+
+/// Returns the locks that a machine's live threads believe they hold.
+pub fn beliefs(world: &World<Mutex>, machine: &Machine) -> Vec<BelievedLock> {
+    let home = if machine.config.shares_locks { FIRST_MACHINE } else { machine.me };
+    let owner = |name| world.node(home).and_then(|Node(home)| home.memory.owner(name));
+    let mut beliefs = Vec::new();
+    for (index, thread) in (0..).zip(&machine.threads).filter(|(_, thread)| thread.state != ThreadState::Dead) {
+        beliefs.extend(thread.held_locks.keys().map(|name| BelievedLock {
+            resource: lock_name(world, machine, &name.to_string()),
+            token: None,
+            certainty: if owner(*name) == Some(machine.thread_id(index)) {
+                Certainty::Settled
+            } else {
+                Certainty::Uncertain
+            },
+            gauge: None,
+        }));
+    }
+    beliefs
+}
+
 /// Returns the thread's name, qualified with its machine if there are several.
 pub fn thread_name(config: Config, owner: ThreadId) -> Text {
     if config.machines > 1 { owner.qualified_name() } else { owner.text() }
 }
 
+/// Like [`thread_name`], for every language: `n2 t1`.
+fn plain_name(config: Config, owner: ThreadId) -> String {
+    let thread = format!("t{}", owner.thread + 1);
+    if config.machines > 1 { format!("n{} {thread}", owner.machine + 1) } else { thread }
+}
+
 fn holder(config: Config, owner: ThreadId) -> Holder {
     Holder {
-        name: thread_name(config, owner).to_string(),
+        name: plain_name(config, owner),
         node: Some(NodeId(owner.machine)),
         token: None,
         certainty: Certainty::Settled,
@@ -38,7 +79,7 @@ fn holder(config: Config, owner: ThreadId) -> Holder {
 }
 
 fn waiter(config: Config, owner: ThreadId) -> Waiter {
-    Waiter { name: thread_name(config, owner).to_string(), node: Some(NodeId(owner.machine)), gauge: None }
+    Waiter { name: plain_name(config, owner), node: Some(NodeId(owner.machine)), gauge: None }
 }
 
 /// Returns, for each lock, a track for its actual owner and one for each thread that believes it holds the lock.

@@ -5,15 +5,16 @@ mod board;
 pub mod cluster;
 pub mod messages;
 pub mod nodes;
+pub mod state;
 
 use checker_types::ModelKind;
 use describe::board::Section;
-use describe::key_value_operation;
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
     Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
     Translation, scenarios,
 };
+use describe::{Datum, key_value_operation};
 use sim::{NodeId, Settings, World};
 use text::Text;
 
@@ -37,6 +38,10 @@ impl ClusterView for Raft {
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         messages::message_view(body)
+    }
+
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        state::replica_data(world)
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -153,6 +158,8 @@ impl Controls for Raft {
         ),
         ("local", "A serializable read, served from one server's state without the leader; it may be stale"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] =
+        &["voters", "clients", "election_timeout", "pre_vote", "check_quorum"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {

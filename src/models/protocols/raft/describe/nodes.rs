@@ -74,9 +74,17 @@ pub fn server_view<P: RaftSystem>(world: &World<P>, server: &Server<P::Machine>)
         (_, Some(leader)) => (text!("following {leader}", leader = name(leader)), "follower", RoleStyle::Follower),
         _ => (text!("no leader"), "follower", RoleStyle::Follower),
     };
+    let short_label = match role {
+        "old" => text!("stale leader"),
+        "leader" => text!("leader"),
+        "candidate" => text!("candidate"),
+        "follower" => text!("follower"),
+        _ => label.clone(),
+    };
     let incoming = server.incoming_snapshot.as_ref().map(crate::snapshots::IncomingSnapshot::percent);
     NodeView {
-        label,
+        label: short_label,
+        hidden_label: label,
         detail: incoming.map_or_else(Text::default, |percent| text!("snapshot {percent} %")),
         role: role.to_owned(),
         role_style: incoming.map_or(role_style, RoleStyle::Joining),
@@ -116,7 +124,7 @@ pub(super) fn log_with_pointers<M: Machine>(server: &Server<M>) -> LogView {
 
 pub(super) fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry<M>)| LogCell {
-        summary: String::new(),
+        summary: LogCell::summarize(&super::state::summary(entry)),
         label: index.to_string(),
         title: entry
             .request
@@ -253,5 +261,5 @@ fn client_view(world: &World<Raft>, id: NodeId, client: &Client) -> NodeView {
         rows.push(Row::new("pending requests", client.requests.len()));
     }
     let gauges = gauges(world, id);
-    NodeView { rows, gauges, ..NodeView::of_role("client") }
+    NodeView { rows, gauges, endpoint: Some(client.server), ..NodeView::of_role("client") }
 }

@@ -30,7 +30,7 @@ fn label_and_style(body: &Message) -> (String, Shape, Fill) {
         }
         Message::Ack { progress, .. } => (format!("ACK {}", progress.flushed), Shape::Proposal, YES),
         Message::Heartbeat { .. } => ("HEARTBEAT".to_owned(), Shape::Routine, Fill::Request),
-        Message::HeartbeatAck { .. } => ("HEARTBEAT_ACK".to_owned(), Shape::Routine, YES),
+        Message::HeartbeatAck { .. } => ("ACK".to_owned(), Shape::Routine, YES),
         Message::Chunk { part, .. } => {
             let upto = part.offset as usize + part.bytes.len();
             (format!("CHUNK {upto}/{}", part.length), Shape::Bulk, Fill::Request)
@@ -44,7 +44,7 @@ fn label_and_style(body: &Message) -> (String, Shape, Fill) {
             Reply::Redirect { primary: Some(primary) } => (format!("redirect n{}", primary.0 + 1), Shape::Decision, NO),
             Reply::Redirect { primary: None } => ("redirect".to_owned(), Shape::Decision, NO),
             Reply::Refused(_) => ("rejected".to_owned(), Shape::Decision, NO),
-            Reply::Indeterminate(_) => ("indeterminate".to_owned(), Shape::Decision, NO),
+            Reply::Indeterminate(_) => ("unknown".to_owned(), Shape::Decision, NO),
             Reply::SessionLost => ("session lost".to_owned(), Shape::Decision, NO),
         },
     }
@@ -95,7 +95,7 @@ fn rows(body: &Message) -> Vec<Row> {
 pub fn legend() -> Vec<LegendLine> {
     vec![
         LegendLine::new(Shape::Proposal, Fill::Request, "request, log entries"),
-        LegendLine::new(Shape::Proposal, YES, "ack: flushed"),
+        LegendLine::new(Shape::Proposal, YES, "acknowledgement"),
         LegendLine::new(Shape::Decision, Fill::Committed, "success"),
         LegendLine::new(Shape::Decision, NO, "error or redirect"),
         LegendLine::new(Shape::Election, Fill::Request, "primary handshake"),

@@ -6,14 +6,16 @@ mod lag;
 mod messages;
 mod nodes;
 
+use std::cmp::Reverse;
+
 use checker_types::ModelKind;
 use describe::board::Section;
-use describe::key_value_operation;
 use describe::{
     AckedWrite, AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind,
     FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
     Panels, StoreGuarantee, StoreMode, Translation, scenarios,
 };
+use describe::{Datum, key_value_operation};
 use machines::key_value::{Op, Response};
 use sim::{NodeId, World};
 use text::{Text, text};
@@ -35,6 +37,10 @@ impl ClusterView for Replication {
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         messages::message_view(body)
+    }
+
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        nodes::replica_data(world)
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -132,6 +138,7 @@ impl Controls for Replication {
         ("snapshot", "The full state at one log position; it replaces the earlier entries"),
         ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["backups", "clients", "mode", "acknowledgements", "reads"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
     const STORES: &'static [StoreMode] = &[
         store(
@@ -157,6 +164,24 @@ impl Controls for Replication {
             _ => None,
         });
         servers.collect()
+    }
+
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        let reaches = |primary| world.host(primary).is_up() && world.network().is_connected(id, primary);
+        let is_primary_lost = Self::leader(world).is_none_or(|(primary, _)| primary != id && !reaches(primary));
+        if server(world, id).is_some() && is_primary_lost { &["Promote"] } else { &[] }
+    }
+
+    /// Offers the backup with the newest log in place of the current primary.
+    fn failover_actions(world: &World<Self>, crashed: NodeId) -> Vec<(NodeId, NodeAction)> {
+        if world.ghost().newest_epoch().is_none_or(|newest| newest.primary != crashed) {
+            return Vec::new();
+        }
+        let running = servers(world).filter(|id| world.host(*id).is_up()).filter_map(|id| server(world, id));
+        let promotable = running.filter(|server| promotion_refusal(world, server).is_none());
+        let best =
+            promotable.min_by_key(|server| Reverse((server.promotion.number, server.journal.log().last().index)));
+        best.map(|server| (server.me, NodeAction::new("Promote", "promote"))).into_iter().collect()
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
@@ -228,18 +253,22 @@ fn may_have_lost_writes(world: &World<Replication>) -> bool {
     ghost.epochs.len() > 1 && (world.config().mode != Mode::Synchronous || ghost.exposed_unconfirmed_write)
 }
 
+fn promotion_refusal(world: &World<Replication>, server: &Server) -> Option<Text> {
+    let name = world.roster().name(server.me);
+    match &server.role {
+        ServerRole::Primary(_) => Some(text!("{name} is already the primary")),
+        ServerRole::Backup(backup) if backup.was_promoted => Some(text!("{name} is being promoted")),
+        ServerRole::Backup(_) => server.is_installing().then(|| text!("{name} is installing a snapshot")),
+    }
+}
+
 fn server_actions(world: &World<Replication>, server: &Server) -> Vec<NodeAction> {
     let name = world.roster().name(server.me);
-    let (promote, demote) = match &server.role {
-        ServerRole::Primary(_) => (Some(text!("{name} is already the primary")), None),
-        ServerRole::Backup(backup) if backup.was_promoted => {
-            let reason = Some(text!("{name} is being promoted"));
-            (reason.clone(), reason)
-        }
-        ServerRole::Backup(_) if server.is_installing() => {
-            (Some(text!("{name} is installing a snapshot")), Some(text!("{name} is not the primary")))
-        }
-        ServerRole::Backup(_) => (None, Some(text!("{name} is not the primary"))),
+    let promote = promotion_refusal(world, server);
+    let demote = match &server.role {
+        ServerRole::Primary(_) => None,
+        ServerRole::Backup(backup) if backup.was_promoted => promote.clone(),
+        ServerRole::Backup(_) => Some(text!("{name} is not the primary")),
     };
     let has_pending_writes = matches!(&server.role, ServerRole::Primary(primary) if !primary.pending_writes.is_empty());
     let cancel = (!has_pending_writes).then(|| text!("no write is pending on {name}"));

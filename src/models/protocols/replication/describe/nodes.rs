@@ -1,6 +1,11 @@
 //! Node views for the stage and the inspector.
 
-use describe::{CellState, Gauge, LogCell, LogPointer, LogView, NodeView, RoleStyle, Row, Tally, Vote};
+use describe::{
+    CellState, Datum, Gauge, LogCell, LogPointer, LogView, NodeView, RECENT_ENTRIES, Replica, RoleStyle, Row, Tally,
+    Vote,
+};
+use machines::Machine;
+use machines::key_value::KeyValue;
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -69,8 +74,14 @@ fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
         ServerRole::Backup(backup) => backup_label(world, server, backup),
     };
     let log = server.journal.log();
+    let short_label = match role_style {
+        RoleStyle::Leader => text!("primary"),
+        RoleStyle::UnconfirmedLeader => text!("stale primary"),
+        _ => text!("backup"),
+    };
     NodeView {
-        label,
+        label: short_label,
+        hidden_label: label,
         detail: lag::lag_text(world, server),
         role: if is_primary(server) { "primary" } else { "backup" }.to_owned(),
         role_style,
@@ -128,7 +139,7 @@ pub fn log_view(world: &World<Replication>, server: &Server) -> LogView {
 
 pub fn cells(log: &Log, state: impl Fn(u64) -> CellState) -> LogView {
     let cell = |(index, entry): (u64, &Entry)| LogCell {
-        summary: String::new(),
+        summary: LogCell::summarize(&KeyValue::summarize(&entry.op)),
         label: index.to_string(),
         title: Text::verbatim(format!("{}:{index} {}", entry.promotion, entry.op)),
         command: Some(entry.op.to_string()),
@@ -213,7 +224,8 @@ fn disk_view(world: &World<Replication>, id: NodeId) -> NodeView {
         ("backup", text!("last role: backup"))
     };
     NodeView {
-        label,
+        label: role.into(),
+        hidden_label: label,
         role: role.to_owned(),
         role_style: RoleStyle::Follower,
         epoch: Some(epoch(promotion.number)),
@@ -244,5 +256,15 @@ fn client_view(world: &World<Replication>, client: &Client) -> NodeView {
     if !client.queue.is_empty() {
         rows.push(Row::new("queued requests", client.queue.len()));
     }
-    NodeView { rows, ..NodeView::of_role("client") }
+    NodeView { rows, endpoint: Some(client.primary), ..NodeView::of_role("client") }
+}
+
+pub fn replica_data(world: &World<Replication>) -> Vec<(NodeId, Vec<Datum>)> {
+    let running = world.roster().ids().filter_map(|id| super::server(world, id));
+    let replicas = running.map(|server| {
+        let log = server.journal.log();
+        let first = log.last().index.saturating_sub(RECENT_ENTRIES).max(log.compacted_index() + 1);
+        Replica::new::<KeyValue>(server.me, &server.machine, log.iter_from(first).map(|(_, entry)| &entry.op))
+    });
+    describe::replica_data(&replicas.collect::<Vec<_>>())
 }

@@ -45,7 +45,7 @@ fn the_older_of_two_primaries_is_shown_as_superseded() {
     run.run_for(SECOND);
     let old = Replication::node_view(&run.world, NodeId(0));
     assert_eq!(
-        (old.label.as_str(), old.role_style, old.has_stale_epoch),
+        (old.full_label().as_str(), old.role_style, old.has_stale_epoch),
         ("primary, superseded", RoleStyle::UnconfirmedLeader, true)
     );
     assert_eq!(
@@ -70,7 +70,7 @@ fn a_crashed_server_shows_its_disk() {
     run.run_for(SECOND);
     run.crash(0, CrashKind::PowerLoss);
     let view = Replication::node_view(&run.world, NodeId(0));
-    assert_eq!((view.label.as_str(), view.last.as_deref()), ("last role: primary", Some("1")));
+    assert_eq!((view.full_label().as_str(), view.last.as_deref()), ("last role: primary", Some("1")));
     assert_eq!(view.log.expect("a log").cells[0].state, CellState::Durable);
     assert_eq!(Replication::leader(&run.world), None);
 }
@@ -112,7 +112,7 @@ fn divergent_entries_do_not_count_as_progress() {
     run.run_for(SECOND);
     run.fault(Fault::SlowDisk { node: NodeId(0), by: SECOND });
     run.set_partitioned(&[0], &[1, 2], false);
-    while !Replication::node_view(&run.world, NodeId(0)).label.starts_with("backup of n2") {
+    while !Replication::node_view(&run.world, NodeId(0)).full_label().starts_with("backup of n2") {
         run.run_for(Span::millis(1));
     }
     let view = Replication::node_view(&run.world, NodeId(0));

@@ -29,11 +29,11 @@ impl ClusterView for Swim {
     }
 
     fn message_view(world: &World<Self>, _from: NodeId, message: &Message) -> MessageView {
-        messages::message_view(world, message)
+        messages::with_user_event(messages::message_view(world, message), message)
     }
 
     fn legend() -> Vec<LegendLine> {
-        messages::legend()
+        messages::legend().into_iter().chain([messages::user_event_legend()]).collect()
     }
 
     fn membership(world: &World<Self>) -> MembershipMatrix {
@@ -116,7 +116,12 @@ impl Controls for Swim {
         ("left", "A member that left gracefully or was removed with force-leave"),
         ("Lamport clock", "A logical clock that orders join and leave intents, so that old ones are ignored"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["agents", "profile", "lifeguard", "probe_interval", "tcp_pings"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
+
+    fn has_disk(_world: &World<Self>, _id: NodeId) -> bool {
+        false
+    }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let verb = |label, input: String, refused: Option<&'static str>| NodeAction {

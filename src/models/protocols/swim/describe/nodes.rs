@@ -1,10 +1,10 @@
 //! The view of an agent and of its member list.
 
-use describe::board;
 use describe::{
     CallStream, Certainty, LogProgress, MemberStatus, MembershipMatrix, NodeView, RoleStyle, Row, TrackKind,
     TrackValue, gauges,
 };
+use describe::{Datum, board};
 use sim::{NodeId, Protocol, Span, Time, World};
 use text::{Text, text};
 
@@ -39,10 +39,20 @@ pub fn node_view(world: &World<Swim>, id: NodeId) -> NodeView {
         }),
         status,
         progress: progress(agent),
+        data: data(agent),
         rows: rows(world, agent),
         call_streams: suspicion_streams(agent, running_members(world)),
         ..NodeView::default()
     }
+}
+
+/// The numbers of members that the agent lists as suspect and as failed, unless they are zero.
+fn data(agent: &Agent) -> Vec<Datum> {
+    let counts = [
+        ("suspect", agent.count_peers(|peer| peer.state.health == Health::Suspect)),
+        ("failed", agent.count_peers(|peer| peer.status == Status::Failed)),
+    ];
+    counts.into_iter().filter(|(_, count)| *count > 0).map(|(status, count)| Datum::new(status, count)).collect()
 }
 
 /// A short summary of the agent's refutation, health score and suspicions.

@@ -27,7 +27,15 @@ pub fn message_view(body: &Message) -> MessageView {
             format!("{name} {tx} {suffix}")
         }
     };
-    MessageView { label, shape, fill, epoch: None, rows: rows(body) }
+    let view = MessageView { label, shape, fill, epoch: None, rows: rows(body) };
+    match body {
+        Message::Vote { vote: Ballot::ReadOnly, .. } | Message::Outcome { .. } => {
+            view.with_short_label(suffix.to_owned())
+        }
+        Message::Vote { .. } => view.with_short_label(format!("vote {suffix}")),
+        Message::Decision { tx, .. } | Message::Proceed { tx, .. } => view.with_short_label(format!("{suffix} {tx}")),
+        _ => view,
+    }
 }
 
 fn label_and_style(body: &Message) -> (&'static str, Shape, Fill) {
@@ -72,12 +80,12 @@ fn rows(body: &Message) -> Vec<Row> {
 
 pub fn legend() -> Vec<LegendLine> {
     vec![
-        LegendLine::new(Shape::Proposal, Fill::Request, "work"),
+        LegendLine::new(Shape::Proposal, Fill::Request, "request or work"),
         LegendLine::new(Shape::Election, Fill::Request, "prepare"),
-        LegendLine::new(Shape::Election, Fill::Reply { positive: true }, "yes vote"),
+        LegendLine::new(Shape::Election, Fill::Reply { positive: true }, "yes or read-only vote"),
         LegendLine::new(Shape::Election, Fill::Reply { positive: false }, "no vote"),
         LegendLine::new(Shape::Decision, Fill::Committed, "commit"),
-        LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "abort"),
+        LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "abort or heuristic outcome"),
         LegendLine::new(Shape::Routine, Fill::Request, "outcome inquiry"),
         LegendLine::new(Shape::Routine, Fill::Reply { positive: false }, "outcome not known"),
     ]

@@ -133,6 +133,8 @@ impl Controls for TwoPhaseCommit {
         ("deadlock", "Transactions wait for each other's locks; here a timeout breaks the cycle"),
         ("forgotten", "Every participant has acknowledged the commit, so the coordinator can drop its record"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] =
+        &["participants", "clients", "termination", "vote_timeout", "work_timeout"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 
     /// Rewrites `T1` to `tx1`. Old scripts use `T1`, which sounded the same as the node name `t1`.
@@ -142,6 +144,10 @@ impl Controls for TwoPhaseCommit {
             _ => word.to_owned(),
         };
         label.split(' ').map(migrate).collect::<Vec<_>>().join(" ")
+    }
+
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        if world.roster().get(id).kind == NodeKind::Client { &["Commit", "Roll back", "Transfer", "Read"] } else { &[] }
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {

@@ -1,11 +1,11 @@
 //! Node views for the stage and the inspector.
 
 use crate::strict_locks::LockMode;
-use describe::{CellState, Gauge, LogCell, LogView, NodeView, Row, Tally, Vote};
+use describe::{CellState, Datum, Gauge, LogCell, LogView, MAX_DATA, NodeView, Row, Tally, Vote};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
-use super::progress::{badge, badge_on_disk, most_relevant_branch, queues};
+use super::progress::{badge, badge_on_disk, coordinator_badge, most_relevant_branch, queues};
 use crate::client::Client;
 use crate::coordinator::{GlobalTransaction, Phase};
 use crate::disk::{HeuristicDecision, LOG, Outcome, Record};
@@ -26,10 +26,26 @@ pub fn view(world: &TwoPhaseWorld, id: NodeId) -> NodeView {
         None => disk_view(world, id),
     };
     view.gauges = gauges(world, id);
-    if world.roster().get(id).kind != NodeKind::Client {
-        view.log = Some(log_view(world, id));
+    match world.roster().get(id).kind {
+        NodeKind::Client => view.endpoint = Some(crate::config::DEDICATED_COORDINATOR),
+        kind => {
+            view.log = Some(log_view(world, id));
+            if kind != NodeKind::Coordinator {
+                view.data = balances(world, id);
+            }
+        }
     }
-    view
+    view.with_short_label(role(world, id))
+}
+
+/// Returns the committed balances of a participant's first accounts, from its disk while it is down.
+fn balances(world: &TwoPhaseWorld, id: NodeId) -> Vec<Datum> {
+    let bank = match world.node(id) {
+        Some(Node::Server(server)) => &server.bank,
+        _ => &world.host(id).disk.stable().bank,
+    };
+    let accounts = (0..6).map(machines::bank::Account).filter(|account| world.config().participant_of(*account) == id);
+    accounts.take(MAX_DATA).map(|account| Datum::new(account, bank.state(account).balance)).collect()
 }
 
 fn role(world: &TwoPhaseWorld, id: NodeId) -> &'static str {
@@ -53,7 +69,7 @@ fn server_view(world: &TwoPhaseWorld, server: &Server) -> NodeView {
         role: role.to_owned(),
         rows: rows(world, server),
         queues: queues(world, server),
-        badge: if role == "coordinator" { None } else { badge(world, server) },
+        badge: if role == "coordinator" { coordinator_badge(server) } else { badge(world, server) },
         tallies: server
             .coordinated
             .iter()
@@ -219,39 +235,55 @@ fn gauges(world: &TwoPhaseWorld, id: NodeId) -> Vec<Gauge> {
         .collect()
 }
 
+enum RecordKind {
+    Prepare,
+    Commit,
+    Abort,
+    End,
+}
+
 /// Shows the durable state of each transaction, followed by the unsynced records.
 fn log_view(world: &TwoPhaseWorld, id: NodeId) -> LogView {
     let disk = &world.host(id).disk;
     let stable = disk.stable();
     let mut cells: Vec<LogCell> = Vec::new();
-    let mut add = |label: String, title: Text, state| {
-        cells.push(LogCell { summary: String::new(), label, title, command: None, epoch: None, state })
+    let mut add = |tx: TxId, kind: RecordKind, title: Text, state| {
+        let (sign, summary) = match kind {
+            RecordKind::Prepare => ("P", "yes"),
+            RecordKind::Commit => ("✓", "commit"),
+            RecordKind::Abort => ("✗", "abort"),
+            RecordKind::End => ("end", ""),
+        };
+        let (label, summary) = (format!("{tx} {sign}"), summary.to_owned());
+        cells.push(LogCell { label, summary, title, command: None, epoch: None, state });
     };
     for (tx, outcome) in stable.outcomes.latest(MAX_OUTCOMES_SHOWN) {
         if outcome.has_committed() {
-            add(format!("{tx} ✓"), text!("{tx} committed"), CellState::Applied);
+            add(tx, RecordKind::Commit, text!("{tx} committed"), CellState::Applied);
         } else {
-            add(format!("{tx} ✗"), text!("{tx} aborted"), CellState::Truncated);
+            add(tx, RecordKind::Abort, text!("{tx} aborted"), CellState::Truncated);
         }
     }
     for tx in stable.prepared.keys() {
-        add(format!("{tx} P"), text!("{tx} prepared"), CellState::Durable);
+        add(*tx, RecordKind::Prepare, text!("{tx} prepared"), CellState::Durable);
     }
     for tx in stable.decided.keys() {
-        add(format!("{tx} ✓"), text!("{tx}: commit decided"), CellState::Committed);
+        add(*tx, RecordKind::Commit, text!("{tx}: commit decided"), CellState::Committed);
     }
     for record in disk.unsynced_records(LOG) {
-        let (label, title) = match record {
-            Record::Prepared { tx, .. } => (format!("{tx} P"), text!("{tx} prepared")),
+        let (tx, kind, title) = match record {
+            Record::Prepared { tx, .. } => (*tx, RecordKind::Prepare, text!("{tx} prepared")),
             Record::Committed { tx }
             | Record::HeuristicDecision { tx, decision: HeuristicDecision { commit: true, .. } } => {
-                (format!("{tx} ✓"), text!("{tx} committed"))
+                (*tx, RecordKind::Commit, text!("{tx} committed"))
             }
-            Record::Aborted { tx } | Record::HeuristicDecision { tx, .. } => (format!("{tx} ✗"), text!("{tx} aborted")),
-            Record::Decided { tx, .. } => (format!("{tx} ✓"), text!("{tx}: commit decided")),
-            Record::Forgotten { tx } | Record::OutcomeLearned { tx } => (format!("{tx} end"), text!("{tx} forgotten")),
+            Record::Aborted { tx } | Record::HeuristicDecision { tx, .. } => {
+                (*tx, RecordKind::Abort, text!("{tx} aborted"))
+            }
+            Record::Decided { tx, .. } => (*tx, RecordKind::Commit, text!("{tx}: commit decided")),
+            Record::Forgotten { tx } | Record::OutcomeLearned { tx } => (*tx, RecordKind::End, text!("{tx} forgotten")),
         };
-        add(label, title, CellState::Volatile);
+        add(tx, kind, title, CellState::Volatile);
     }
     let before = cells.len().saturating_sub(2 * MAX_OUTCOMES_SHOWN);
     LogView { offset: before as u64, cells: cells.split_off(before), ..LogView::default() }

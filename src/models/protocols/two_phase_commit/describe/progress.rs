@@ -12,7 +12,7 @@ use crate::TwoPhaseCommit;
 use crate::config::{DECIDED_ABORT, DECIDED_COMMIT};
 use crate::coordinator::Phase;
 use crate::disk::{Outcome, Stable};
-use crate::message::TxId;
+use crate::message::{Ballot, TxId};
 use crate::node::{Node, Server};
 use crate::participant::{BranchState, LocalBranch};
 
@@ -113,7 +113,7 @@ pub fn badge(world: &TwoPhaseWorld, server: &Server) -> Option<Badge> {
         let (certainty, label) = match outcome {
             Outcome::Committed => (Certainty::Settled, "committed"),
             Outcome::Aborted => (Certainty::Rejected, "aborted"),
-            Outcome::ReadOnly => return None,
+            Outcome::ReadOnly => (Certainty::Settled, "read-only"),
             Outcome::Heuristic { commit } => {
                 let certainty = if server.heuristics.contains_key(&tx) {
                     Certainty::Uncertain
@@ -129,7 +129,11 @@ pub fn badge(world: &TwoPhaseWorld, server: &Server) -> Option<Badge> {
             certainty,
             label: text!("{tx} {state}", state = Text::from(label)),
             since: None,
-            detail: text!("no locks"),
+            detail: match outcome {
+                Outcome::Committed | Outcome::Heuristic { .. } => text!("voted yes"),
+                Outcome::ReadOnly => text!("voted read-only"),
+                Outcome::Aborted => vote_text(world, tx, server.me),
+            },
         });
     };
     let certainty = match active.state {
@@ -139,12 +143,52 @@ pub fn badge(world: &TwoPhaseWorld, server: &Server) -> Option<Badge> {
         BranchState::Committing | BranchState::ResolvingHeuristically => Certainty::Settled,
     };
     let (held, blocked) = (server.locks.held_by(tx), server.locks.blocked_by(tx).len());
+    let locks = text!("locks {held}, blocks {blocked}");
     Some(Badge {
         certainty,
         label: text!("{tx} {state}", state = super::nodes::state_text(active.state)),
         since: (active.state == BranchState::Prepared).then(|| since(world, server.me, active)),
-        detail: text!("locks {held}, blocks {blocked}"),
+        detail: if active.has_voted_yes() && active.state != BranchState::Preparing {
+            Text::clauses([text!("voted yes"), locks])
+        } else {
+            locks
+        },
     })
+}
+
+/// Returns the vote that the coordinator has from a participant; empty if it has none.
+fn vote_text(world: &TwoPhaseWorld, tx: TxId, participant: NodeId) -> Text {
+    let mut branches =
+        servers(world).filter_map(|server| server.coordinated.get(&tx)).flat_map(|global| &global.branches);
+    match branches.find(|branch| branch.node == participant).and_then(|branch| branch.vote) {
+        Some(Ballot::Yes) => text!("voted yes"),
+        Some(Ballot::ReadOnly) => text!("voted read-only"),
+        Some(Ballot::No(_)) => text!("voted no"),
+        None => Text::default(),
+    }
+}
+
+/// Returns the votes and the decision for the coordinator's oldest unfinished transaction, or else for its last one.
+pub fn coordinator_badge(server: &Server) -> Option<Badge> {
+    let open = server.coordinated.iter().find(|(_, global)| !global.has_ended());
+    let (tx, global) = open.or_else(|| server.coordinated.iter().next_back())?;
+    let (certainty, state) = match global.phase {
+        Phase::Working | Phase::Open => (Certainty::InProgress, text!("working")),
+        Phase::Voting => (Certainty::InProgress, text!("voting")),
+        Phase::Prepared => (Certainty::InProgress, text!("prepared")),
+        Phase::Deciding => (Certainty::InProgress, text!("logging commit")),
+        Phase::Committed | Phase::Forgotten => (Certainty::Settled, text!("committed")),
+        Phase::Aborted(_) => (Certainty::Rejected, text!("aborted")),
+        Phase::Heuristic => (Certainty::Rejected, text!("heuristic outcome")),
+    };
+    let votes = || global.branches.iter().filter_map(|branch| branch.vote);
+    let count = votes().filter(|vote| !matches!(vote, Ballot::No(_))).count();
+    // A coordinator that has restarted knows its decision, but not the votes.
+    let detail = match votes().next() {
+        Some(_) => text!("{count} of {all} voted yes", all = global.branches.len()),
+        None => Text::default(),
+    };
+    Some(Badge { certainty, label: text!("{tx} {state}"), since: None, detail })
 }
 
 /// Prefers a transaction that has voted yes, then one that holds locks, then the oldest.
@@ -162,9 +206,12 @@ fn since(world: &TwoPhaseWorld, id: NodeId, active: &LocalBranch) -> Time {
     Time(world.now().0.saturating_sub(elapsed.0))
 }
 
-/// Returns the badge of a crashed participant that has a prepare record on disk.
+/// Returns the badge of a crashed server that has a prepare record or an undelivered decision on disk.
 pub fn badge_on_disk(stable: &Stable) -> Option<Badge> {
-    let tx = stable.prepared.keys().next()?;
+    let Some(tx) = stable.prepared.keys().next() else {
+        let label = text!("{tx} commit logged", tx = stable.decided.keys().next()?);
+        return Some(Badge { certainty: Certainty::Settled, label, since: None, detail: Text::default() });
+    };
     let detail = text!("prepare record on disk");
     Some(Badge { certainty: Certainty::Uncertain, label: text!("{tx} in doubt"), since: None, detail })
 }
@@ -220,7 +267,7 @@ pub fn metrics(world: &TwoPhaseWorld) -> Vec<Metric> {
     vec![
         metric("Longest time in doubt", MetricSource::LongestDuration(in_doubt.clone()), true),
         metric("Locks held in doubt", MetricSource::Count(held), true),
-        metric("Blocked by those locks", MetricSource::Count(blocked.len() as u64), true),
+        metric("Waiters for those locks", MetricSource::Count(blocked.len() as u64), true),
         metric("Commit decisions", MetricSource::MilestoneCount(DECIDED_COMMIT), false),
         metric("Abort decisions", MetricSource::MilestoneCount(DECIDED_ABORT), false),
         metric("In-doubt branches", MetricSource::Count(in_doubt.len() as u64), false),

@@ -28,7 +28,7 @@ pub fn log_view<M: Machine>(server: &Server<M>) -> LogView {
 pub fn cells<M: Machine>(log: &Log<M>, state: impl Fn(u64, Zxid) -> CellState) -> LogView {
     let base = log.base();
     let cell = |(index, txn): (u64, &Txn<M>)| LogCell {
-        summary: String::new(),
+        summary: LogCell::summarize(&super::state::summary(txn)),
         label: txn.zxid.to_string(),
         title: Text::verbatim(format!("{} {}", txn.zxid, txn.command)),
         command: Some(txn.command.to_string()),

@@ -1,9 +1,11 @@
 //! Labels and styles of messages in flight.
 
-use describe::{Epoch, Fill, LegendLine, MessageView, Row, Shape};
+use describe::{Epoch, Fill, LegendLine, LogCell, MessageView, Row, Shape};
 use text::{Text, text};
 
 use super::epoch;
+use super::state::summary;
+use crate::Call;
 use crate::election::ServerState;
 use crate::machine::Machine;
 use crate::message::{Message, Reply};
@@ -14,7 +16,36 @@ const NEGATIVE_REPLY: Fill = Fill::Reply { positive: false };
 /// `first_server` is the roster index of the first server.
 pub fn message_view<M: Machine>(body: &Message<M>, first_server: u16) -> MessageView {
     let (label, shape, fill) = label_and_style(body, first_server);
-    MessageView { label, shape, fill, epoch: message_epoch(body), rows: rows(body) }
+    let view = MessageView { label, shape, fill, epoch: message_epoch(body), rows: rows(body) };
+    match plain_label(body) {
+        Some(label) => view.with_short_label(label),
+        None => view,
+    }
+}
+
+/// Says what a message does, if its name in ZooKeeper does not.
+fn plain_label<M: Machine>(body: &Message<M>) -> Option<String> {
+    let label = match body {
+        Message::FollowerInfo { .. } | Message::ObserverInfo { .. } => "join",
+        Message::LeaderInfo { .. } => "new epoch",
+        Message::AckEpoch { .. } | Message::Ack { .. } => "ack",
+        Message::Diff { .. } => "catch up",
+        Message::Trunc { .. } => "truncate",
+        Message::Snap { .. } | Message::Chunk { .. } => "snapshot",
+        Message::NewLeader { .. } => "new leader",
+        Message::UpToDate => "up to date",
+        Message::Proposal(txn) => {
+            return Some(format!("store {}", LogCell::summarize(&summary(txn))).trim_end().to_owned());
+        }
+        Message::Commit { .. }
+        | Message::CommitAndActivate { .. }
+        | Message::Inform(_)
+        | Message::InformAndActivate { .. } => "commit",
+        Message::Reply { reply: Reply::ServerBehind, .. } => "behind",
+        Message::ClientRequest { call: Call::Op(op), .. } => return MessageView::operation_label(&M::summarize(op)),
+        _ => return None,
+    };
+    Some(label.to_owned())
 }
 
 fn label_and_style<M: Machine>(body: &Message<M>, first_server: u16) -> (String, Shape, Fill) {
@@ -107,13 +138,22 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
 
 pub fn legend() -> Vec<LegendLine> {
     vec![
-        LegendLine::new(Shape::Election, Fill::Request, "vote or new epoch"),
+        LegendLine::new(Shape::Election, Fill::Request, "vote or epoch negotiation"),
         LegendLine::new(Shape::Election, POSITIVE_REPLY, "vote reply or ACKEPOCH"),
         LegendLine::new(Shape::Proposal, Fill::Request, "request or proposal"),
         LegendLine::new(Shape::Proposal, POSITIVE_REPLY, "ACK"),
-        LegendLine::new(Shape::Decision, Fill::Committed, "commit or reply"),
-        LegendLine::new(Shape::Decision, NEGATIVE_REPLY, "request rejected"),
+        LegendLine::new(Shape::Decision, Fill::Committed, "commit, catch-up or reply"),
+        LegendLine::new(Shape::Decision, NEGATIVE_REPLY, "negative response"),
         LegendLine::new(Shape::Bulk, Fill::Request, "snapshot"),
         LegendLine::new(Shape::Routine, Fill::Request, "ping"),
     ]
+}
+
+/// The legend of a product that embeds Zab, and has responses and periodic messages of its own.
+pub fn product_legend() -> Vec<LegendLine> {
+    let mut lines = legend();
+    lines.retain(|line| line.shape != Shape::Routine);
+    lines.push(LegendLine::new(Shape::Decision, POSITIVE_REPLY, "response or notification"));
+    lines.push(LegendLine::new(Shape::Routine, Fill::Request, "background traffic"));
+    lines
 }

@@ -6,17 +6,18 @@ mod board;
 pub mod cluster;
 pub mod log;
 pub mod messages;
-mod nodes;
+pub mod nodes;
 pub mod requirements;
+pub mod state;
 
 use checker_types::ModelKind;
 use describe::board::Section;
-use describe::key_value_operation;
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
     Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
     Translation, scenarios,
 };
+use describe::{Datum, key_value_operation};
 use sim::{NodeId, Settings, World};
 use text::Text;
 
@@ -39,6 +40,10 @@ impl ClusterView for Zab {
 
     fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         messages::message_view(body, world.config().first_server)
+    }
+
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        state::replica_data(servers(world).filter_map(|id| server(world, id)))
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -168,6 +173,7 @@ impl Controls for Zab {
             "Makes the client's server catch up with the leader before the next read. It does not contact a quorum",
         ),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["voters", "observers", "clients", "tick_time", "sync_limit"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {

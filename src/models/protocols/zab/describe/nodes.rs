@@ -1,7 +1,7 @@
 //! The label and the inspector rows of one node.
 
-use describe::{CellState, Gauge, LogPointer, LogView, NodeView, RoleStyle, Row, Tally, Vote};
-use sim::{NodeId, World};
+use describe::{CellState, LogPointer, LogView, NodeView, RoleStyle, Row, Tally, Vote};
+use sim::{NodeId, Protocol, World};
 use text::{Text, text};
 
 use super::cluster::voter_rows;
@@ -11,6 +11,7 @@ use crate::client::Client;
 use crate::election::{Ballot, Looking, ServerState, votes_agree};
 use crate::leader::{Leader, LeaderPhase};
 use crate::learner::LearnerStage;
+use crate::machine::Machine;
 use crate::members::Members;
 use crate::server::{Node, Phase, Server};
 use crate::{Role, Timer, Zab};
@@ -25,12 +26,33 @@ pub fn node_view(world: &World<Zab>, id: NodeId) -> NodeView {
         None if world.roster().get(id).role != Role::Client => disk_view(world, id),
         None => NodeView::of_role("client"),
     };
-    view.gauges = gauges(world, id);
+    view.gauges = describe::gauges(world, id, gauge_label);
     view
 }
 
-fn gauges(world: &World<Zab>, id: NodeId) -> Vec<Gauge> {
-    let label = |timer: &Timer| match timer {
+/// Adds a server's part in an election to its view, and replaces its label by a plain role.
+pub fn with_election<P: Protocol, M: Machine>(world: &World<P>, server: &Server<M>, view: NodeView) -> NodeView {
+    let vote_for = match &server.phase {
+        Phase::Looking(looking) if server.is_voter() => {
+            looking.proposal.filter(|_| looking.is_started).map(|vote| vote.leader)
+        }
+        _ => None,
+    };
+    let label = match &server.phase {
+        Phase::Leading(_) if !server.is_serving() => "elected",
+        Phase::Leading(_) if view.has_stale_epoch => "stale leader",
+        Phase::Leading(_) => "leader",
+        _ if server.is_spare() => "non-voter",
+        _ if !server.is_voter() => "observer",
+        Phase::Looking(_) => "voting",
+        Phase::Learning(_) => "follower",
+    };
+    NodeView { tallies: tallies(world, server), vote_for, ..view }.with_short_label(label)
+}
+
+/// The label of a timer that is shown as a gauge.
+pub fn gauge_label(timer: &Timer) -> Option<&'static str> {
+    match timer {
         Timer::Finalize => Some("finalizeWait"),
         Timer::Read => Some("leader timeout"),
         Timer::Tick => Some("next ping"),
@@ -38,8 +60,7 @@ fn gauges(world: &World<Zab>, id: NodeId) -> Vec<Gauge> {
         Timer::Request => Some("request timeout"),
         // A looking server shows only the `finalizeWait` timer.
         Timer::Notify | Timer::Elect(_) | Timer::Reconnect | Timer::Retry => None,
-    };
-    describe::gauges(world, id, label)
+    }
 }
 
 fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
@@ -70,7 +91,7 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
         },
     };
     let (detail, role_style) = progress(world, server, role_style);
-    NodeView {
+    let view = NodeView {
         label,
         detail,
         role: role.to_owned(),
@@ -81,15 +102,9 @@ fn server_view(world: &World<Zab>, server: &Server) -> NodeView {
         committed: committed_label(server),
         log: Some(log_with_pointers(server)),
         rows: rows(world, server),
-        tallies: tallies(world, server),
-        vote_for: match &server.phase {
-            Phase::Looking(looking) if is_voter => {
-                looking.proposal.filter(|_| looking.is_started).map(|vote| vote.leader)
-            }
-            _ => None,
-        },
         ..NodeView::default()
-    }
+    };
+    with_election(world, server, view)
 }
 
 /// A server's progress towards serving: a label and, for a learner, a fraction.
@@ -210,7 +225,7 @@ fn leader_rows(world: &World<Zab>, leader: &Leader) -> Vec<Row> {
     rows
 }
 
-fn tallies(world: &World<Zab>, server: &Server) -> Vec<Tally> {
+fn tallies<P: Protocol, M: Machine>(world: &World<P>, server: &Server<M>) -> Vec<Tally> {
     let tally = |title: Text, has_voted: &dyn Fn(NodeId) -> bool| {
         server
             .journal
@@ -294,5 +309,5 @@ fn client_view(world: &World<Zab>, client: &Client) -> NodeView {
     if !client.requests.is_empty() {
         rows.push(Row::new("pending requests", client.requests.len()));
     }
-    NodeView { rows, ..NodeView::of_role("client") }
+    NodeView { rows, endpoint: Some(client.server), ..NodeView::of_role("client") }
 }

@@ -13,7 +13,7 @@ fn an_election_shows_votes_and_finalize_wait() {
     let mut run = Run::new(1, &[], &[]);
     run.run_for(Span::millis(50));
     let view = Zab::node_view(&run.world, NodeId(0));
-    assert_eq!((view.label.as_str(), view.role_style), ("looking, round 1", RoleStyle::Looking));
+    assert_eq!((view.full_label().as_str(), view.role_style), ("looking, round 1", RoleStyle::Looking));
     assert_eq!((view.detail.as_str(), view.vote_for), ("votes for n5", Some(NodeId(4))));
     assert_eq!((view.tallies[0].title.as_str(), view.tallies[0].needed), ("votes for n5 in round 1", 3));
     assert!(view.gauges.iter().any(|gauge| gauge.label == "finalizeWait"), "{:?}", view.gauges);
@@ -33,13 +33,13 @@ fn a_partition_shows_the_stale_leader_and_the_side_with_a_quorum() {
     }
     let old = Zab::node_view(&run.world, NodeId(4));
     assert_eq!(
-        (old.label.as_str(), old.role_style, old.has_stale_epoch),
+        (old.full_label().as_str(), old.role_style, old.has_stale_epoch),
         ("stale leader, e1", RoleStyle::UnconfirmedLeader, true)
     );
     assert_eq!((old.last.as_deref(), old.committed.as_deref()), (Some("1:2"), Some("1:1")));
     assert_eq!(old.tallies[0].title, "1:2 needs 3 of 5 ACKs");
     assert_eq!(old.tallies[0].votes[1], (NodeId(1), Vote::Pending));
-    assert_eq!(Zab::node_view(&run.world, NodeId(0)).label, "following n5");
+    assert_eq!(*Zab::node_view(&run.world, NodeId(0)).full_label(), "following n5");
     let sides = Zab::node_groups(&run.world).into_iter().map(|side| (side.share, side.label));
     let [two, three] = [(Some((2, 5)), "no quorum".into()), (Some((3, 5)), "quorum".into())];
     assert_eq!(sides.collect::<Vec<_>>(), [two, three]);

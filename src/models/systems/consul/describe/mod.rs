@@ -2,6 +2,7 @@
 
 mod availability;
 mod board;
+mod data;
 mod health;
 mod history;
 mod locks;
@@ -10,9 +11,9 @@ mod nodes;
 
 use describe::board::Section;
 use describe::{
-    AckedWrites, CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
-    LegendLine, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape,
-    StoreMode, Table, TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
+    AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
+    LegendLine, LockUse, LockView, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
+    Panels, Shape, StoreMode, Table, TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
 use raft::embedding::{leader, replica_digests, servers};
@@ -84,11 +85,21 @@ impl ClusterView for Consul {
         messages::message_view(world, body)
     }
 
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        raft::describe::state::replica_data(world)
+    }
+
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        locks::all_locks(world)
+    }
+
     fn legend() -> Vec<LegendLine> {
-        let mut lines = raft_messages::legend();
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "write, response"));
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "error response"));
-        lines
+        raft_messages::product_legend(&[
+            LegendLine::new(Shape::Proposal, Fill::Request, "request, log entries or suspicion"),
+            LegendLine::new(Shape::Proposal, Fill::Reply { positive: true }, "acknowledgement or refutation"),
+            LegendLine::new(Shape::Decision, Fill::Committed, "commit, response or dead member"),
+            LegendLine::new(Shape::Bulk, Fill::Request, "snapshot or member list"),
+        ])
     }
 
     fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
@@ -190,6 +201,7 @@ impl Controls for Consul {
     const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "session_ttl", "lock_delay", "lifeguard"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[
         include_str!("../released.txt"),
         raft::Raft::LEGACY_SPELLINGS[0],
@@ -202,21 +214,18 @@ impl Controls for Consul {
         replica_digests(world)
     }
 
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        if services::describe::node_actions(world, id).is_empty() {
+            &["Unlock", "Lock", "Deregister", "Register"]
+        } else {
+            &[]
+        }
+    }
+
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let service_actions = services::describe::node_actions(world, id);
         match world.node(id) {
-            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
-                ("Put", "put x 1"),
-                ("Get", "get x"),
-                ("Lock", "lock printer"),
-                ("Write", "write printer page"),
-                ("Unlock", "unlock printer"),
-                ("Register", "register web"),
-                ("Fail health check", "check web critical"),
-                ("Deregister", "deregister web"),
-                ("List healthy instances", "lookup web"),
-                ("Watch", "watch health web"),
-            ]),
+            Some(Node::Client(client)) if service_actions.is_empty() => client_actions(world, id, client),
             _ => service_actions,
         }
     }
@@ -266,4 +275,26 @@ fn newest_server(world: &World<Consul>) -> Option<&Server> {
         Some(Node::Server(server)) => Some(server),
         _ => None,
     }
+}
+
+fn client_actions(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<NodeAction> {
+    let requests =
+        clients(world).flat_map(|(id, client)| client.locks.iter().map(move |lock| (id, &*lock.key, lock.is_held())));
+    let lock = LockUse::of(id, requests);
+    let is_registered =
+        client.local.services.iter().any(|local| &*local.registration.service == "web" && !local.is_deleted);
+    let for_service =
+        |label, input| NodeAction::new(label, input).disabled_if(!is_registered, "the service is not registered");
+    vec![
+        NodeAction::new("Put", "put x 1"),
+        NodeAction::new("Get", "get x"),
+        lock.lock(),
+        lock.write("Write", "page"),
+        lock.unlock(),
+        NodeAction::new("Register", "register web"),
+        for_service("Fail health check", "check web critical"),
+        for_service("Deregister", "deregister web"),
+        NodeAction::new("List healthy instances", "lookup web"),
+        NodeAction::new("Watch", "watch health web"),
+    ]
 }

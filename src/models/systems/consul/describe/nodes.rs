@@ -1,6 +1,6 @@
 //! A node's label and inspector rows.
 
-use describe::{NodeView, ResourceLog, Row};
+use describe::{NodeView, ResourceLog, Row, fence_data};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::embedding::leader;
 use sim::{NodeId, World};
@@ -101,7 +101,9 @@ fn client_view(world: &World<Consul>, id: NodeId, client: &Client) -> NodeView {
         (_, None) => (text!("waiting"), "waiter"),
         (_, Some(belief)) => (text!("holds {token}", token = belief.token.as_deref().unwrap_or_default()), "holder"),
     };
-    NodeView { rows, beliefs, label, role: role.to_owned(), ..NodeView::default() }
+    let (endpoint, data) = (Some(client.server), super::data::cached(client));
+    NodeView { rows, beliefs, label, role: role.to_owned(), endpoint, data, ..NodeView::default() }
+        .with_short_label("agent")
 }
 
 fn resource_view(world: &World<Consul>, id: NodeId, resource: &Resource) -> NodeView {
@@ -114,6 +116,7 @@ fn resource_view(world: &World<Consul>, id: NodeId, resource: &Resource) -> Node
         detail: text!("highest token {highest}"),
         is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
         resource_log: Some(log),
+        data: fence_data(&resource.fence),
         rows: vec![Row::new("highest token", highest)],
         ..NodeView::of_role("resource")
     }

@@ -12,8 +12,8 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use litemap::LiteMap;
-use machines::Machine;
 use machines::key_value::Word;
+use machines::{Machine, OpSummary};
 use sim::fingerprint::StableHasher;
 
 pub use self::catalog::{Catalog, CatalogNode, Instance, Registration};
@@ -122,6 +122,21 @@ impl Store {
 impl Machine for Store {
     type Op = Request;
     type Response = StoreReply;
+
+    fn summarize(request: &Request) -> OpSummary {
+        match request {
+            Request::Put { key, value, .. } => OpSummary::put(key, value),
+            Request::Delete { key, .. } | Request::Deregister { service: key, .. } => {
+                OpSummary::Delete { key: key.to_string() }
+            }
+            Request::Register { registration, .. } if !registration.is_passing => OpSummary::Other("health"),
+            Request::Register { registration, .. } => OpSummary::Register { service: registration.service.to_string() },
+            Request::Acquire { key, .. } => OpSummary::Lock { name: key.to_string() },
+            Request::Release { key, .. } => OpSummary::Unlock { name: key.to_string() },
+            Request::Reconcile(_) => OpSummary::Other("health"),
+            _ => OpSummary::None,
+        }
+    }
 
     fn apply(&mut self, request: &Request) -> StoreReply {
         let mut body = ReplyBody::Done;

@@ -10,7 +10,7 @@ use crate::store::{Keys, Request};
 use crate::{Ctx, Etcd};
 
 /// The key prefix of the instances.
-const PREFIX: &str = "app/";
+pub const PREFIX: &str = "app/";
 
 /// The instance that a key registers.
 pub fn instance_address(key: &Bytes) -> Option<Address> {

@@ -1,7 +1,9 @@
 //! Leases and locks, according to the store and according to the clients.
 
-use describe::{BelievedLock, Certainty, Gauge, Holder, LockView};
+use describe::{BelievedLock, Certainty, Gauge, Holder, LockView, with_free_locks};
 use machines::Bytes;
+use raft::describe::state::{newest_state, operations, recent_locks};
+use raft::embedding::leader;
 use sim::{NodeId, Span, World};
 use text::text;
 
@@ -9,7 +11,7 @@ use super::{clients, newest_member};
 use crate::client::Client;
 use crate::client::lock::{LOCK_VALUE, Phase};
 use crate::server::Server;
-use crate::store::KeyValue;
+use crate::store::{KeyValue, Request, Store};
 use crate::{Etcd, Node};
 
 /// The running client whose session has this lease.
@@ -46,17 +48,40 @@ pub fn parse_lock_key(world: &World<Etcd>, pair: &KeyValue) -> Option<(Bytes, u6
 
 /// The lock queues in a member's store, each in the order of its keys' create revisions.
 pub fn queues_at(world: &World<Etcd>, server: &Server) -> Vec<LockView> {
-    let mut leased: Vec<KeyValue> = server.raft.machine.named_after_lease().collect();
+    queues_in(world, &server.raft.machine, Some(server), |pair| lease_owner(world, pair.lease?))
+}
+
+/// The locks in the newest store. A client that has crashed or lost its session is found through its request in the log.
+pub fn all_locks(world: &World<Etcd>) -> Vec<LockView> {
+    let Some((store, log)) = newest_state(world) else { return Vec::new() };
+    let requester = |pair: &KeyValue| {
+        let creates_key = |request: &Request| matches!(request, Request::Put(put) if put.key == pair.key);
+        let is_enqueue =
+            |request: &Request| matches!(request, Request::Txn { then, .. } if then.iter().any(creates_key));
+        operations(log, 0).find(|(_, request)| is_enqueue(request)).map(|(client, _)| client)
+    };
+    let owner = |pair: &KeyValue| lease_owner(world, pair.lease?).or_else(|| requester(pair));
+    let requested = clients(world).flat_map(|(_, client)| &client.locks).map(|lock| lock.name.to_string());
+    with_free_locks(queues_in(world, &store, newest_member(world), owner), recent_locks(log).chain(requested))
+}
+
+fn queues_in(
+    world: &World<Etcd>,
+    store: &Store,
+    lessor: Option<&Server>,
+    owner: impl Fn(&KeyValue) -> Option<NodeId>,
+) -> Vec<LockView> {
+    let mut leased: Vec<KeyValue> = store.named_after_lease().collect();
     leased.sort_by_key(|pair| pair.create_revision);
     LockView::from_fifo(leased.iter().filter_map(|pair| {
         let (lock, lease) = parse_lock_key(world, pair)?;
-        let node = lease_owner(world, lease);
+        let node = owner(pair);
         let holder = Holder {
             name: node.map_or_else(|| format!("lease {lease}"), |id| world.roster().name(id).to_owned()),
             node,
             token: Some(format!("#{}", pair.create_revision)),
             certainty: Certainty::Settled,
-            gauge: lease_gauge(world, server, lease),
+            gauge: lessor.and_then(|server| lease_gauge(world, server, lease)),
         };
         Some((lock.to_string(), holder))
     }))
@@ -79,7 +104,10 @@ pub fn beliefs(world: &World<Etcd>, id: NodeId, client: &Client) -> Vec<Believed
     let held = client.locks.iter().filter(|lock| lock.phase == Phase::Held);
     held.map(|lock| {
         let store = newest_member(world).map(|server| &server.raft.machine);
-        let has_key = store.is_none_or(|store| store.get(&lock.key).is_some());
+        // Without a leader, the newest store may not have applied the key yet.
+        let store = store.filter(|store| leader(world).is_some() || store.revision >= lock.create_revision);
+        let is_own = |pair: KeyValue| pair.create_revision == lock.create_revision;
+        let has_key = store.is_none_or(|store| store.get(&lock.key).is_some_and(is_own));
         BelievedLock {
             resource: lock.name.to_string(),
             token: Some(format!("#{}", lock.create_revision)),

@@ -2,6 +2,7 @@
 
 mod availability;
 mod board;
+mod data;
 mod history;
 mod locks;
 mod messages;
@@ -10,9 +11,9 @@ mod revisions;
 
 use describe::board::Section;
 use describe::{
-    AckedWrites, CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
-    LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape, StoreMode, Table,
-    TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
+    AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, FuzzHints, HistoryChecking,
+    LegendLine, LockUse, LockView, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, StoreMode,
+    Table, TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
 use raft::embedding::{is_leader, leader, replica_digests, servers};
@@ -20,6 +21,7 @@ use sim::{NodeId, Settings, World, concat_slices};
 use text::Text;
 
 use super::client::Client;
+use super::client::lock::Phase;
 use super::server::Server;
 use super::{Etcd, Message, Node, Operation, Outcome, input, relay};
 
@@ -79,11 +81,16 @@ impl ClusterView for Etcd {
         messages::message_view(body)
     }
 
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        raft::describe::state::replica_data(world)
+    }
+
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        locks::all_locks(world)
+    }
+
     fn legend() -> Vec<LegendLine> {
-        let mut lines = raft_messages::legend();
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "event or response"));
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "error or cancellation"));
-        lines
+        raft_messages::product_legend(&[])
     }
 
     fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
@@ -189,6 +196,7 @@ impl Controls for Etcd {
         &[("restart n1 --force-new-cluster", "Start a member as a one-member cluster that keeps its data")];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const MAIN_OPTIONS: &'static [&'static str] = &["members", "clients", "election_timeout", "ttl", "pre_vote"];
     const LEGACY_SPELLINGS: &'static [&'static str] =
         &[include_str!("../released.txt"), raft::Raft::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];
     const STORES: &'static [StoreMode] = history::STORES;
@@ -197,17 +205,14 @@ impl Controls for Etcd {
         replica_digests(world)
     }
 
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        if services::describe::node_actions(world, id).is_empty() { &["Unlock", "Lock", "Put", "Get"] } else { &[] }
+    }
+
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let service_actions = services::describe::node_actions(world, id);
         match world.node(id) {
-            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
-                ("Put", "put x 1"),
-                ("Get", "get x"),
-                ("Watch", "watch x"),
-                ("Lock", "lock printer"),
-                ("Write to resource", "write printer page"),
-                ("Unlock", "unlock printer"),
-            ]),
+            Some(Node::Client(_)) if service_actions.is_empty() => client_actions(world, id),
             _ => service_actions,
         }
     }
@@ -275,4 +280,19 @@ fn newest_member(world: &World<Etcd>) -> Option<&Server> {
         Some(Node::Server(server)) => Some(server),
         _ => None,
     }
+}
+
+fn client_actions(world: &World<Etcd>, id: NodeId) -> Vec<NodeAction> {
+    let requests = clients(world).flat_map(|(id, client)| {
+        client.locks.iter().filter_map(move |lock| Some((id, lock.name.as_str()?, lock.phase == Phase::Held)))
+    });
+    let lock = LockUse::of(id, requests);
+    vec![
+        NodeAction::new("Put", "put x 1"),
+        NodeAction::new("Get", "get x"),
+        NodeAction::new("Watch", "watch x"),
+        lock.lock(),
+        lock.write("Write to resource", "page"),
+        lock.unlock(),
+    ]
 }

@@ -1,6 +1,6 @@
 //! The view of one node, on the stage and in the inspector.
 
-use describe::{LogProgress, NodeView, ResourceLog, Row};
+use describe::{LogProgress, NodeView, ResourceLog, Row, fence_data};
 use raft::describe::nodes::{disk_view, server_view};
 use raft::embedding::leader;
 use sim::{NodeId, World};
@@ -107,7 +107,11 @@ fn client_view(world: &World<Etcd>, id: NodeId, client: &Client) -> NodeView {
             WatchKind::Plain | WatchKind::Lock(_) => rows.push(Row::new("watching", Text::verbatim(&watch.keys))),
         }
     }
-    NodeView { label: text!("client"), role: role.to_owned(), beliefs, rows, ..NodeView::default() }
+    // Requests rotate over the endpoints, so the first usable one stands for all.
+    let endpoint =
+        client.balancer.ready_endpoints().chain(&client.balancer.endpoints).next().map(|endpoint| endpoint.member);
+    let data = super::data::cached(client);
+    NodeView { label: text!("client"), role: role.to_owned(), beliefs, rows, endpoint, data, ..NodeView::default() }
 }
 
 fn external_client_view() -> NodeView {
@@ -134,7 +138,7 @@ fn relay_view(world: &World<Etcd>, relay: &Relay) -> NodeView {
         Row::new("keep-alive streams", keep_alives),
     ]);
     let detail = if relay.connections.is_empty() { text!("not connected") } else { Text::default() };
-    NodeView { detail, rows, ..external_client_view() }
+    NodeView { detail, rows, endpoint: relay.connections.keys().next().copied(), ..external_client_view() }
 }
 
 fn resource_view(world: &World<Etcd>, id: NodeId, resource: &Resource) -> NodeView {
@@ -148,6 +152,7 @@ fn resource_view(world: &World<Etcd>, id: NodeId, resource: &Resource) -> NodeVi
         is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
         role: "resource".to_owned(),
         resource_log: Some(log),
+        data: fence_data(&resource.fence),
         rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }

@@ -13,6 +13,7 @@ mod parse;
 mod request;
 mod response;
 mod snapshot;
+mod summary;
 #[cfg(test)]
 pub(crate) mod tests;
 mod trace_format;
@@ -21,7 +22,7 @@ mod validate;
 use std::sync::Arc;
 
 use litemap::LiteMap;
-use machines::{Bytes, Machine};
+use machines::{Bytes, Machine, OpSummary};
 use sim::NodeId;
 use sim::fingerprint::hash_of;
 
@@ -33,6 +34,7 @@ pub use self::request::{Compare, Delete, Operand, Operator, Put, Range, Request,
 pub use self::response::{
     Alarm, AlarmKind, Change, Deletion, Event, KeyValue, Member, RangeResult, Response, ResponseBody, Status,
 };
+pub use self::summary::lock_name;
 pub use self::validate::MAX_REQUEST_BYTES;
 
 /// The amount that `snapshot restore --bump-revision` adds to the revision.
@@ -292,6 +294,10 @@ fn insert_sorted<T: Ord>(items: &mut Vec<T>, item: T) {
 impl Machine for Store {
     type Op = Request;
     type Response = Response;
+
+    fn summarize(request: &Request) -> OpSummary {
+        summary::summarize(request)
+    }
 
     fn apply(&mut self, request: &Request) -> Response {
         let (mut txn, mut path) = (WriteTxn { revision: self.revision + 1, changes: 0 }, Vec::new());

@@ -6,12 +6,14 @@ mod nodes;
 use describe::board::Section;
 use describe::{
     CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, Guarantee, HistoryChecking, LegendLine,
-    MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView, Panels, Shape, TrackValue,
-    Translation, scenarios,
+    LockView, MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView, Panels, Shape,
+    TrackValue, Translation, scenarios,
 };
 use lock_queue::describe::{self as locks, messages as lock_messages, ownership, shared_views};
-use sim::{NodeId, World};
+use lock_queue::leased::LeasedLocks;
+use sim::{NodeId, NodeKind, World};
 use text::Text;
+use zab::describe::state::newest_on_disk;
 use zab::describe::{cluster, epoch, messages as zab_messages};
 
 use super::properties::leader;
@@ -43,19 +45,15 @@ impl ClusterView for LockService {
         }
     }
 
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        match Self::table(world) {
+            Some(table) => ownership::all_locks(world, table),
+            None => newest_on_disk(world).map_or_else(Vec::new, |(table, _)| ownership::all_locks(world, &table)),
+        }
+    }
+
     fn legend() -> Vec<LegendLine> {
-        let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
-        vec![
-            LegendLine::new(Shape::Election, Fill::Request, "vote, new epoch"),
-            LegendLine::new(Shape::Election, yes, "reply: leader known"),
-            LegendLine::new(Shape::Proposal, Fill::Request, "request or proposal"),
-            LegendLine::new(Shape::Proposal, yes, "ACK (on disk)"),
-            LegendLine::new(Shape::Decision, Fill::Committed, "commit, grant"),
-            LegendLine::new(Shape::Decision, yes, "response"),
-            LegendLine::new(Shape::Decision, no, "error response"),
-            LegendLine::new(Shape::Bulk, Fill::Request, "lock table snapshot"),
-            LegendLine::new(Shape::Routine, Fill::Request, "pings and renewals"),
-        ]
+        zab_messages::product_legend()
     }
 
     fn leader(world: &World<Self>) -> Option<(NodeId, Option<Epoch>)> {
@@ -131,8 +129,17 @@ impl Controls for LockService {
         ("zxid", "An operation's id: the epoch in which it was proposed and a counter, such as 4:3"),
         ("deduplication", "The lock table remembers each request until its client confirms the final response"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "lease", "wait", "tick_time"];
     const LEGACY_SPELLINGS: &'static [&'static str] =
         &[include_str!("../released.txt"), lock_queue::LockQueue::LEGACY_SPELLINGS[0], zab::Zab::LEGACY_SPELLINGS[0]];
+
+    fn preferred_actions(_world: &World<Self>, _id: NodeId) -> &'static [&'static str] {
+        &["Unlock", "Lock"]
+    }
+
+    fn has_disk(world: &World<Self>, id: NodeId) -> bool {
+        world.roster().get(id).kind != NodeKind::Client
+    }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         shared_views::node_actions(world, id)

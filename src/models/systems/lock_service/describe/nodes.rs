@@ -2,23 +2,22 @@
 
 use describe::{NodeView, Row};
 use lock_queue::describe::ownership::queues;
-use lock_queue::describe::shared_views::{client_view, lessor_gauges, resource_view, table_rows};
+use lock_queue::describe::shared_views::{client_view, lessor_gauges, resource_data, resource_view, table_rows};
 use lock_queue::leased::LeasedLocks;
 use sim::{NodeId, World};
 use text::{Text, text};
 use zab::describe::cluster::role_summary;
 use zab::describe::log::log_view;
+use zab::describe::nodes::{gauge_label, with_election};
 use zab::describe::{committed_label, epoch};
 
 use crate::properties::leader;
 use crate::server::Server;
-use crate::{LockService, Node, Role};
+use crate::{LockService, Node, Role, Timer};
 
 pub fn view(world: &World<LockService>, id: NodeId) -> NodeView {
     match world.node(id) {
-        Some(Node::Client(client)) => {
-            NodeView { endpoint: Some(client.inner.endpoint), ..client_view(world, id, &client.inner) }
-        }
+        Some(Node::Client(client)) => client_view(world, id, &client.inner),
         Some(Node::Server(server)) => server_view(world, id, server),
         Some(Node::Resource(resource)) => resource_view(world, id, resource),
         None => disk_view(world, id),
@@ -34,20 +33,25 @@ fn server_view(world: &World<LockService>, id: NodeId, server: &Server) -> NodeV
     let is_lessor = <LockService as LeasedLocks>::lessor_node(world) == Some(id);
     let mut rows = table_rows(world, &server.zab.machine);
     rows.push(Row::new("last applied zxid", Text::data(server.zab.applied.zxid)));
-    NodeView {
+    let zab_gauges = describe::gauges(world, id, |timer| match timer {
+        Timer::Zab(timer) => gauge_label(timer),
+        Timer::Lock(_) => None,
+    });
+    let view = NodeView {
         label,
         role: role.to_owned(),
         role_style,
         epoch: Some(epoch(number)),
         has_stale_epoch,
-        gauges: lessor_gauges(world, id),
+        gauges: if is_lessor { lessor_gauges(world, id) } else { zab_gauges },
         queues: if is_lessor { queues(world) } else { Vec::new() },
         last: Some(server.zab.journal.log().last().zxid.to_string()),
         committed: committed_label(&server.zab),
         log: Some(log_view(&server.zab)),
         rows,
         ..NodeView::default()
-    }
+    };
+    with_election(world, &server.zab, view)
 }
 
 /// Returns the view of a crashed node, from its disk.
@@ -61,5 +65,6 @@ fn disk_view(world: &World<LockService>, id: NodeId) -> NodeView {
             ("resource", Text::verbatim(world.config().locks.resource_name(id)), row)
         }
     };
-    NodeView { label, role: role.to_owned(), rows: vec![row], ..NodeView::default() }
+    let data = resource_data(stable.locks.value.as_ref());
+    NodeView { hidden_label: label, rows: vec![row], data, ..NodeView::of_role(role) }
 }

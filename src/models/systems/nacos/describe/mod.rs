@@ -2,28 +2,30 @@
 
 mod availability;
 mod board;
+mod data;
 mod locks;
 mod messages;
 mod nodes;
 
 use checker_types::ModelKind;
 use describe::board::Section;
-use describe::key_value_operation;
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, Fill, FuzzHints, Guarantee,
-    HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape,
+    HistoryChecking, LegendLine, LockUse, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape,
     StoreGuarantee, StoreMode, Table, TimeSeries, TrackValue, Translation, WaitsFor, lock_tracks, scenarios,
 };
+use describe::{Datum, LockView, key_value_operation};
 use machines::key_value;
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
 use raft::message::{PEER_CHANNEL, SNAPSHOT_CHANNEL};
 use sim::{NodeId, Settings, Span, TraceEvent, World, concat_slices};
 use text::{Text, text};
 
+use super::client::Client;
 use super::client::calls::ApiRequest;
 use super::client::rpc::Task;
 use super::disk::CONFIG_FILE;
-use super::node::servers;
+use super::node::{clients, servers};
 use super::{Message, Nacos, Node, Operation, Outcome, Output, Timer};
 
 const fn store_profile(
@@ -103,12 +105,23 @@ impl ClusterView for Nacos {
         }
     }
 
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        data::replica_data(world)
+    }
+
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        locks::all_locks(world)
+    }
+
+    fn condition_label(world: &World<Self>, id: NodeId) -> Text {
+        nodes::condition_label(world, id)
+    }
+
     fn legend() -> Vec<LegendLine> {
-        let mut lines = raft_messages::legend();
-        lines.push(distro::describe::legend());
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "push, response"));
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "error response"));
-        lines
+        raft_messages::product_legend(&[
+            distro::describe::legend(),
+            LegendLine::new(Shape::Bulk, Fill::Committed, "snapshot"),
+        ])
     }
 
     fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
@@ -199,6 +212,7 @@ impl Controls for Nacos {
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, distro::describe::GLOSSARY, services::describe::GLOSSARY];
+    const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "sdk", "registration", "protect_threshold"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[
         include_str!("../released.txt"),
         raft::Raft::LEGACY_SPELLINGS[0],
@@ -212,20 +226,20 @@ impl Controls for Nacos {
         servers(world).map(|(_, server)| server.fingerprint()).collect()
     }
 
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        if !services::describe::node_actions(world, id).is_empty() {
+            &[]
+        } else if clients(world).any(|(_, client)| !client.locks.is_empty()) {
+            &["Unlock", "Lock", "Register", "Deregister"]
+        } else {
+            &["Register", "Deregister", "List instances"]
+        }
+    }
+
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let service_actions = services::describe::node_actions(world, id);
         match world.node(id) {
-            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
-                ("Register", "register orders"),
-                ("Deregister", "deregister orders"),
-                ("Register persistent", "register ledger --persistent"),
-                ("List instances", "lookup orders"),
-                ("Subscribe", "subscribe orders"),
-                ("Publish", "put app.yaml 1"),
-                ("Listen", "listen app.yaml"),
-                ("Lock", "lock printer"),
-                ("Unlock", "unlock printer"),
-            ]),
+            Some(Node::Client(client)) if service_actions.is_empty() => client_actions(world, id, client),
             _ => service_actions,
         }
     }
@@ -363,4 +377,23 @@ fn node_wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
         Node::Mysql(_) => return None,
     };
     Some(WaitsFor::new(id, text!("a response from MySQL"), [datasource.mysql]))
+}
+
+fn client_actions(world: &World<Nacos>, id: NodeId, client: &Client) -> Vec<NodeAction> {
+    let requests = clients(world)
+        .flat_map(|(id, client)| client.locks.iter().map(move |lock| (id, &*lock.name, lock.token.is_some())));
+    let lock = LockUse::of(id, requests);
+    let is_registered =
+        client.registrations.iter().any(|registration| &*registration.service == "orders" && registration.is_expected);
+    vec![
+        NodeAction::new("Register", "register orders").disabled_if(is_registered, "the service is already registered"),
+        NodeAction::new("Deregister", "deregister orders").disabled_if(!is_registered, "the service is not registered"),
+        NodeAction::new("Register persistent", "register ledger --persistent"),
+        NodeAction::new("List instances", "lookup orders"),
+        NodeAction::new("Subscribe", "subscribe orders"),
+        NodeAction::new("Publish", "put app.yaml 1"),
+        NodeAction::new("Listen", "listen app.yaml"),
+        lock.lock(),
+        lock.unlock(),
+    ]
 }

@@ -5,7 +5,7 @@ use raft::describe::nodes::{disk_view, server_view};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::{locks, uses_raft};
+use super::{data, locks, uses_raft};
 use crate::client::Client;
 use crate::client::registrations::Registration;
 use crate::disk::Configurations;
@@ -15,14 +15,24 @@ use crate::{Nacos, Node, Role};
 
 pub fn node_view(world: &World<Nacos>, id: NodeId) -> NodeView {
     let view = base_view(world, id);
-    if world.roster().get(id).role == Role::Server && !uses_raft(world) { without_raft(world, id, view) } else { view }
+    if hides_raft(world, id) { without_raft(world, id, view) } else { view }
+}
+
+fn hides_raft(world: &World<Nacos>, id: NodeId) -> bool {
+    world.roster().get(id).role == Role::Server && !uses_raft(world)
+}
+
+/// Includes the Raft role that [`without_raft`] hides.
+pub fn condition_label(world: &World<Nacos>, id: NodeId) -> Text {
+    let description = base_view(world, id).description();
+    if hides_raft(world, id) { Text::clauses([node_view(world, id).label, description]) } else { description }
 }
 
 /// Hides a server's Raft state, which has no effect on ephemeral instances. Scripts can still refer to it.
 fn without_raft(world: &World<Nacos>, id: NodeId, view: NodeView) -> NodeView {
     let NodeView { label, detail, role, rows, .. } = view;
-    let shown = if matches!(world.node(id), Some(Node::Server(_))) { text!("server") } else { label.clone() };
-    NodeView { label: shown, hidden_label: label, detail, role, rows, ..NodeView::default() }
+    let label = if matches!(world.node(id), Some(Node::Server(_))) { text!("server") } else { label };
+    NodeView { label, detail, role, rows, ..NodeView::default() }
 }
 
 fn base_view(world: &World<Nacos>, id: NodeId) -> NodeView {
@@ -31,7 +41,8 @@ fn base_view(world: &World<Nacos>, id: NodeId) -> NodeView {
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Starting(_)) => NodeView { label: "starting".into(), ..disk_view(world, id) },
         Some(Node::Mysql(mysql)) => {
-            NodeView { rows: configuration_rows(&mysql.rows).collect(), ..NodeView::of_role("mysql") }
+            let data = data::configurations(&mysql.rows).collect();
+            NodeView { rows: configuration_rows(&mysql.rows).collect(), data, ..NodeView::of_role("mysql") }
         }
         None => match world.roster().get(id).role {
             Role::Server => disk_view(world, id),
@@ -104,5 +115,6 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
         (true, false) => text!("consumer"),
         (true, true) => text!("client"),
     };
-    NodeView { label, role: role.to_owned(), beliefs, rows, ..NodeView::default() }
+    let (endpoint, data) = (Some(client.server), data::cached(client));
+    NodeView { label, role: role.to_owned(), beliefs, rows, endpoint, data, ..NodeView::default() }
 }

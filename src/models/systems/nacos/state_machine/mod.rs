@@ -6,8 +6,8 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 
 use litemap::LiteMap;
-use machines::Machine;
 use machines::key_value::Word;
+use machines::{Machine, OpSummary};
 use sim::NodeId;
 use sim::fingerprint::StableHasher;
 use text::{Inspect, Text, text};
@@ -175,6 +175,19 @@ impl Machine for StateMachine {
             Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.lock_events),
         };
         if is_done { Response::Done } else { Response::Absent }
+    }
+
+    fn summarize(request: &Request) -> OpSummary {
+        match request {
+            Request::Register { service, .. } => OpSummary::Register { service: service.to_string() },
+            Request::Deregister { service, .. } => OpSummary::Delete { key: service.to_string() },
+            Request::SetHealth { .. } => OpSummary::Other("health"),
+            Request::UpdateMetadata { .. } | Request::RemoveMetadata { .. } => OpSummary::Other("update"),
+            Request::Publish { key, value } => OpSummary::put(key, value),
+            Request::Lock { name, .. } => OpSummary::Lock { name: name.to_string() },
+            Request::Unlock { name, .. } => OpSummary::Unlock { name: name.to_string() },
+            Request::Expire { .. } => OpSummary::Other("expire"),
+        }
     }
 
     fn response_text(response: &Response) -> Text {

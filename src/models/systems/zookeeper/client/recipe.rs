@@ -16,6 +16,9 @@ use crate::{Ctx, Operation, Outcome, Timer, config};
 /// The length of a sequential znode's suffix.
 const SEQUENCE_DIGITS: usize = 10;
 
+/// The text before the sequence number in the lock znodes of simulated clients, Curator and kazoo.
+const LOCK_MARKERS: [&str; 7] = ["lock-", "share-", "latch-", "__lock__", "__rlock__", "__READ__", "__WRIT__"];
+
 /// The coordination primitive that a recipe implements.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum RecipeKind {
@@ -85,6 +88,26 @@ impl Recipe {
 /// The sequence number at the end of a znode's name.
 pub fn sequence_number(name: &str) -> &str {
     name.get(name.len().saturating_sub(SEQUENCE_DIGITS)..).unwrap_or(name)
+}
+
+/// For a znode of a lock recipe, its name without the client's unique prefix: `lock-0000000003`.
+pub fn lock_znode_name(name: &str) -> Option<&str> {
+    let number = Some(sequence_number(name)).filter(|number| number.bytes().all(|byte| byte.is_ascii_digit()))?;
+    let before = name.strip_suffix(number)?;
+    let prefix = LOCK_MARKERS.iter().find_map(|marker| before.strip_suffix(marker))?;
+    name.strip_prefix(prefix)
+}
+
+/// Replaces the unique prefix of each lock znode in `text` by `…`. Its number counts all nodes, so it would read as the
+/// name of another client.
+pub fn hide_unique_prefixes(text: &str) -> String {
+    let hide = |part: &str| {
+        let (id, rest) = part.strip_prefix('c')?.split_once('-')?;
+        let (node, number) = id.split_once('.')?;
+        let is_lock = LOCK_MARKERS.iter().any(|marker| rest.starts_with(marker));
+        (is_lock && node.parse::<u16>().is_ok() && number.parse::<u64>().is_ok()).then(|| format!("…{rest}"))
+    };
+    text.split_inclusive(['/', ' ']).map(|part| hide(part).unwrap_or_else(|| part.to_owned())).collect()
 }
 
 fn delete_request(path: Word) -> Request {

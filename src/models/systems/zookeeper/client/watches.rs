@@ -6,6 +6,7 @@ use text::Text;
 use zab::Zxid;
 
 use super::Client;
+use super::recipe::hide_unique_prefixes;
 use crate::message::Message;
 use crate::tree::{EventType, Request, Response};
 use crate::watches::WatchMode;
@@ -67,7 +68,7 @@ impl Client {
         }
         self.watches.retain(|watch| !(watch.mode.is_one_time() && watch.mode.covers(&watch.path, path, event_type)));
         ctx.output(Output::WatchFired { path: path.clone(), event_type, zxid });
-        let (event, path_text) = (Text::verbatim(event_type.name()), Text::verbatim(path));
+        let (event, path_text) = (Text::verbatim(event_type.name()), Text::verbatim(hide_unique_prefixes(path)));
         ctx.note(
             "{0} receives watch event {1} for {2}",
             [ctx.me().into(), event.clone().into(), path_text.clone().into()],

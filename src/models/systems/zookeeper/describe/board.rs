@@ -1,13 +1,15 @@
 //! The board: the data tree, the sessions, the watches and the transaction logs.
 
-use describe::board::{Cell, Section, Status, TableRow};
+use describe::board::{Cell, Section, SectionBody, Status, TableRow};
 use describe::lock_section;
 use machines::key_value::Word;
 use sim::{NodeId, World};
 use text::{Text, text};
 use zab::describe::log_section;
 
+use super::nodes::with_plain_titles;
 use super::{locks, newest_server, shorten};
+use crate::client::recipe::lock_znode_name;
 use crate::properties::{clients, relays};
 use crate::relay;
 use crate::server::Server;
@@ -26,14 +28,20 @@ pub fn board(world: &World<ZooKeeper>) -> Vec<Section> {
     let mut sections = services::describe::board(world);
     sections.push(znodes(world, newest));
     sections.extend(lock_section(&locks::queues(world), &beliefs.collect::<Vec<_>>()));
-    sections.extend([sessions(world, newest), watches(world), log_section(world, |id| world.node(id)?.zab())]);
+    let mut logs = log_section(world, |id| world.node(id)?.zab());
+    if let SectionBody::Logs(replicas) = &mut logs.body {
+        for replica in replicas {
+            replica.log = with_plain_titles(std::mem::take(&mut replica.log));
+        }
+    }
+    sections.extend([sessions(world, newest), watches(world), logs]);
     sections
 }
 
 /// A path or name without the unique prefix of a lock's znode, which is easily mistaken for a client's name.
 fn abbreviate(path: &str) -> String {
     let (directory, name) = path.split_at(path.rfind('/').map_or(0, |slash| slash + 1));
-    match locks::lock_znode_name(name) {
+    match lock_znode_name(name) {
         Some(suffix) if suffix != name => format!("{directory}…{suffix}"),
         _ => path.to_owned(),
     }

@@ -6,6 +6,7 @@ use text::Text;
 use zab::describe::messages as zab_messages;
 
 use super::shorten;
+use crate::client::recipe::hide_unique_prefixes;
 use crate::{Message, ZooKeeper};
 
 /// The requests and replies of real clients can be of any length.
@@ -13,6 +14,13 @@ const MAX_LIVE_LABEL_CHARS: usize = 32;
 
 pub fn message_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
     let mut view = full_view(world, body);
+    view.label = hide_unique_prefixes(&view.label);
+    for row in &mut view.rows {
+        let plain = hide_unique_prefixes(&row.value);
+        if plain != *row.value {
+            row.value = Text::verbatim(plain);
+        }
+    }
     if !world.config().external_clients.is_default() {
         view.label = shorten(view.label, MAX_LIVE_LABEL_CHARS);
     }

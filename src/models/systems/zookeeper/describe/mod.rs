@@ -2,6 +2,7 @@
 
 mod availability;
 mod board;
+mod data;
 mod history;
 mod locks;
 mod messages;
@@ -11,15 +12,17 @@ mod zxids;
 use checker_types::ModelKind;
 use describe::board::Section;
 use describe::{
-    AckedWrites, CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, Guarantee, HistoryChecking,
-    LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape, StoreMode, Table,
-    TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
+    AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, FuzzHints, Guarantee,
+    HistoryChecking, LegendLine, LockUse, LockView, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
+    Panels, StoreMode, Table, TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
 };
 use machines::Machine;
 use sim::{NodeId, Settings, World, concat_slices};
 use text::Text;
 use zab::describe::{acked_writes, cluster, epoch};
 
+use super::client::Client;
+use super::client::recipe::{Phase, RecipeKind};
 use super::properties::{clients, leader};
 use super::server::Server;
 use super::{Message, Node, Operation, Outcome, ZooKeeper, input};
@@ -63,18 +66,16 @@ impl ClusterView for ZooKeeper {
         messages::message_view(world, body)
     }
 
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        zab::describe::state::replica_data(world.roster().ids().filter_map(|id| world.node(id)?.zab()))
+    }
+
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        locks::all_locks(world)
+    }
+
     fn legend() -> Vec<LegendLine> {
-        let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
-        vec![
-            LegendLine::new(Shape::Election, Fill::Request, "vote or new epoch"),
-            LegendLine::new(Shape::Proposal, Fill::Request, "request or proposal"),
-            LegendLine::new(Shape::Proposal, yes, "ACK"),
-            LegendLine::new(Shape::Decision, Fill::Committed, "commit or reply"),
-            LegendLine::new(Shape::Decision, yes, "watch event"),
-            LegendLine::new(Shape::Decision, no, "request rejected"),
-            LegendLine::new(Shape::Bulk, Fill::Request, "snapshot"),
-            LegendLine::new(Shape::Routine, Fill::Request, "ping"),
-        ]
+        zab::describe::messages::product_legend()
     }
 
     fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
@@ -180,6 +181,7 @@ impl Controls for ZooKeeper {
         &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "session_timeout", "tick_time", "read_only"];
     const LEGACY_SPELLINGS: &'static [&'static str] =
         &[include_str!("../released.txt"), zab::Zab::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];
     const STORES: &'static [StoreMode] = history::STORES;
@@ -193,18 +195,18 @@ impl Controls for ZooKeeper {
         servers.collect()
     }
 
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        if services::describe::node_actions(world, id).is_empty() {
+            &["Unlock", "Lock", "Set", "Get and watch"]
+        } else {
+            &[]
+        }
+    }
+
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let service_actions = services::describe::node_actions(world, id);
         match world.node(id) {
-            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
-                ("Create", "create /x 1"),
-                ("Get and watch", "get -w /x"),
-                ("Set", "put x 2"),
-                ("Lock", "lock printer"),
-                ("Write to the resource", "write printer page"),
-                ("Unlock", "unlock printer"),
-                ("Close the session", "close"),
-            ]),
+            Some(Node::Client(client)) if service_actions.is_empty() => client_actions(world, id, client),
             _ => service_actions,
         }
     }
@@ -276,4 +278,23 @@ fn newest_server(world: &World<ZooKeeper>) -> Option<(NodeId, &Server)> {
         _ => None,
     });
     leader(world).or_else(|| servers.min_by_key(|(_, server)| std::cmp::Reverse(server.zab.applied.zxid)))
+}
+
+fn client_actions(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> Vec<NodeAction> {
+    let requests = clients(world).flat_map(|(id, client)| {
+        let locks =
+            client.recipes.iter().filter(|recipe| recipe.kind == RecipeKind::Lock && recipe.phase != Phase::Deleting);
+        locks.map(move |recipe| (id, &*recipe.name, recipe.phase == Phase::Held))
+    });
+    let lock = LockUse::of(id, requests);
+    vec![
+        NodeAction::new("Create", "create /x 1"),
+        NodeAction::new("Get and watch", "get -w /x"),
+        NodeAction::new("Set", "put x 2"),
+        lock.lock(),
+        lock.write("Write to the resource", "page"),
+        lock.unlock(),
+        NodeAction::new("Close the session", "close")
+            .disabled_if(client.session.id.is_none(), "the client has no session"),
+    ]
 }

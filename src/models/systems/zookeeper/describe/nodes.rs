@@ -1,22 +1,23 @@
 //! The label and the inspector rows of one node.
 
-use describe::{LogProgress, NodeView, ResourceLog, RoleStyle, Row};
+use describe::{LogProgress, LogView, NodeView, ResourceLog, RoleStyle, Row, fence_data};
 use sim::{NodeId, World};
 use text::{Text, text};
 use zab::Zxid;
 use zab::describe::cluster::{role_summary, voter_rows};
 use zab::describe::log::log_view;
+use zab::describe::nodes::{gauge_label, with_election};
 use zab::describe::{committed_label, epoch};
 
 use super::locks;
 use crate::client::Client;
 use crate::client::connection::State;
-use crate::client::recipe::Phase;
+use crate::client::recipe::{Phase, hide_unique_prefixes};
 use crate::properties::leader;
 use crate::relay::{self, Relay};
 use crate::resource::Resource;
 use crate::server::{ReadOnlyMode, Server};
-use crate::{Node, Role, ZooKeeper};
+use crate::{Node, Role, Timer, ZooKeeper};
 
 pub fn node_view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
     match world.node(id) {
@@ -56,7 +57,7 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
         Row::new("watches on this server", server.watches.iter().count()),
     ];
     rows.extend(voter_rows(&server.zab));
-    NodeView {
+    let view = NodeView {
         label,
         role: role.to_owned(),
         role_style,
@@ -64,12 +65,26 @@ fn server_view(world: &World<ZooKeeper>, id: NodeId, server: &Server) -> NodeVie
         has_stale_epoch,
         last: Some(server.zab.journal.log().last().zxid.to_string()),
         committed: committed_label(&server.zab),
-        log: Some(log_view(&server.zab)),
+        log: Some(with_plain_titles(log_view(&server.zab))),
         progress: vec![LogProgress { stage: "nodes".to_owned(), upto: tree.nodes.len() as u64 - 1 }],
         queues: if is_leader { locks::queues(world) } else { Vec::new() },
         rows,
+        gauges: describe::gauges(world, id, |timer| match timer {
+            Timer::Zab(timer) => gauge_label(timer),
+            _ => None,
+        }),
         ..NodeView::default()
+    };
+    let view = with_election(world, &server.zab, view);
+    if server.read_only == ReadOnlyMode::Serving { view.with_short_label("read-only") } else { view }
+}
+
+/// Hides the unique prefixes of lock znodes in the titles of a log's cells.
+pub fn with_plain_titles(mut log: LogView) -> LogView {
+    for cell in &mut log.cells {
+        cell.title = Text::verbatim(hide_unique_prefixes(&cell.title));
     }
+    log
 }
 
 fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeView {
@@ -96,20 +111,40 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     )];
     rows.extend(session.id.map(|id| Row::new("session", id)));
     rows.push(Row::new("last zxid seen", client.last_zxid_seen));
-    rows.extend(client.watches.iter().take(6).map(|watch| Row::new("watching", Text::verbatim(&watch.path))));
+    rows.extend(
+        client
+            .watches
+            .iter()
+            .take(6)
+            .map(|watch| Row::new("watching", Text::verbatim(hide_unique_prefixes(&watch.path)))),
+    );
     for cache in &client.caches {
         let copy =
             cache.value.as_ref().map_or_else(|| text!("not found"), |copy| Text::list(copy.iter().map(Text::verbatim)));
         rows.push(Row::new(Text::verbatim(format!("{} =", cache.path)), copy));
     }
     NodeView {
-        label: label.into(),
+        label: short_label(label).into(),
+        hidden_label: label.into(),
+        endpoint: Some(client.connection.server),
+        data: super::data::cached(client),
         role: role.to_owned(),
         role_style,
         session: locks::client_session_gauge(world, id, client),
         beliefs,
         rows,
         ..NodeView::default()
+    }
+}
+
+/// Replaces Curator's name for a connection state by a plain one.
+fn short_label(state: &'static str) -> &'static str {
+    match state {
+        "connected" => "client",
+        "connected, read-only" => "read-only",
+        "suspended" => "disconnected",
+        "expired" => "session expired",
+        _ => state,
     }
 }
 
@@ -135,7 +170,9 @@ fn relay_view(world: &World<ZooKeeper>, id: NodeId, relay: &Relay) -> NodeView {
     let queues = locks::queues(world);
     let is_holder = queues.iter().any(|queue| queue.holders.iter().any(|holder| holder.node == Some(id)));
     NodeView {
-        label: label.into(),
+        label: short_label(label).into(),
+        hidden_label: label.into(),
+        endpoint: Some(handshake.server),
         detail: view.label.clone(),
         role: if is_holder { "holder" } else { "client" }.to_owned(),
         role_style,
@@ -156,6 +193,7 @@ fn resource_view(world: &World<ZooKeeper>, id: NodeId, resource: &Resource) -> N
         is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
         role: "resource".to_owned(),
         resource_log: Some(log),
+        data: fence_data(&resource.fence),
         rows: vec![Row::new("highest fencing token", highest)],
         ..NodeView::default()
     }

@@ -7,6 +7,7 @@ mod query;
 mod request;
 mod response;
 mod snapshot;
+mod summary;
 mod syntax;
 mod write;
 
@@ -14,8 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
 
 use litemap::LiteMap;
-use machines::Machine;
 use machines::key_value::Word;
+use machines::{Machine, OpSummary};
 use serde::{Deserialize, Serialize};
 use sim::fingerprint::hash_of;
 use sim::{ChangeCount, Span};
@@ -197,6 +198,10 @@ impl DataTree {
 impl Machine for DataTree {
     type Op = Txn;
     type Response = Response;
+
+    fn summarize(txn: &Txn) -> OpSummary {
+        summary::summarize(&txn.request)
+    }
 
     fn apply(&mut self, txn: &Txn) -> Response {
         self.apply_at(0, txn)
