@@ -4,6 +4,7 @@ use sim::{Protocol, World};
 use text::{Text, text};
 
 use super::NodeId;
+use crate::service::name_list;
 
 /// Explains why the servers in `up` cannot form a majority of `voters`. Returns `None` if they can, or if there are none.
 pub fn quorum_shortfall(up: &[&str], voters: usize) -> Option<Text> {
@@ -11,8 +12,8 @@ pub fn quorum_shortfall(up: &[&str], voters: usize) -> Option<Text> {
     if up.is_empty() || up.len() >= needed {
         return None;
     }
-    let (count, servers) = (up.len(), Text::list(up.iter().map(Text::data)));
-    Some(text!("only {count} of {voters} servers ({servers}) can take part, and a quorum needs {needed}"))
+    let servers = name_list(up, |count| text!("{count} servers"));
+    Some(text!("{servers} cannot reach a quorum ({needed} of {voters} voters)"))
 }
 
 /// Returns the connected components of an undirected graph, sorted.

@@ -1,7 +1,7 @@
 //! Builds a [`Frame`] from the protocol's description of itself and the kernel's state.
 
 use describe::reachability::connected_components;
-use describe::{Deadline, Describe, RoleStyle, TimeSeries, WaitsFor};
+use describe::{Certainty, Deadline, Describe, RoleStyle, TimeSeries, WaitsFor};
 use litemap::LiteMap;
 use sim::{ConnectionState, Expectation, Health as WorldHealth, LinkFaults, NodeId, NodeKind, World};
 use text::{Text, text};
@@ -14,6 +14,7 @@ use crate::node_actions::node_actions;
 use crate::outage::outages;
 use crate::recorder::OutcomeCounts;
 use crate::run::{Run, is_server};
+use crate::status::cluster_status;
 use crate::{PropertyChecking as _, PropertyReport, Viewing as _};
 
 pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
@@ -21,10 +22,13 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
     let ids: Vec<NodeId> = world.roster().ids().collect();
     let time_series = P::time_series(world);
     let stats = run_stats(run, &ids, time_series.first());
-    let nodes: Vec<NodeFrame> = ids.iter().map(|&id| node_frame(world, id, stats.leader)).collect();
+    let mut nodes: Vec<NodeFrame> = ids.iter().map(|&id| node_frame(world, id, stats.leader)).collect();
+    for (id, data) in P::replica_data(world) {
+        nodes[usize::from(id.0)].view.data = data;
+    }
     let waits = P::waits(world);
     let membership = P::membership(world);
-    Frame {
+    let frame = Frame {
         at: Position { time: world.now(), seq: run.recorder.seq },
         outages: outages(world, &waits),
         deadlines: deadlines(world, &nodes, &waits),
@@ -44,7 +48,8 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         membership,
         locks: P::locks(world),
         status: Default::default(),
-    }
+    };
+    Frame { status: cluster_status(run, &frame), ..frame }
 }
 
 /// The deadlines that end a current wait: the waiter's own timeouts, and the expiry of a lock that it waits for.
@@ -55,6 +60,8 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
         deadlines.extend(holders.filter_map(|(queue, holder)| {
             let gauge = holder.gauge.as_ref()?;
             let wait = waits.iter().find(|wait| wait.lock.as_ref() == Some(&queue.resource))?;
+            let is_delay = holder.node.is_none() && holder.certainty == Certainty::Waiting;
+            let option = if is_delay { P::LOCK_DELAY_OPTION } else { P::TTL_OPTION };
             Some(Deadline {
                 node: node.id,
                 // A holder without a node is the lease or the delay itself.
@@ -64,7 +71,7 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
                     text!("{holder}'s {timer} expires", holder = holder.name, timer = gauge.label)
                 },
                 ends_at: gauge.ends_at,
-                option: Some(P::TTL_OPTION.to_owned()).filter(|option| !option.is_empty()),
+                option: Some(option.to_owned()).filter(|option| !option.is_empty()),
                 releases: Some(wait.description.clone()),
             })
         }));
@@ -221,7 +228,7 @@ pub(super) fn in_flight_messages<P: Describe>(world: &World<P>, ids: &[NodeId]) 
                     arrives_at: if world.is_held() { None } else { message.arrives_at },
                     stalled_index,
                     bytes: message.bytes,
-                    view: P::message_view(world, from, message.body),
+                    view: P::message_view(world, from, message.body).abbreviated(),
                     script_name: if *nth > 1 { format!("{name} #{nth}") } else { name.to_owned() },
                     is_held: message.held || world.is_held(),
                 });
@@ -258,7 +265,7 @@ fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId], calls: Option<&TimeSerie
 }
 
 /// A system whose latest operations have all been unsuccessful this often does not count as serving.
-const MIN_UNSUCCESSFUL_STREAK: u32 = 3;
+pub(super) const MIN_UNSUCCESSFUL_STREAK: u32 = 3;
 
 /// Why the system is not serving its clients now, if it is not.
 fn unavailability<P: Describe>(run: &Run<P>, calls: Option<&TimeSeries>) -> Option<Text> {
@@ -290,7 +297,9 @@ fn call_totals(calls: &TimeSeries) -> Vec<(Text, u32)> {
 /// Groups the servers by reachability, and sums the outcomes of the operations sent to each group.
 fn sides<P: Describe>(world: &World<P>, ids: &[NodeId], counts: &LiteMap<NodeId, OutcomeCounts>) -> Vec<PartitionSide> {
     let kind = |id: &NodeId| world.roster().get(*id).kind;
-    let servers: Vec<NodeId> = ids.iter().copied().filter(|id| is_server(kind(id))).collect();
+    let takes_requests =
+        |id: &NodeId| is_server(kind(id)) && (kind(id) != NodeKind::Resource || !P::node_view(world, *id).is_idle);
+    let servers: Vec<NodeId> = ids.iter().copied().filter(takes_requests).collect();
     let are_connected = |a, b| world.network().is_connected(a, b);
     let sides = connected_components(&servers, &are_connected);
     let mut result: Vec<PartitionSide> =

@@ -8,6 +8,7 @@
 //!   searches all orders of events.
 //! - Recording: `recorder` observes the type-erased trace (`erased`), and builds the timeline, the compact [`trace`],
 //!   the [`client_history`] and the playback [`pacing`].
+//! - Viewing: `frame` builds what the page draws, with its `outage`s and its `status` sentence.
 //! - Text: `trace_text` formats trace entries, and [`action_text`] describes commands.
 
 pub mod action_text;
@@ -30,6 +31,7 @@ mod run;
 pub mod schedule;
 pub mod script;
 mod signal;
+mod status;
 pub mod system;
 pub mod trace;
 mod trace_text;

@@ -8,6 +8,9 @@ use text::Text;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterStatus {
     pub level: StatusLevel,
+    pub topic: StatusTopic,
+    /// The clause of the sentence that reports the topic: `n3 is cut off`.
+    pub finding: Text,
     /// For example `n3 is cut off. n1 and n2 keep serving.`
     pub sentence: Text,
     /// Empty unless the network is partitioned. Otherwise every node that takes part is on exactly one side, and the
@@ -27,6 +30,24 @@ pub enum StatusLevel {
     Unavailable,
     /// A write was lost, two nodes hold one lock, or an invariant is violated.
     Harmed,
+}
+
+/// The most notable thing that the sentence reports, which "Why?" explains. From the least notable.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum StatusTopic {
+    #[default]
+    Normal,
+    /// A fault that the service tolerates.
+    Fault,
+    /// Calls between services fail.
+    Calls,
+    /// A missing or a new leader.
+    Leader,
+    /// Any other effect, such as a silent lock holder or a blocked transaction.
+    Problem,
+    /// The invariant with this name is violated.
+    Violation(String),
+    LostWrite,
 }
 
 /// The nodes on one side of a partition, with the clients that use them.

@@ -1,16 +1,38 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
-use describe::{Availability, Deadline, Party, TimerPurpose, WaitsFor, deadlines};
+use describe::service::{Problem, can_talk, name_list};
+use describe::{Availability, Deadline, Party, ServiceState, TimerPurpose, WaitsFor, deadlines};
 use sim::{NodeId, World};
 use text::{Text, text};
 
-use crate::machine::Machine;
+use crate::machine::{FIRST_MACHINE, Machine};
 use crate::memory::ThreadId;
 use crate::program::LockName;
-use crate::properties::{locks, stuck_reason};
+use crate::properties::{locks, machines, stuck_reason};
+use crate::thread::ThreadState;
 use crate::{Mutex, Timer};
 
 impl Availability for Mutex {
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("no_update_is_lost", "an update was lost"),
+        ("mutual_exclusion", "two threads held one lock"),
+        ("only_the_owner_unlocks", "a thread released another's lock"),
+        ("no_wakeup_is_lost", "a waiting thread was not woken"),
+        ("no_grant_after_cancellation", "a thread that had given up got the lock"),
+        ("first_come_first_served", "a waiting thread was overtaken"),
+    ];
+
+    fn service(world: &World<Self>) -> ServiceState {
+        let mut service = ServiceState::of_running(world);
+        if world.config().shares_locks {
+            service.serving.retain(|id| can_talk(world, *id, FIRST_MACHINE));
+        }
+        let problem =
+            if service.serving.is_empty() { Some(text!("no thread can take a lock")) } else { stuck_threads(world) };
+        let summary = (problem.is_none() && locks(world).next().is_none()).then(|| text!("no thread holds a lock"));
+        ServiceState { problem: problem.map(Problem::new), summary, ..service }
+    }
+
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         locks(world)
             .flat_map(|(machine, name, lock)| {
@@ -57,4 +79,23 @@ fn blocked_reason(world: &World<Mutex>, machine: &Machine, name: LockName, waite
         return None;
     }
     stuck_reason(world, machine, name, waiter)
+}
+
+/// Describes a thread that is blocked for good outside a cycle of several, or else the threads that were killed.
+fn stuck_threads(world: &World<Mutex>) -> Option<Text> {
+    let stuck = locks(world).find_map(|(machine, name, lock)| {
+        let waiter = *lock.waiters.front()?;
+        let cycle = machine.memory.wait_cycle(waiter).or_else(|| machine.memory.wait_cycle(lock.owner?));
+        cycle.is_none_or(|cycle| cycle.len() == 1).then(|| blocked_reason(world, machine, name, waiter))?
+    });
+    let threads = machines(world)
+        .flat_map(|machine| (0..).zip(&machine.threads).map(|(index, thread)| (machine.thread_id(index), thread)));
+    let dead: Vec<Text> =
+        threads.filter(|(_, thread)| thread.state == ThreadState::Dead).map(|(id, _)| id.text()).collect();
+    let names = name_list(&dead, |count| text!("{count} threads"));
+    stuck.or(match dead.len() {
+        0 => None,
+        1 => Some(text!("{thread} was killed", thread = names)),
+        _ => Some(text!("{threads} were killed", threads = names)),
+    })
 }

@@ -1,6 +1,6 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
-use describe::{Availability, Deadline, Requirement, WaitsFor, deadlines};
+use describe::{Availability, Deadline, Requirement, ServiceState, WaitsFor, deadlines};
 use sim::World;
 use text::{Text, text};
 
@@ -9,6 +9,17 @@ use crate::Raft;
 use crate::server::Node;
 
 impl Availability for Raft {
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("state_machine_safety", "servers applied different writes"),
+        ("one_leader_per_term", "two leaders were elected at once"),
+        ("leader_completeness", "a leader lacked a committed write"),
+        ("committed_on_a_quorum", "a committed write was left on too few disks"),
+    ];
+
+    fn service(world: &World<Self>) -> ServiceState {
+        cluster::service(world)
+    }
+
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
         for id in world.roster().ids() {

@@ -1,11 +1,13 @@
 //! Cluster-wide views: the sides of a partition, waits, and acknowledged writes.
 
 use describe::reachability::{Reachability, first_reachable, quorum_shortfall};
-use describe::{AckedWrite, AckedWrites, Epoch, NodeGroup, Requirement, TimerPurpose, WaitsFor};
+use describe::service::Quorum;
+use describe::{AckedWrite, AckedWrites, Epoch, NodeGroup, Requirement, ServiceState, TimerPurpose, WaitsFor};
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use crate::embedding::{RaftSystem, current_voters, leader, server, servers};
+use crate::members::Members;
 use crate::properties::is_on_disk;
 use crate::server::{Server, ServerState};
 use crate::{Machine, Timer};
@@ -54,6 +56,24 @@ pub fn quorum_leader<P: RaftSystem>(world: &World<P>) -> Option<(NodeId, Option<
     has_reachable_quorum(world, leader).then(|| (leader.me, Some(super::term(leader.term))))
 }
 
+/// The leader and the followers that serve, among the members of the newest configuration.
+pub fn service<P: RaftSystem>(world: &World<P>) -> ServiceState {
+    let leader = quorum_leader(world).map(|(id, _)| id);
+    let newest = leader.and_then(|id| server(world, id)).or_else(|| servers(world).max_by_key(|server| server.applied));
+    let initial = Members::from_voters(current_voters(world).into_iter());
+    let members = newest.map_or(&initial, |server| &server.members);
+    let mut ids = members.all_members();
+    ids.sort();
+    let quorum = Quorum {
+        members: ids,
+        leader,
+        claims_to_lead: &|id| server(world, id).is_some_and(Server::is_leader),
+        follows: &|id, leader| server(world, id).is_some_and(|server| server.lead == Some(leader)),
+        is_quorum: &|is_included| members.has_quorum(is_included),
+    };
+    ServiceState::elected(world, quorum)
+}
+
 /// The requirement for a leader: a majority of the current voters.
 pub fn requirements<P: RaftSystem>(world: &World<P>) -> Vec<Requirement> {
     vec![Requirement::majority("leader", current_voters(world), quorum_leader(world).is_some())]
@@ -73,19 +93,19 @@ pub fn timer_purpose(timer: &Timer) -> Option<TimerPurpose> {
     })
 }
 
-/// The waits of all running servers. A wait is marked as blocked if the server's side has no majority.
+/// The waits of all running servers. A wait is marked as blocked if the server's side has no majority of the
+/// voters in that server's own configuration.
 pub fn server_waits<P: RaftSystem>(world: &World<P>) -> Vec<WaitsFor> {
     let mut waits = Vec::new();
     let config = P::raft_config(world.config());
     let groups = Reachability::of(world, &|id| config.is_server(id), &|client| reachable_server(world, client))
         .excluding(|a, b| config.is_in_second_cluster(a) != config.is_in_second_cluster(b))
         .groups();
-    let voters = current_voters(world);
     for server in servers(world).filter(|server| world.host(server.me).is_up()) {
         let Some(wait) = server_wait(server) else { continue };
         let group = groups.iter().find(|group| group.contains(&server.me));
         waits.push(WaitsFor {
-            blocked_reason: group.and_then(|group| no_majority_reason(world, &voters, group)),
+            blocked_reason: group.and_then(|group| no_majority_reason(world, &server.members.all_voters(), group)),
             ..wait
         });
     }

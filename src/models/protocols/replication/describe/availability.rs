@@ -1,7 +1,8 @@
 //! Availability: which side of a partition accepts writes, and which nodes are waiting for which.
 
 use describe::reachability::{Reachability, unambiguous_server};
-use describe::{Availability, Deadline, NodeGroup, Requirement, TimerPurpose, WaitsFor, deadlines};
+use describe::service::{Problem, can_talk, server_list};
+use describe::{Availability, Deadline, NodeGroup, Requirement, ServiceState, TimerPurpose, WaitsFor, deadlines};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -12,6 +13,51 @@ use crate::properties::servers;
 use crate::{Replication, Timer};
 
 impl Availability for Replication {
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("acknowledged_writes_survive", "an acknowledged write was left on too few disks"),
+        ("prefixes_agree", "servers applied different writes"),
+        ("reads_are_monotonic", "a client read older data than before"),
+        ("one_primary_per_epoch", "two primaries were promoted at once"),
+    ];
+
+    fn service(world: &World<Self>) -> ServiceState {
+        let mut service = ServiceState::of_running(world);
+        let primaries: Vec<NodeId> =
+            service.serving.iter().copied().filter(|id| server(world, *id).is_some_and(is_primary)).collect();
+        let has_backups = service.serving.len() > primaries.len();
+        let writable: Vec<NodeId> = primaries.iter().copied().filter(|id| accepts_writes(world, *id)).collect();
+        let names = server_list(world, &primaries);
+        let problem = match (primaries.len(), writable.len()) {
+            (0, _) if is_promoting(world) => Some(Problem::new(text!("no primary yet: writes must wait"))),
+            (0, _) if has_backups => Some(Problem::new(text!("no primary: promote a backup"))),
+            (0, _) => Some(Problem::new(text!("no server is running"))),
+            (1, 0) => {
+                Some(Problem::new(text!("the primary {primary} has too few backups to accept writes", primary = names)))
+            }
+            (1, _) => None,
+            (2, 2) => Some(Problem::harmful(text!("two primaries accept writes: {names}"))),
+            (_, 2..) => Some(Problem::harmful(text!(
+                "several primaries accept writes: {names}",
+                names = server_list(world, &writable)
+            ))),
+            (_, 1) => Some(Problem::new(text!(
+                "{names} act as the primary, but only {writable} accepts writes",
+                writable = server_list(world, &writable)
+            ))),
+            (_, 0) => Some(Problem::new(text!("{names} act as the primary, but none accepts writes"))),
+        };
+        let labels = [
+            (&writable, text!("accepts writes")),
+            (&primaries, text!("cannot commit")),
+            (&service.serving, text!("no primary")),
+        ];
+        service.side_labels =
+            labels.iter().flat_map(|(ids, label)| ids.iter().map(|id| (*id, label.clone()))).collect();
+        let summary =
+            writable.first().filter(|_| problem.is_none()).map(|primary| replication_summary(world, *primary));
+        ServiceState { serving: writable, summary, problem, ..service }
+    }
+
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         waits(world)
     }
@@ -22,6 +68,38 @@ impl Availability for Replication {
 
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, timer_purpose)
+    }
+}
+
+/// The running servers that a primary reaches and that accept its writes.
+fn reachable_backups(world: &World<Replication>, primary: NodeId) -> Vec<NodeId> {
+    let epoch = |id| server(world, id).map(|server| server.promotion.number);
+    servers(world)
+        .filter(|id| *id != primary && can_talk(world, primary, *id) && epoch(*id) <= epoch(primary))
+        .collect()
+}
+
+fn accepts_writes(world: &World<Replication>, primary: NodeId) -> bool {
+    let config = world.config();
+    config.durability == Durability::Preferred
+        || reachable_backups(world, primary).len() >= usize::from(config.required_acks())
+}
+
+/// Whether a running backup is about to become the primary.
+fn is_promoting(world: &World<Replication>) -> bool {
+    let mut running = servers(world).filter(|id| world.host(*id).is_up()).filter_map(|id| server(world, id));
+    running.any(|server| matches!(&server.role, ServerRole::Backup(backup) if backup.was_promoted))
+}
+
+fn replication_summary(world: &World<Replication>, id: NodeId) -> Text {
+    let (primary, backups) = (world.roster().name(id), reachable_backups(world, id));
+    if backups.is_empty() {
+        text!("the primary {primary} accepts writes without a backup")
+    } else {
+        text!(
+            "the primary {primary} accepts writes and replicates to {backups}",
+            backups = server_list(world, &backups)
+        )
     }
 }
 

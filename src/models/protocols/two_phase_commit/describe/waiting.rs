@@ -190,13 +190,19 @@ fn client_of(world: &TwoPhaseWorld, tx: TxId) -> Option<NodeId> {
     })
 }
 
+/// Returns the participants that are in doubt and reach no node that knows the outcome.
+pub fn blocked_participants(world: &TwoPhaseWorld) -> Vec<NodeId> {
+    let blocked = waits(world).into_iter().filter(|wait| wait.blocked_reason.is_some());
+    let mut blocked: Vec<NodeId> = blocked.filter_map(|wait| wait.waiter.node).collect();
+    blocked.sort();
+    blocked.dedup();
+    blocked
+}
+
 /// Returns the sides of a partition, each labelled with its blocked participants. Without a partition, the blocked
 /// participants form the only group.
 pub fn node_groups(world: &TwoPhaseWorld) -> Vec<NodeGroup> {
-    let stuck = waits(world).into_iter().filter(|wait| wait.blocked_reason.is_some());
-    let mut stuck: Vec<NodeId> = stuck.filter_map(|wait| wait.waiter.node).collect();
-    stuck.sort();
-    stuck.dedup();
+    let stuck = blocked_participants(world);
     let is_server = |id| world.roster().get(id).kind != NodeKind::Client;
     let home = |client| unambiguous_server(world, client, world.roster().ids().filter(|id| is_server(*id)));
     let mut sides = Reachability::of(world, &is_server, &home).sides();

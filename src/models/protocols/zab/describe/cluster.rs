@@ -1,7 +1,8 @@
 //! Cluster-wide views: the sides of a partition, and the waits of each node.
 
 use describe::reachability::{Reachability, first_reachable, quorum_shortfall};
-use describe::{NodeGroup, Party, RoleStyle, Row, WaitsFor};
+use describe::service::Quorum;
+use describe::{NodeGroup, Party, RoleStyle, Row, ServiceState, WaitsFor};
 use sim::{NodeId, NodeKind, Protocol, World};
 use text::{Text, text};
 
@@ -69,6 +70,25 @@ pub fn has_reachable_quorum<P: ZabSystem>(
     let is_reachable_follower =
         |id: NodeId| id == leader || follows(id, leader) && world.network().is_connected(id, leader);
     active_members(world).has_quorum(&|id| world.host(id).is_up() && is_reachable_follower(id))
+}
+
+/// The leader and the synchronized learners that serve. `replica` returns a running server's state.
+pub fn service<'a, P: ZabSystem, M: Machine>(
+    world: &World<P>,
+    leader: Option<NodeId>,
+    replica: impl Fn(NodeId) -> Option<&'a Server<M>>,
+) -> ServiceState {
+    let members = active_members(world);
+    let is_member = |id: &NodeId| members.is_voter(*id) || members.is_observer(*id);
+    let serving = |id| replica(id).filter(|server| server.is_serving());
+    let quorum = Quorum {
+        members: world.roster().of_kind(NodeKind::Server).filter(is_member).collect(),
+        leader,
+        claims_to_lead: &|id| serving(id).is_some_and(|server| matches!(server.phase, Phase::Leading(_))),
+        follows: &|id, leader| serving(id).is_some_and(|server| server.follows(leader)),
+        is_quorum: &|is_included| members.has_quorum(is_included),
+    };
+    ServiceState::elected(world, quorum)
 }
 
 /// The server on whose side a client is drawn: its own, or else any reachable one.

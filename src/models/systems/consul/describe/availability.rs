@@ -1,8 +1,10 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
-use describe::{Availability, Deadline, Requirement, TimerPurpose, WaitsFor, deadlines};
+use describe::service::{ClientRoute, LockExpiry, can_talk};
+use describe::{Availability, Deadline, Requirement, ServiceState, TimerPurpose, WaitsFor, deadlines};
 use raft::describe::cluster;
-use sim::{NodeId, World};
+use raft::embedding::server;
+use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
 use super::{clients, locks};
@@ -11,6 +13,29 @@ use crate::{Consul, Node, Timer};
 
 impl Availability for Consul {
     const TTL_OPTION: &'static str = "session_ttl";
+    const LOCK_DELAY_OPTION: &'static str = "lock_delay";
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("stale_writes_are_rejected", "the resource accepted a write from a former lock holder"),
+        ("one_session_per_key", "two clients held one lock"),
+        ("watches_miss_no_result", "a watch missed a change"),
+        ("healthy_clients_keep_sessions", "a healthy client lost its session"),
+    ];
+
+    fn service(world: &World<Self>) -> ServiceState {
+        let config = world.config();
+        let mut service = cluster::service(world);
+        // Autopilot removes a failed server from the configuration, but it has still failed.
+        service.spares.retain(|id| config.is_spare(*id));
+        let remote = || world.roster().of_kind(NodeKind::Server).filter(|id| config.raft.is_in_second_cluster(*id));
+        service.servers.extend(remote().filter(|id| !service.servers.contains(id)).collect::<Vec<_>>());
+        service.independent = remote().filter(|id| has_working_leader(world, *id)).collect();
+        let route = |(id, _)| ClientRoute {
+            client: id,
+            servers: config.servers(config.datacenter(id)).collect(),
+            needs_all: false,
+        };
+        ServiceState { routes: clients(world).map(route).collect(), lock_expiry: Some(LockExpiry::Session), ..service }
+    }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let request = |(id, client): (NodeId, &Client)| {
@@ -54,4 +79,12 @@ impl Availability for Consul {
             _ => None,
         })
     }
+}
+
+/// Whether a server reaches its leader, and that reaches a quorum.
+fn has_working_leader(world: &World<Consul>, id: NodeId) -> bool {
+    let leader = server(world, id).and_then(|own| server(world, own.lead?)).filter(|leader| leader.is_leader());
+    leader.is_some_and(|leader| {
+        can_talk(world, id, leader.me) && leader.members.has_quorum(&|other| can_talk(world, other, leader.me))
+    })
 }

@@ -1,16 +1,40 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
-use describe::{Availability, Deadline, Requirement, TimerPurpose, WaitsFor, deadlines};
+use describe::service::{ClientRoute, Problem};
+use describe::{Availability, Deadline, Requirement, ServiceState, TimerPurpose, WaitsFor, deadlines};
 use raft::describe::cluster;
+use raft::embedding::leader;
 use sim::World;
 use text::{Text, text};
 
 use super::{clients, locks};
+use crate::client::Client;
 use crate::client::lock::Phase;
 use crate::{Etcd, Node, Operation, Timer, relay};
 
 impl Availability for Etcd {
     const TTL_OPTION: &'static str = "ttl";
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("accepted_revisions_never_decrease", "the resource accepted a write from a former lock holder"),
+        ("holders_have_their_key", "a client took a lock that was not its own"),
+        ("watches_miss_no_event", "a watch missed an event"),
+        ("watches_start_at_creation", "a watch missed an event"),
+        ("healthy_clients_keep_leases", "a healthy client lost its lease"),
+    ];
+
+    fn service(world: &World<Self>) -> ServiceState {
+        let route = |(id, client): (_, &Client)| ClientRoute {
+            client: id,
+            servers: client.balancer.members(),
+            needs_all: false,
+        };
+        let mut service = ServiceState { routes: clients(world).map(route).collect(), ..cluster::service(world) };
+        if leader(world).is_some_and(|leader| !leader.machine.alarms.is_empty()) {
+            service.side_labels.extend(service.serving.iter().map(|id| (*id, text!("rejecting writes"))));
+            service.problem = Some(Problem::new(text!("an alarm is raised: writes are rejected")));
+        }
+        service
+    }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();

@@ -1,8 +1,9 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
-use describe::{Availability, ClusterView, Deadline, Requirement, WaitsFor, deadlines};
+use describe::{Availability, ClusterView, Deadline, Requirement, ServiceState, WaitsFor, deadlines};
 use lock_queue::describe::shared_views;
 use sim::World;
+use text::text;
 use zab::describe::{cluster, requirements};
 
 use super::home_server;
@@ -10,6 +11,12 @@ use crate::{LockService, Timer};
 
 impl Availability for LockService {
     const TTL_OPTION: &'static str = "lease";
+    const HARMS: &'static [(&'static str, &'static str)] = <lock_queue::LockQueue as Availability>::HARMS;
+
+    fn service(world: &World<Self>) -> ServiceState {
+        let leader = Self::leader(world).map(|(id, _)| id);
+        cluster::service(world, leader, |id| world.node(id)?.zab()).with_outage(text!("lock requests must wait"))
+    }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let servers = world.roster().ids().filter_map(|id| world.node(id)?.zab());

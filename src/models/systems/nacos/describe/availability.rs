@@ -1,14 +1,41 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
-use describe::{Availability, Deadline, Requirement, TimerPurpose, WaitsFor, deadlines};
+use describe::{Availability, Deadline, Requirement, ServiceState, TimerPurpose, WaitsFor, deadlines};
 use raft::describe::cluster;
-use sim::World;
+use sim::{NodeId, World};
+use text::text;
 
 use super::{locks, node_wait, uses_raft};
+use crate::client::rpc::Status;
+use crate::node::{clients, servers};
 use crate::{Nacos, Timer};
 
 impl Availability for Nacos {
     const TTL_OPTION: &'static str = "lock_ttl";
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("only_the_holder_releases", "a client released another's lock"),
+        ("reachable_clients_keep_instances", "a healthy instance was deregistered"),
+    ];
+
+    /// Ephemeral instances need no leader, so every running server handles them.
+    fn service(world: &World<Self>) -> ServiceState {
+        let running: Vec<NodeId> = servers(world).map(|(id, _)| id).filter(|id| world.host(*id).is_up()).collect();
+        let unhealthy = clients(world).filter(|(_, client)| client.rpc.status == Status::Unhealthy);
+        let reconnecting = unhealthy.map(|(id, _)| id).collect();
+        if !uses_raft(world) {
+            let is_split = running.iter().any(|a| running.iter().any(|b| !world.network().is_connected(*a, *b)));
+            let summary = is_split.then(|| text!("each server keeps serving, but their lists can differ"));
+            return ServiceState { serving: running, reconnecting, summary, ..ServiceState::of_running(world) };
+        }
+        let mut service = ServiceState { reconnecting, ..cluster::service(world) };
+        if world.config().is_persistent || running.is_empty() {
+            return service;
+        }
+        let serving = service.serving.iter().map(|id| (*id, text!("serving")));
+        service.side_labels = serving.chain(running.iter().map(|id| (*id, text!("discovery only")))).collect();
+        service.independent = running;
+        service.with_outage(text!("service discovery works, but other writes must wait"))
+    }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let waits = world.roster().ids().filter_map(|id| node_wait(id, world.node(id)?));

@@ -1,17 +1,34 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
-use describe::{Availability, ClusterView, Deadline, Requirement, TimerPurpose, WaitsFor, deadlines};
+use describe::service::LockExpiry;
+use describe::{Availability, ClusterView, Deadline, Requirement, ServiceState, TimerPurpose, WaitsFor, deadlines};
 use sim::World;
 use text::{Text, text};
 use zab::describe::{cluster, requirements};
 
 use super::{home_server, locks};
-use crate::client::recipe::{Phase, RecipeKind};
+use crate::client::recipe::{Phase, RecipeKind, hide_unique_prefixes};
 use crate::properties::{clients, relays};
 use crate::{Timer, ZooKeeper};
 
 impl Availability for ZooKeeper {
     const TTL_OPTION: &'static str = "session_timeout";
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("accepted_zxids_never_decrease", "the resource accepted a write from a former lock holder"),
+        ("multi_is_atomic", "a transaction was applied only in part"),
+        ("healthy_clients_keep_their_session", "a healthy client lost its session"),
+    ];
+
+    fn service(world: &World<Self>) -> ServiceState {
+        let leader = Self::leader(world).map(|(id, _)| id);
+        let suspended =
+            clients(world).filter(|(_, client)| client.session.id.is_some() && !client.session.is_connected());
+        ServiceState {
+            reconnecting: suspended.map(|(id, _)| id).collect(),
+            lock_expiry: Some(LockExpiry::Session),
+            ..cluster::service(world, leader, |id| world.node(id)?.zab())
+        }
+    }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
         let mut waits = Vec::new();
@@ -21,7 +38,10 @@ impl Availability for ZooKeeper {
             let has_pending_recipe = client.recipes.iter().any(|recipe| recipe.operation.is_some());
             match client.queue.first() {
                 Some(packet) if is_sent => {
-                    let target = text!("a reply to `{request}`", request = Text::verbatim(&packet.call));
+                    let target = text!(
+                        "a reply to `{request}`",
+                        request = Text::verbatim(hide_unique_prefixes(&packet.call.to_string()))
+                    );
                     waits.push(WaitsFor::new(id, target, [server]));
                 }
                 packet if !is_sent && (packet.is_some() || has_pending_recipe) => {

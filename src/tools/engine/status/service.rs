@@ -1,0 +1,165 @@
+//! The clauses that say who leads, which servers serve, and which clients are not served.
+
+use describe::service::Election;
+use sim::{NodeId, Span};
+use text::{Text, text};
+use worker_api::status::{StatusLevel, StatusTopic};
+
+use super::Clause;
+use super::cluster::Cluster;
+use super::faults::Faults;
+use crate::frame::MIN_UNSUCCESSFUL_STREAK;
+
+/// Failed requests are reported for this long after the last of them.
+const RECENT: Span = Span::seconds(5);
+/// Calls between services count as failing from one in this many.
+const CALLS_PER_FAILURE: u32 = 20;
+
+/// The level that follows from the share of the clients that are served.
+pub fn level(cluster: &Cluster<'_>) -> StatusLevel {
+    let service = &cluster.service;
+    let is_served = |id| is_served_by(cluster, id, &service.serving) || is_served_by(cluster, id, &service.independent);
+    let has_servers = !service.serving.is_empty() || !service.independent.is_empty();
+    let has_clients = cluster.running_clients().next().is_some();
+    if !has_servers || has_clients && !cluster.running_clients().any(is_served) {
+        // Callers keep their lists of instances while the registry is unavailable.
+        let has_calls = recent_calls(cluster).is_some_and(|(succeeded, _)| succeeded > 0);
+        if has_calls { StatusLevel::Degraded } else { StatusLevel::Unavailable }
+    } else if !service.serving.is_empty() && cluster.running_clients().all(is_served) {
+        StatusLevel::Healthy
+    } else {
+        StatusLevel::Degraded
+    }
+}
+
+fn is_served_by(cluster: &Cluster<'_>, client: NodeId, servers: &[NodeId]) -> bool {
+    cluster.can_use(client, servers) && !cluster.service.reconnecting.contains(&client)
+}
+
+/// Who leads and serves. With `has_details`, the servers are not counted if they are unaffected.
+pub(super) fn summary(cluster: &Cluster<'_>, is_affected: bool, has_details: bool) -> Option<Clause> {
+    let service = &cluster.service;
+    if let Some(summary) = &service.summary {
+        return Some(Clause::normal(summary.clone()));
+    }
+    let Some(election) = &service.election else {
+        if service.serving.is_empty() {
+            let text = text!("no request can be served");
+            return service.problem.is_none().then(|| Clause::problem(level(cluster), text));
+        }
+        return (service.problem.is_none() && (is_affected || !has_details))
+            .then(|| Clause::normal(serving_servers(cluster, is_affected)));
+    };
+    let Some(id) = election.leader.filter(|_| !service.serving.is_empty()) else {
+        return Some(outage(cluster, election, is_affected));
+    };
+    let leader = cluster.name(id);
+    let followers: Vec<NodeId> = service.serving.iter().copied().filter(|other| *other != id).collect();
+    if is_affected && (cluster.has_failed_over || !election.deposed.is_empty()) && !followers.is_empty() {
+        let text = text!("{leader} now leads {followers}", followers = cluster.names(&followers));
+        return Some(Clause { topic: StatusTopic::Leader, ..Clause::normal(text) });
+    }
+    Some(Clause::normal(match (is_affected, has_details) {
+        (true, _) => serving_servers(cluster, true),
+        (false, true) => text!("{leader} leads"),
+        (false, false) => Text::sentences([text!("{leader} leads"), serving_servers(cluster, false).capitalized()]),
+    }))
+}
+
+fn serving_servers(cluster: &Cluster<'_>, is_affected: bool) -> Text {
+    let service = &cluster.service;
+    let (count, all) = (service.serving.len(), service.servers.len());
+    let servers = cluster.names(&service.serving);
+    match (count, is_affected) {
+        (1, true) => text!("{server} keeps serving", server = servers),
+        (1, false) => text!("{server} is serving", server = servers),
+        (3.., true) if count == all => text!("all {count} servers keep serving"),
+        (3.., false) if count == all => text!("all {count} servers are serving"),
+        (_, true) => text!("{servers} keep serving"),
+        (_, false) => text!("{servers} are serving"),
+    }
+}
+
+fn outage(cluster: &Cluster<'_>, election: &Election, is_affected: bool) -> Clause {
+    let (effect, level) = (&election.outage, level(cluster));
+    let text = match election.leader {
+        Some(id) => {
+            return Clause::problem(level, text!("{leader} still leads, but {effect}", leader = cluster.name(id)));
+        }
+        None if !election.has_quorum => text!("no quorum: {effect}"),
+        None if !is_affected && cluster.frame.stats.first_election.is_none() => {
+            text!("the cluster is starting and has no leader yet")
+        }
+        None => text!("no leader: {effect}"),
+    };
+    Clause { text, level, topic: StatusTopic::Leader }
+}
+
+/// A former leader that has not learned of its successor.
+pub(super) fn deposed_leader(cluster: &Cluster<'_>, faults: &mut Faults<'_>) -> Option<Clause> {
+    let election = cluster.service.election.as_ref().filter(|election| election.leader.is_some())?;
+    let id = *election.deposed.first()?;
+    let node = cluster.name(id);
+    let text = match faults.take(id) {
+        Some(fault) => text!("{node} {state} and still thinks it leads", state = fault.state()),
+        None => text!("{node} still thinks it leads"),
+    };
+    Some(Clause { text, level: StatusLevel::Degraded, topic: StatusTopic::Leader })
+}
+
+pub(super) fn problem(cluster: &Cluster<'_>) -> Option<Clause> {
+    let problem = cluster.service.problem.as_ref()?;
+    let level = if problem.is_harmful { StatusLevel::Harmed } else { level(cluster).max(StatusLevel::Degraded) };
+    Some(Clause::problem(level, problem.description.clone()))
+}
+
+/// The clients that are not served although the servers serve, unless their own faults explain that.
+pub(super) fn unserved_clients(cluster: &Cluster<'_>, faults: &Faults<'_>) -> Option<Clause> {
+    let service = &cluster.service;
+    if service.serving.is_empty() {
+        return None;
+    }
+    let can_reach = |id: &NodeId| cluster.can_use(*id, &service.serving) || cluster.can_use(*id, &service.independent);
+    let level = level(cluster).max(StatusLevel::Degraded);
+    if cluster.running_clients().count() > 1 && !cluster.running_clients().any(|id| can_reach(&id)) {
+        return Some(Clause::problem(level, text!("no client reaches a working server")));
+    }
+    let clients = cluster.running_clients().filter(|id| faults.of_node(*id).is_none());
+    let (mut reconnecting, stranded): (Vec<NodeId>, Vec<NodeId>) = clients.partition(can_reach);
+    reconnecting.retain(|id| service.reconnecting.contains(id));
+    let text = match (stranded.as_slice(), reconnecting.as_slice()) {
+        ([], []) => return None,
+        ([], [one]) => text!("{client} is reconnecting", client = cluster.name(*one)),
+        ([], many) => text!("{clients} are reconnecting", clients = cluster.names(many)),
+        (some, _) => text!("{clients} cannot reach a working server", clients = cluster.names(some)),
+    };
+    Some(Clause::problem(level, text))
+}
+
+/// The calls between services that succeeded and that failed in the last complete interval, if there were any.
+fn recent_calls(cluster: &Cluster<'_>) -> Option<(u32, u32)> {
+    let calls = cluster.frame.time_series.first()?;
+    let index = cluster.frame.at.time.0.checked_div(calls.bucket_width.0)?.checked_sub(1)?;
+    let (succeeded, failed) = calls.buckets.get(usize::try_from(index).ok()?)?.split_first()?;
+    Some((*succeeded, failed.iter().sum())).filter(|counts| *counts != (0, 0))
+}
+
+/// What happens to calls between services, and with `is_unexplained` to requests that fail without a visible reason.
+pub(super) fn failing_traffic(cluster: &Cluster<'_>, is_unexplained: bool) -> Option<Clause> {
+    let is_serving = !cluster.service.serving.is_empty();
+    let failing_calls = |text| Some(Clause { text, level: StatusLevel::Degraded, topic: StatusTopic::Calls });
+    match recent_calls(cluster) {
+        Some((0, _)) => failing_calls(text!("all calls between services fail")),
+        Some((succeeded, failed)) if failed * CALLS_PER_FAILURE >= succeeded + failed => {
+            failing_calls(text!("some calls between services fail"))
+        }
+        Some(_) if !is_serving => Some(Clause::normal(text!("calls between services still succeed"))),
+        _ => {
+            let last = cluster.frame.operations.iter().filter_map(|operation| operation.completed_at).max()?;
+            let is_failing =
+                cluster.unsuccessful_streak >= MIN_UNSUCCESSFUL_STREAK && cluster.frame.at.time.since(last) < RECENT;
+            (is_failing && is_serving && is_unexplained)
+                .then(|| Clause::problem(StatusLevel::Degraded, text!("the latest requests did not succeed")))
+        }
+    }
+}
