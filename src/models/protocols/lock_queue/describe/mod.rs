@@ -1,5 +1,6 @@
 //! Views, scenarios and the consistency guarantee. The public modules are generic over [`crate::leased::LeasedLocks`].
 
+mod availability;
 pub mod board;
 pub mod messages;
 mod nodes;
@@ -10,13 +11,14 @@ use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
 use describe::{
-    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch, FailpointPreset,
-    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeView,
-    Panels, Requirement, TrackValue, Translation, WaitsFor, deadlines, scenarios,
+    Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, FailpointPreset, FuzzHints, Guarantee,
+    HistoryChecking, LegendLine, LockView, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels,
+    TrackValue, Translation, scenarios,
 };
-use sim::{NodeId, World};
+use sim::{NodeId, NodeKind, World};
 use text::Text;
 
+use super::leased::LeasedLocks;
 use super::node::Node;
 use super::{LockQueue, Message, Operation, Response};
 
@@ -56,6 +58,10 @@ impl ClusterView for LockQueue {
         messages::message_view(body)
     }
 
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        Self::table(world).map_or_else(Vec::new, |table| ownership::all_locks(world, table))
+    }
+
     fn legend() -> Vec<LegendLine> {
         messages::legend()
     }
@@ -87,23 +93,6 @@ impl Panels for LockQueue {
 
     fn response_text(response: &Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for LockQueue {
-    const TTL_OPTION: &'static str = "lease";
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        shared_views::waits(world)
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        let is_met = Self::leader(world).is_some();
-        vec![Requirement::one_of("lock server", [world.config().server()], is_met)]
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, shared_views::timer_purpose)
     }
 }
 
@@ -166,7 +155,16 @@ impl Controls for LockQueue {
         ("deduplication", "The server remembers each request until its client confirms the final response"),
         ("deadlock", "Clients wait for each other's locks in a cycle"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["clients", "resources", "lease", "wait", "renewal"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
+
+    fn preferred_actions(_world: &World<Self>, _id: NodeId) -> &'static [&'static str] {
+        &["Unlock", "Lock"]
+    }
+
+    fn has_disk(world: &World<Self>, id: NodeId) -> bool {
+        world.roster().get(id).kind != NodeKind::Client
+    }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         shared_views::node_actions(world, id)

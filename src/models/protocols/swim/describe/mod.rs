@@ -1,13 +1,14 @@
 //! Views of the protocol for the page and the command line.
 
+mod availability;
 mod board;
 pub mod messages;
 pub mod nodes;
 
 use describe::board::Section;
 use describe::{
-    Availability, ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric,
-    MetricSource, ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
+    ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric, MetricSource,
+    ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
 };
 use sim::{NodeId, Settings, World};
 use text::Text;
@@ -28,11 +29,11 @@ impl ClusterView for Swim {
     }
 
     fn message_view(world: &World<Self>, _from: NodeId, message: &Message) -> MessageView {
-        messages::message_view(world, message)
+        messages::with_user_event(messages::message_view(world, message), message)
     }
 
     fn legend() -> Vec<LegendLine> {
-        messages::legend()
+        messages::legend().into_iter().chain([messages::user_event_legend()]).collect()
     }
 
     fn membership(world: &World<Self>) -> MembershipMatrix {
@@ -64,8 +65,6 @@ impl Panels for Swim {
         response.text()
     }
 }
-
-impl Availability for Swim {}
 
 impl Controls for Swim {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
@@ -117,7 +116,12 @@ impl Controls for Swim {
         ("left", "A member that left gracefully or was removed with force-leave"),
         ("Lamport clock", "A logical clock that orders join and leave intents, so that old ones are ignored"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["agents", "profile", "lifeguard", "probe_interval", "tcp_pings"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
+
+    fn has_disk(_world: &World<Self>, _id: NodeId) -> bool {
+        false
+    }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let verb = |label, input: String, refused: Option<&'static str>| NodeAction {

@@ -1,21 +1,23 @@
 //! Views of the protocol for the page and the command line.
 
 pub mod acked_writes;
+mod availability;
 mod board;
 pub mod cluster;
 pub mod log;
 pub mod messages;
-mod nodes;
+pub mod nodes;
 pub mod requirements;
+pub mod state;
 
 use checker_types::ModelKind;
 use describe::board::Section;
-use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
-    EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup,
-    NodeView, Panels, Requirement, Translation, WaitsFor, deadlines, scenarios,
+    AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
+    Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    Translation, scenarios,
 };
+use describe::{Datum, key_value_operation};
 use sim::{NodeId, Settings, World};
 use text::Text;
 
@@ -38,6 +40,10 @@ impl ClusterView for Zab {
 
     fn message_view(world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         messages::message_view(body, world.config().first_server)
+    }
+
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        state::replica_data(servers(world).filter_map(|id| server(world, id)))
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -74,20 +80,6 @@ impl Panels for Zab {
 
     fn response_text(response: &Self::Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Zab {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        cluster::waits(world)
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        requirements::leader_quorum(world, Self::leader(world).is_some())
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, requirements::timer_purpose)
     }
 }
 
@@ -181,6 +173,7 @@ impl Controls for Zab {
             "Makes the client's server catch up with the leader before the next read. It does not contact a quorum",
         ),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] = &["voters", "observers", "clients", "tick_time", "sync_limit"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
