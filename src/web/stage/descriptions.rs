@@ -13,7 +13,7 @@ pub fn node_description(node: &NodeFrame, strings: &Strings) -> String {
     let mut parts = vec![node.name.clone()];
     // Avoid saying "down" twice: the health is appended below.
     if !node.view.label.is_empty() && node.view.label != strings.down {
-        parts.push(node.view.label.to_string());
+        parts.push(node.view.full_label().to_string());
     }
     if !node.view.detail.is_empty() && node.health == Health::Up {
         parts.push(node.view.detail.to_string());
@@ -45,8 +45,8 @@ pub fn role_text(node: &NodeFrame, strings: &Strings) -> String {
     match node.health {
         Health::Crashed => strings.crashed.into(),
         Health::PowerLost => strings.power_lost.into(),
-        Health::Paused => format!("{}{}{}", node.view.label, strings.comma, strings.paused),
-        Health::Up => node.view.label.to_string(),
+        Health::Paused => format!("{}{}{}", node.view.full_label(), strings.comma, strings.paused),
+        Health::Up => node.view.full_label().to_string(),
     }
 }
 

@@ -1,5 +1,6 @@
 //! A node's card: its frame, its sections, and the badges on its upper edge.
 
+use describe::board::Status;
 use describe::{NodeKind, RoleStyle};
 use worker_api::frame::{Health, NodeFrame};
 
@@ -92,7 +93,7 @@ fn draw_badges(scene: Scene, node: &NodeFrame, sections: &Sections, style: &Node
         draw_fault_badge(brush, corner, radius * 0.86, node.health);
     } else if let Some(badge) = &node.view.badge {
         draw_transaction_state(brush, corner, radius * 0.75, badge.certainty);
-    } else if let Some(status) = node.view.status {
+    } else if let Some(status) = node.view.status.filter(|status| *status != Status::Ok) {
         draw_status(brush, corner, radius * 0.5, status);
     }
 }

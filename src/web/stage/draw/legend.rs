@@ -45,7 +45,7 @@ pub fn draw_legend(brush: &Brush, frame: &Frame, area: Area, strings: &Strings) 
                     epoch,
                     state,
                 };
-                draw_log_cell(brush, &cell, Area::around(at, SYMBOL_PX / 2.0, 7.0), 10.0);
+                draw_log_cell(brush, &cell, Area::around(at, SYMBOL_PX / 2.0, 7.0), 10.0, false);
             }
             Symbol::Message(view) => draw_glyph(brush, at, point(1.0, 0.0), 11.0, view, 1),
         }

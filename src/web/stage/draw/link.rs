@@ -1,11 +1,11 @@
 //! Links. A healthy one is a quiet line. A faulty direction is drawn in the fault colour, and a cut has a break in it.
 
-use describe::{NodeId, NodeKind, Span};
+use describe::{NodeId, NodeKind, RoleStyle, Span};
 use ui_strings::format::duration;
-use worker_api::frame::{LinkDirection, LinkFrame, LinkState};
+use worker_api::frame::{LinkDirection, LinkFrame, NodeFrame};
 
 use super::Scene;
-use crate::links::{DrawnLink, is_core, is_cut, is_faulty};
+use crate::links::{DrawnLink, is_cut, is_faulty};
 use crate::placement::geometry::{Area, Segment};
 use crate::placement::hit_test::Hit;
 use crate::placement::layout::Layout;
@@ -64,19 +64,16 @@ fn draw_healthy(scene: Scene, drawn: &DrawnLink, path: &Polyline) {
     let ends = [link.a, link.b].map(|id| &frame.nodes[usize::from(id.0)]);
     let sent = options.followed_operation.as_ref().and_then(|operation| operation.last_sent(frame.at));
     let is_followed = sent.is_some_and(|last| (last.from.min(last.to), last.from.max(last.to)) == (link.a, link.b));
-    let is_spare = match frame.stats.leader {
-        Some(leader) => ends.iter().all(|node| node.kind == NodeKind::Server && node.id != leader),
-        None => {
-            ends.iter().all(|node| is_core(node.kind)) && link.state == LinkState::Idle && layout.placements.len() > 7
-        }
-    };
+    // Where a leader is elected, only its links carry much.
+    let is_follower = |node: &&NodeFrame| node.kind == NodeKind::Server && !matches!(node.view.role_style, RoleStyle::Leader | RoleStyle::UnconfirmedLeader);
+    let is_spare = ends.iter().all(is_follower) && (frame.stats.leaderless.is_some() || layout.placements.len() > 5);
     let (colour, width) = if is_followed {
         (&palette.text, 2.2)
     } else if ends.iter().any(|node| node.health.is_down()) {
         brush.dash(&[0.1, 5.0]);
         (&palette.border_strong, 1.3)
     } else if is_spare && !drawn.is_busy {
-        (&palette.border, 1.1)
+        (&palette.border_strong, 0.8)
     } else {
         (&palette.link, 1.3)
     };

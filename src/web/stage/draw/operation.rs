@@ -61,7 +61,9 @@ pub(super) fn draw_operations(scene: Scene, client: NodeId, sections: &Sections)
         let mut lost = scene.frame.stats.acked_writes.iter().filter(|write| write.is_lost);
         let is_lost = operation.outcome == Outcome::Ok && lost.any(|write| Some(write.at) == operation.completed_at);
         let colour = if is_lost { &palette.harm } else { &palette.text };
-        let w = brush.text_in(&caption(operation), line, palette.mono(400, size), colour, Align::Left);
+        let font = palette.mono(400, size);
+        let caption = with_response(operation).filter(|text| brush.measure(text, font) <= line.w);
+        let w = brush.text_in(caption.as_ref().unwrap_or(&operation.request), line, font, colour, Align::Left);
         if is_lost {
             strike_out(brush, Area { w, ..line }, colour);
             brush.text("!", point(icon.x, icon.y + size * 0.36), palette.sans(800, size), colour, Align::Centre);
@@ -71,13 +73,10 @@ pub(super) fn draw_operations(scene: Scene, client: NodeId, sections: &Sections)
     }
 }
 
-fn caption(operation: &OperationFrame) -> String {
-    match (&operation.result, operation.outcome) {
-        (Some(answer), Outcome::Ok) if !answer.is_empty() && answer != "ok" => {
-            format!("{} → {answer}", operation.request)
-        }
-        _ => operation.request.clone(),
-    }
+/// Returns the request and its response, if that says more than that it succeeded.
+fn with_response(operation: &OperationFrame) -> Option<String> {
+    let response = operation.result.as_ref().filter(|_| operation.outcome == Outcome::Ok)?;
+    (!response.is_empty() && response != "ok").then(|| format!("{} → {response}", operation.request))
 }
 
 fn draw_outcome(brush: &Brush, at: Point, outcome: Outcome, radius: f64) {

@@ -22,7 +22,10 @@ pub fn draw_strip(scene: Scene, node: &NodeFrame, sections: &Sections) {
     } else if let Some(log) = &node.view.resource_log {
         newest(&log.writes).iter().zip(cells).for_each(|(write, area)| draw_write(scene.brush, write, area, size));
     } else if let Some(log) = &node.view.log {
-        newest(&log.cells).iter().zip(cells).for_each(|(cell, area)| draw_log_cell(scene.brush, cell, area, size));
+        newest(&log.cells).iter().zip(cells).for_each(|(cell, area)| {
+            // The disk of a crashed node may not say which entries are committed.
+            draw_log_cell(scene.brush, cell, area, size, !node.health.is_down());
+        });
     }
 }
 
@@ -31,7 +34,7 @@ fn newest<T>(items: &[T]) -> &[T] {
 }
 
 /// A committed entry is filled, a stored one hollow, one that is only in memory dashed, and a truncated one struck out.
-pub fn draw_log_cell(brush: &Brush, cell: &LogCell, area: Area, size: f64) {
+pub fn draw_log_cell(brush: &Brush, cell: &LogCell, area: Area, size: f64, marks_uncommitted: bool) {
     let (palette, tint) = (brush.palette, brush.palette.tint(cell.epoch));
     let is_committed = matches!(cell.state, CellState::Committed | CellState::Applied);
     brush.rounded_area(area, size * 0.3);
@@ -43,7 +46,7 @@ pub fn draw_log_cell(brush: &Brush, cell: &LogCell, area: Area, size: f64) {
         brush.stroke(&tint.line, 1.3);
         brush.solid();
     }
-    let mark = if is_committed || cell.summary.is_empty() { "" } else { "?" };
+    let mark = if marks_uncommitted && !is_committed { "?" } else { "" };
     let text = if cell.summary.is_empty() { "·".to_owned() } else { format!("{}{mark}", cell.summary) };
     brush.text_in(&text, area, palette.mono(500, fitting_size(&text, area, size)), &tint.text, Align::Centre);
     if cell.state == CellState::Truncated {

@@ -7,6 +7,7 @@ use crate::brush::Brush;
 use crate::placement::geometry::Segment;
 use crate::placement::layout::Layout;
 use crate::placement::polyline::Polyline;
+use crate::placement::roster::side_index;
 
 /// A common multiple of the dash patterns' lengths, so that the offset wraps without a visible jump.
 const DASH_PERIOD_PX: f64 = 84.0;
@@ -42,7 +43,9 @@ fn traffic_lines(layout: &Layout, frame: &Frame) -> Vec<TrafficLine> {
         for stream in &node.view.call_streams {
             let Some(line) = layout.link_path(node.id, stream.to) else { continue };
             if stream.is_suspicion() {
-                lines.push(TrafficLine { line, rate: 0, failing: 0, is_accusation: true });
+                // Across a wall, everyone suspects everyone.
+                let is_notable = side_index(frame, node.id) == side_index(frame, stream.to);
+                lines.extend(is_notable.then_some(TrafficLine { line, rate: 0, failing: 0, is_accusation: true }));
                 continue;
             }
             if let [start, corner, _, _] = *line.points() {

@@ -9,7 +9,7 @@ use super::card::Card;
 use super::geometry::{Area, Point, point};
 
 /// Nothing is drawn larger than this, however much space there is.
-pub const MAX_SCALE: f64 = 1.25;
+pub const MAX_SCALE: f64 = 1.35;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Item {

@@ -154,7 +154,7 @@ impl Layout {
             free.h /= 2.0;
             Area { y: free.y + free.h, ..*free }
         };
-        let inner = Area { x: room.x + left, y: room.y + top, w: room.w - left, h: room.h - top - bottom };
+        let inner = Area { x: room.x + left, y: room.y + top, w: room.w - left - 10.0, h: room.h - top - bottom };
         let height = inner.h.min(inner.w).max(1.0);
         self.matrix = Some(Area::around(inner.centre(), inner.w / 2.0, height / 2.0));
     }

@@ -159,7 +159,7 @@ impl Group<'_> {
             for ((server, block), across) in band.into_iter().zip(spread(&wishes, spacing, size.y)) {
                 let own = axis.orient(block.size);
                 let is_in_the_way = |(at, half): &&(Point, Point)| {
-                    *at == server || (at.y - across).abs() < half.y + own.y / 2.0 + spacing
+                    *at == server || (at.y - across).abs() < half.y + own.y / 2.0 + spacing / 4.0
                 };
                 let edges = servers.iter().filter(is_in_the_way).map(|(at, half)| at.x * sign + half.x);
                 let along = edges.fold(0.0, f64::max) + gap + own.x / 2.0;

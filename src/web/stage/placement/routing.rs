@@ -16,7 +16,7 @@ use super::polyline::Polyline;
 /// The distances that a route tries to keep from other nodes, best first, in pixels at scale 1.
 const MARGINS: [f64; 3] = [11.0, 5.0, 1.5];
 /// The heights of the candidate arcs, as fractions of the distance between their ends.
-const ARC_HEIGHTS: [f64; 9] = [0.05, 0.09, 0.13, 0.17, 0.22, 0.28, 0.36, 0.46, 0.6];
+const ARC_HEIGHTS: [f64; 7] = [0.05, 0.09, 0.13, 0.17, 0.22, 0.28, 0.36];
 const ARC_SEGMENTS: u32 = 16;
 /// Half the distance between the two lanes of a link, at scale 1.
 const LANE_OFFSET_PX: f64 = 3.6;
