@@ -11,7 +11,7 @@ use checkers::value::Value;
 use describe::{CheckerOp, Guarantee};
 use litemap::LiteMap;
 use sim::ChunkedLog;
-use sim::{NodeId, OperationId};
+use sim::{NodeId, OperationId, Time};
 use text::{Text, text};
 use worker_api::frame::{Outcome, Position};
 use worker_api::history::{CheckView, HistoryRow, HistoryView, OperationView};
@@ -241,6 +241,25 @@ pub(crate) const MAX_CONFIGURATIONS: u64 = 200_000;
 pub(crate) const MAX_FUZZING_CONFIGURATIONS: u64 = 10_000;
 
 impl ClientHistory {
+    /// For each of the ascending `times` at which exactly one operation other than a read was pending, returns that
+    /// operation and its request.
+    pub fn sole_writes_at(&self, times: impl Iterator<Item = Time>) -> Vec<(OperationId, String)> {
+        let mut events = self.events.iter().map(|(_, event)| event).peekable();
+        let mut pending: LiteMap<OperationId, &Text> = LiteMap::new();
+        let sole_write = |time: Time| {
+            while let Some(event) = events.next_if(|event| event.at.time < time) {
+                match &event.kind {
+                    EventKind::Call(Some(op)) if matches!(op.function, "get" | "read") => None,
+                    EventKind::Call(_) => pending.insert(event.operation, &event.text),
+                    _ => pending.remove(&event.operation),
+                };
+            }
+            let (id, request) = pending.first().filter(|_| pending.len() == 1)?;
+            Some((*id, request.to_string()))
+        };
+        times.filter_map(sole_write).collect()
+    }
+
     pub fn record_call(&mut self, point: TracePoint, key: OperationKey, text: String, checker_op: Option<CheckerOp>) {
         self.push(point, key, EventKind::Call(checker_op), Text::verbatim(text));
     }

@@ -241,6 +241,7 @@ pub(super) fn in_flight_messages<P: Describe>(world: &World<P>, ids: &[NodeId]) 
 fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId], calls: Option<&TimeSeries>) -> RunStats {
     let world = &run.world;
     let acked_writes = P::acked_writes(world);
+    let lost = acked_writes.entries.iter().filter(|write| write.is_lost);
     let operations = &run.recorder.operations;
     RunStats {
         leaderless: P::uses_leader(world).then(|| run.recorder.timeline.leaders.total_leaderless(world.now())),
@@ -252,6 +253,7 @@ fn run_stats<P: Describe>(run: &Run<P>, ids: &[NodeId], calls: Option<&TimeSerie
         leader: P::leader(world).map(|(id, _)| id),
         sides: sides(world, ids, &operations.counts),
         counted_since: operations.counted_since.clone(),
+        lost_operations: run.recorder.client_history.sole_writes_at(lost.map(|write| write.at)),
         acked_writes: acked_writes.entries,
         kept_writes: acked_writes.kept,
         lost_writes: acked_writes.lost,

@@ -64,7 +64,8 @@ pub fn drawn_links(frame: &Frame, layout: &Layout, focus: Option<Selection>) -> 
     }
     // A client that believes it holds a lock may write to the resource. A line around other nodes would only confuse.
     let resource = layout.placements.iter().filter(|placement| placement.kind == NodeKind::Resource).exactly_one().ok();
-    for (node, resource) in frame.nodes.iter().filter(|node| !node.view.beliefs.is_empty()).cartesian_product(resource) {
+    for (node, resource) in frame.nodes.iter().filter(|node| !node.view.beliefs.is_empty()).cartesian_product(resource)
+    {
         if layout.axis(node.id, resource.id).is_some_and(|axis| axis.points().len() == 2) {
             links.add(node.id, resource.id);
         }

@@ -227,6 +227,8 @@ pub struct RunStats {
     pub acked_writes: Vec<AckedWrite>,
     pub kept_writes: u32,
     pub lost_writes: u32,
+    /// The operations whose writes were lost, with their requests, as far as they can be told from concurrent ones.
+    pub lost_operations: Vec<(OperationId, String)>,
     pub voters: u32,
     /// The protocol's own metrics.
     pub metrics: Vec<MetricFrame>,

@@ -65,7 +65,10 @@ fn draw_healthy(scene: Scene, drawn: &DrawnLink, path: &Polyline) {
     let sent = options.followed_operation.as_ref().and_then(|operation| operation.last_sent(frame.at));
     let is_followed = sent.is_some_and(|last| (last.from.min(last.to), last.from.max(last.to)) == (link.a, link.b));
     // Where a leader is elected, only its links carry much.
-    let is_follower = |node: &&NodeFrame| node.kind == NodeKind::Server && !matches!(node.view.role_style, RoleStyle::Leader | RoleStyle::UnconfirmedLeader);
+    let is_follower = |node: &&NodeFrame| {
+        node.kind == NodeKind::Server
+            && !matches!(node.view.role_style, RoleStyle::Leader | RoleStyle::UnconfirmedLeader)
+    };
     let is_spare = ends.iter().all(is_follower) && (frame.stats.leaderless.is_some() || layout.placements.len() > 5);
     let (colour, width) = if is_followed {
         (&palette.text, 2.2)

@@ -58,8 +58,7 @@ pub(super) fn draw_operations(scene: Scene, client: NodeId, sections: &Sections)
         }
         let icon = point(row.x + size * 0.7, row.centre().y);
         let line = Area { x: row.x + size * 1.55, w: row.w - size * 1.55, ..row };
-        let mut lost = scene.frame.stats.acked_writes.iter().filter(|write| write.is_lost);
-        let is_lost = operation.outcome == Outcome::Ok && lost.any(|write| Some(write.at) == operation.completed_at);
+        let is_lost = scene.frame.stats.lost_operations.iter().any(|(id, _)| *id == operation.id);
         let colour = if is_lost { &palette.harm } else { &palette.text };
         let font = palette.mono(400, size);
         let caption = with_response(operation).filter(|text| brush.measure(text, font) <= line.w);

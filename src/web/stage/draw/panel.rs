@@ -180,8 +180,7 @@ impl PanelRow<'_> {
         brush.text("!", point(centre.x, centre.y + radius * 0.65), font, &palette.background, Align::Centre);
         let left = INSET_PX + 42.0;
         self.caption(self.scene.words().lost_writes, left, self.width() - left, &palette.text);
-        let lost: Vec<&str> =
-            stats.acked_writes.iter().filter(|write| write.is_lost).map(|write| write.label.as_str()).collect();
+        let lost: Vec<&str> = stats.lost_operations.iter().map(|(_, request)| request.as_str()).collect();
         let w =
             (16.0 + 8.0 * lost.iter().map(|label| label.chars().count()).max().unwrap_or_default() as f64).min(150.0);
         let shown = self.fitting(lost.len(), left, w);

@@ -71,7 +71,10 @@ impl Content {
     pub fn of<'a>(nodes: impl Iterator<Item = &'a NodeFrame>, expects_data: bool) -> Content {
         let mut all = Content::default();
         for NodeFrame { kind, view, .. } in nodes {
-            all.data = all.data.max(view.data.len()).max(usize::from(expects_data && view.log.is_some() && *kind == NodeKind::Server));
+            all.data = all
+                .data
+                .max(view.data.len())
+                .max(usize::from(expects_data && view.log.is_some() && *kind == NodeKind::Server));
             all.has_operations |= *kind == NodeKind::Client;
             all.has_strip |=
                 view.log.is_some() || view.resource_log.is_some() || view.load.is_some() || *kind == NodeKind::Instance;

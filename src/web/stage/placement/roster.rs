@@ -46,7 +46,8 @@ impl Roster {
         let members = frame.membership.members;
         let is_visible = |node: &&NodeFrame| !node.view.is_idle || node.health != Health::Up || node.id.0 < members;
         let visible = || frame.nodes.iter().filter(is_visible);
-        let contents = NodeKind::ALL.map(|kind| Content::of(visible().filter(|node| node.kind == kind), frame.locks.is_empty()));
+        let contents =
+            NodeKind::ALL.map(|kind| Content::of(visible().filter(|node| node.kind == kind), frame.locks.is_empty()));
         let sides = &frame.status.sides;
         let node = |node: &NodeFrame| RosterNode {
             id: node.id,
