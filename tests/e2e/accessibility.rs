@@ -49,17 +49,20 @@ fn check_main_states(view: Device, name: &str) {
     page.press("Escape");
     page.wait_until("n2 is isolated", |page| page.has("button", "link n1 n2, cut"));
     assert_accessible(&page, &format!("{name}, partitioned"));
+    page.click("switch", "Details");
+    page.find("button", "n2, …").click();
+    assert_accessible(&page, &format!("{name}, the default level"));
+    page.click("button", "Why?");
+    page.wait_until("the answer is complete", |page| page.has("region", "Why?") && !page.has("button", "Stop"));
+    assert_accessible(&page, &format!("{name}, an answer"));
     page.press("?");
     assert_accessible(&page, &format!("{name}, the shortcuts"));
     page.press("Escape");
-    for panel in ["Scenarios", "Options"] {
-        if view.is_phone {
-            page.click("button", "Menu");
+    for buttons in [&["Scenarios"][..], &["Menu", "Options"]] {
+        for button in buttons {
+            page.click("button", button);
+            assert_accessible(&page, &format!("{name}, {button}"));
         }
-        if !view.is_phone || panel == "Options" {
-            page.click("button", panel);
-        }
-        assert_accessible(&page, &format!("{name}, {panel}"));
         page.press("Escape");
     }
     for key in ["2", "4", "6"] {
@@ -95,6 +98,8 @@ fn no_axe_violations_on_a_projector() {
     let page = Page::open_paused(Device::PROJECTOR);
     page.press("p");
     page.find("button", "Exit");
+    assert_accessible(&page, "projector with Details");
+    page.press("d");
     assert_accessible(&page, "projector");
 }
 

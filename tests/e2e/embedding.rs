@@ -215,7 +215,10 @@ fn share_gives_a_snippet_and_exports_pictures() {
     let script = "system replication\nworkload c1 writes every 1s\nrun 1s\ncrash n2\nrun 200ms\nplayhead 1.2s\n";
     let page = Page::open_at(Device::DESKTOP, &format!("#{}", worker_api::share::pack(script)));
     wait_until_down(&page, "n2");
-    page.click("button", "Embed or export");
+    for button in ["Menu", "Embed or export"] {
+        page.find("button", button).focus();
+        page.press("Enter");
+    }
     enter_frame(&page, "document.querySelector('.share-dialog iframe')");
     wait_until_down(&page, "n2");
     page.wait_until("the preview shows the shared moment", |page| clock(page) == 1.2);
@@ -263,7 +266,6 @@ fn share_gives_a_snippet_and_exports_pictures() {
     page.wait_until("the snippet is a frame", |_| snippet().contains("/figure.html#link=v1."));
     page.run_js("setTimeout(() => dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape' })), 100)");
     leave_frame(&page);
-    let is_closed =
-        "return !document.querySelector('.share-dialog') && document.activeElement.ariaLabel == 'Embed or export'";
+    let is_closed = "return !document.querySelector('.share-dialog') && document.activeElement.ariaLabel == 'Menu'";
     page.wait_until("the dialog is closed and its button has the focus", |page| page.run_js(is_closed) == true);
 }

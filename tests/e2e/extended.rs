@@ -20,7 +20,7 @@ fn right_and_bottom(page: &Page, selector: &str) -> (f64, f64) {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn playback_controls_stay_visible_below_the_sheet() {
+fn the_selections_card_stays_between_the_stage_and_the_playback_controls() {
     let page = Page::open(phone(390, 844));
     page.find("button", "n2, …");
     page.click("button", "Pause");
@@ -30,20 +30,14 @@ fn playback_controls_stay_visible_below_the_sheet() {
             page.find("button", selected).focus();
             page.press("Enter");
             let here = format!("{selected} at {width}x{height}");
-            page.wait_until(&format!("the sheet of {here}"), |page| {
-                let (dock, sheet) =
-                    (page.find("toolbar", "Timeline").bounds(), right_and_bottom(page, ".bottom-sheet"));
-                let above = if width > height { dock[1] } else { right_and_bottom(page, ".tracks").1 - 72.0 };
-                dock[1] + dock[3] <= f64::from(height) && sheet.1 <= above + 1.0 && sheet.0 <= f64::from(width)
+            page.wait_until(&format!("the card of {here}"), |page| {
+                let (dock, card) = (page.find("toolbar", "Timeline").bounds(), right_and_bottom(page, ".stage-card"));
+                dock[1] + dock[3] <= f64::from(height) && card.1 <= dock[1] && card.0 <= f64::from(width)
             });
             page.click("button", "More");
-            page.run_js("document.querySelector('.bottom-sheet').scrollTop = 1e4");
-            let actions = page.find("toolbar", if selected.starts_with("link") { "n1 n3" } else { "n2" }).bounds();
-            assert!(
-                actions[1] + actions[3] <= right_and_bottom(&page, ".bottom-sheet").1,
-                "the last action is reachable: {here}"
-            );
-            page.run_js("document.querySelector('.bottom-sheet').scrollTop = 0");
+            page.run_js("document.querySelector('.action-row > :last-child').scrollIntoView({ block: 'nearest' })");
+            let [last, card] = [".action-row > :last-child", ".stage-card"].map(|part| right_and_bottom(&page, part).1);
+            assert!(last <= card, "the last action is reachable: {here}");
             page.click("button", "More");
         }
         page.assert_fits_width();
@@ -83,8 +77,6 @@ fn a_presentation_fits_a_projector_and_its_text_is_large() {
     page.assert_fits_width();
     let size = "return parseFloat(getComputedStyle(document.querySelector('.projector-caption span')).fontSize)";
     assert!(page.run_js(size).as_f64() >= Some(32.0), "the caption has {} px", page.run_js(size));
-    let labels = page.run_js("return document.querySelectorAll('.projector-ruler span').length");
-    assert!(labels.as_u64().is_some_and(|count| count <= 6), "{labels}");
     let smallest = page.run_js(
         "const hasText = (e) => [...e.childNodes].some((n) => n.nodeType == 3 && n.textContent.trim());
          const isShown = (e) => e.getClientRects().length && !e.closest('.visually-hidden, kbd, svg');

@@ -61,7 +61,7 @@ fn print_frame_times(page: &Page, label: &str) {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_main_thread_time_of_a_frame() {
     let page = Page::open_at(Device::DESKTOP, "");
-    page.wait_until("a write is acknowledged", |page| page.text().contains("1 kept"));
+    page.wait_for_text("Crash the leader");
     print_frame_times(&page, "the opening");
 
     page.click("button", "Pause");
@@ -73,6 +73,7 @@ fn the_main_thread_time_of_a_frame() {
         page.fill("textbox", "Script of this branch", script);
         page.click("button", "Run");
         page.wait_until("the new run is shown", |page| page.has("button", last));
+        page.click("button", "Pause");
         // A new branch opens at the previous playhead.
         page.press("Home");
         page.wait_until("the playhead is at the start", |page| page.clock() < 0.001);
@@ -101,7 +102,8 @@ fn the_main_thread_time_of_a_frame_with_many_members() {
         ("100 agents, of which one crashes", "system swim\noption agents 100\nrun 5s\ncrash n7\nrun 2s\n"),
     ] {
         let page = Page::open_script(Device::DESKTOP, script);
-        page.wait_for_text("No invariant violated");
+        page.find("slider", "Timeline");
+        page.click("switch", "Details");
         page.click("button", "Steady");
         page.click("button", "Play");
         print_frame_times(&page, label);

@@ -106,14 +106,14 @@ fn touch_gestures_move_zoom_and_cut() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn touch_gestures_open_the_sheet_select_and_measure() {
     let page = Page::open_paused(Device::PHONE);
-    let top = |page: &Page| page.find("button", "Details").bounds()[1];
+    let top = |page: &Page| page.find("button", "Resize the panel").bounds()[1];
     let closed = top(&page);
-    let (x, y) = centre(&page, "Details");
+    let (x, y) = centre(&page, "Resize the panel");
     page.swipe(&[(x, y), (x, y - 60), (x, y - 110)]);
     page.wait_until("the sheet covers a third of the screen", |page| closed - top(page) > 90.0);
-    page.click("button", "Details");
+    page.click("button", "Resize the panel");
     page.wait_until("the sheet covers most of the screen", |page| closed - top(page) > 280.0);
-    page.click("button", "Details");
+    page.click("button", "Resize the panel");
     page.wait_until("the sheet is closed", |page| (closed - top(page)).abs() < 2.0);
     page.assert_fits_width();
 

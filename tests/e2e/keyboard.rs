@@ -31,11 +31,12 @@ fn the_additional_actions_follow_their_button_in_tab_order() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn a_dialog_traps_the_focus() {
     let page = Page::open_paused(Device::DESKTOP);
-    for (button, dialog) in
-        [("Scenarios", "Scenarios"), ("Options", "Options"), ("Keys and glossary", "Keys and glossary")]
-    {
-        page.find("button", button).focus();
-        page.press("Enter");
+    for buttons in [&["Scenarios"][..], &["Menu", "Options"], &["Menu", "Keys and glossary"]] {
+        for button in buttons {
+            page.find("button", button).focus();
+            page.press("Enter");
+        }
+        let (button, dialog) = (buttons[0], buttons[buttons.len() - 1]);
         page.find("dialog", dialog);
         for _ in 0..40 {
             page.press("Tab");
@@ -54,6 +55,7 @@ fn arrow_keys_choose_a_milestone_and_enter_runs_to_it() {
     let page = Page::open_at(Device::DESKTOP, "#replication/two_primaries");
     page.find("button", "n1, …");
     page.click("button", "Pause");
+    page.press("d");
     page.press("Home");
     page.wait_until("the playhead is at the start", |page| page.clock() < 0.001);
     let select = page.find("combobox", "Run until …");

@@ -22,7 +22,7 @@ fn count(page: &Page, selector: &str) -> u64 {
 fn a_first_visitor_reads_a_chapter_by_keyboard_and_progress_is_kept() {
     let page = Page::open_at(Device::DESKTOP.reduced_motion(), "");
     page.run_js(&format!("localStorage.setItem('netsplit.progress', {})", json!(LATER_VERSION)));
-    page.click("link", "New to this?…");
+    page.click("link", "Learn");
     page.wait_for_text("0 of 10 chapters read");
     page.wait_for_text("this version cannot read");
     assert_accessible(&page, "contents");

@@ -58,8 +58,8 @@ fn a_reload_keeps_the_run_theme_and_language() {
     };
     page.wait_until("n3 is down", |page| is_down(page, "down"));
     let before = page.find("timer", "…").text();
-    page.click("button", "Light or dark theme");
-    page.click("button", "中文");
+    page.choose_from_menu("Light or dark theme");
+    page.choose_from_menu("中文");
     page.reload();
     page.wait_until("n3 is still down", |page| is_down(page, "宕机"));
     assert_eq!(page.find("timer", "…").text().lines().next(), before.lines().next());

@@ -90,14 +90,15 @@ impl Page {
         Page::open_at(device, "#replication/opening")
     }
 
-    /// Like [`Page::open`], but pauses and steps to the first acknowledged write, which is faster than playing. On a
-    /// phone it only pauses.
+    /// Like [`Page::open`], but turns Details on, pauses and steps to the first acknowledged write, which is faster than
+    /// playing. On a phone it does not step.
     pub fn open_paused(device: Device) -> Page {
         let page = Page::open(device);
         page.find("button", "n1, …");
+        page.click("switch", "Details");
         page.click("button", "Pause");
         page.wait_until("the run is paused", |page| page.has("button", "Play"));
-        let is_written = |page: &Page| page.text().contains("1 kept") || device.is_phone;
+        let is_written = |page: &Page| page.text().contains(" kept, ") || device.is_phone;
         page.wait_until("a write is acknowledged", |page| {
             is_written(page) || {
                 page.press("Shift+ArrowRight");
@@ -314,6 +315,13 @@ impl Page {
         let clicked =
             self.wait(|| self.find(role, name).try_click().map_err(|error| last_error = error.to_string()).ok());
         assert!(clicked.is_some(), "{role} \"{name}\" cannot be clicked: {last_error}");
+    }
+
+    /// Chooses a command from the top bar's menu.
+    #[track_caller]
+    pub fn choose_from_menu(&self, name: &str) {
+        self.click("button", "Menu");
+        self.click("button", name);
     }
 
     /// Replaces the text of a field.

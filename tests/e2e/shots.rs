@@ -118,7 +118,7 @@ fn pictures_of_scenes() {
                 page.press("6");
                 thread::sleep(SETTLE_TIME);
                 page.screenshot(&format!("{name}-{size}-drawer"));
-                page.press("6");
+                page.press("d");
             }
             for (suffix, deficiency) in VISION_DEFICIENCIES.into_iter().filter(|_| !view.is_phone) {
                 page.emulate_vision(deficiency);

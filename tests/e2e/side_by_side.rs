@@ -43,6 +43,11 @@ fn a_file_with_two_runs_opens_both() {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn the_cap_comparison_measures_every_system() {
     let page = Page::open_at(Device::DESKTOP, "#both=partition").with_timeout_secs(90);
+    page.wait_until("three stores lead", |page| {
+        page.all("link").iter().filter(|link| link.name == "Watch this run").count() == 3
+    });
+    assert!(page.all("table").is_empty());
+    page.click("switch", "Details");
     page.find("button", "Save chart");
     assert_eq!(page.run_js("return document.querySelectorAll('.cap-comparison tbody tr').length"), 12);
     assert_accessible(&page, "the CAP comparison");

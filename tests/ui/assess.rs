@@ -10,7 +10,7 @@ pub const TWO_ZONES: &str = "system etcd\nzone a n1 n2 c1\nzone b n3 c2 c3\nrtt 
 #[wasm_bindgen_test]
 async fn a_report_fills_in_stops_and_links_to_its_worst_runs() {
     let page = Page::open_run(&link(TWO_ZONES, "3s")).await;
-    page.click("button", "Assess").await;
+    page.choose_from_menu("Assess").await;
     page.wait_for_text("Losing zone a loses quorum: it holds 2 of 3 voters.").await;
     page.wait_for_text("The cluster does not survive the loss of one zone.").await;
     page.wait_for_text("etcd advises an election timeout").await;

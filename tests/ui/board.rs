@@ -40,6 +40,7 @@ async fn divergent_servers_are_marked_and_the_checker_reports_a_stale_read() {
     let script = "system nacos\noption judged on\nrun 1s\nc1 register a\nrun 3s\n\
                   c1 register b\nrun 100ms\nc2 instance b c1\nrun 100ms\n";
     let page = Page::open_script(script).await;
+    page.press("4").await;
     page.wait_for_text("no valid order of the operations explains").await;
     page.wait_until("the differing instance is highlighted", |page| {
         table_rows(page, "tr.highlighted") == "c1|ok|absent|absent|n1"

@@ -10,7 +10,9 @@ fn leader(page: &Page) -> Option<String> {
 
 #[wasm_bindgen_test]
 async fn a_crashed_leader_is_replaced() {
-    let page = Page::open_at("").await;
+    let page = Page::open_at("#zab/opening").await;
+    page.pause().await;
+    page.press("Home").await;
     page.step_until("votes are cast", |page| page.node_with_status("looking, round 1, votes").is_some()).await;
     page.step_until("a leader is elected", |page| leader(page).is_some()).await;
     page.step_to_first_write().await;

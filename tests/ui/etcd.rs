@@ -50,7 +50,7 @@ async fn an_outage_is_repaired_with_force_new_cluster() {
     page.press("Escape").await;
     page.step_until("n1 leads alone", |page| page.has_status("n1", "leading")).await;
 
-    page.click("button", "Options").await;
+    page.open_options().await;
     let timeout = page.names("textbox").into_iter().find(|name| name.contains("election-timeout"));
     page.submit(&timeout.expect("a field for the election timeout"), "400ms").await;
     page.wait_for_text("should be at least as 5 times as --heartbeat-interval[100ms]").await;

@@ -82,10 +82,20 @@ async fn faults_are_injected_by_keyboard() {
     page.press("h").await;
     page.wait_until("all faults are healed", |page| !page.has("button", "link n1 n2, cut")).await;
     page.press("Escape").await;
-    // The focus is still on n1, where Space would click it.
-    page.find("button", "Play").await.focus().await;
+    assert!(page.focused_name().starts_with("n1, "));
     page.press("Space").await;
     page.find("button", "Pause").await;
+    assert!(!page.is_pressed("n1, …"), "Space does not select the focused node");
+}
+
+#[wasm_bindgen_test]
+async fn a_script_that_is_run_after_a_pause_plays_under_a_readable_title() {
+    let page = Page::open_paused().await;
+    page.press("6").await;
+    page.fill("textbox", "Script of this branch", "system replication\nrun 1s\n").await;
+    page.click("button", "Run").await;
+    page.find("button", "Pause").await;
+    page.find("heading", "Custom run").await;
 }
 
 #[wasm_bindgen_test]

@@ -9,8 +9,7 @@ async fn a_presentation_is_shared_as_a_link_and_stepped_through() {
     let page = Page::open_paused().await;
     let first = page.clock();
     let add = async |page: &Page, note: &str| {
-        page.click("button", "Scenarios").await;
-        page.click("button", "Lecture").await;
+        page.choose_from_menu("Lecture").await;
         page.fill("textbox", "Speaker notes for this moment", note).await;
         page.press("Enter").await;
         page.wait_for_text(note).await;
@@ -28,8 +27,7 @@ async fn a_presentation_is_shared_as_a_link_and_stepped_through() {
     page.pause().await;
     let second = page.clock();
     add(&page, "Now it is two").await;
-    page.click("button", "Scenarios").await;
-    page.click("button", "Lecture").await;
+    page.choose_from_menu("Lecture").await;
     page.click("button", "Copy link").await;
     page.wait_until("the link is copied", |page| !page.clipboard().is_empty()).await;
     let link = page.clipboard();
@@ -55,8 +53,7 @@ async fn a_presentation_is_shared_as_a_link_and_stepped_through() {
 #[wasm_bindgen_test]
 async fn an_incident_report_has_pictures_notes_and_links() {
     let page = Page::open_paused().await;
-    page.click("button", "Scenarios").await;
-    page.click("button", "Incident report").await;
+    page.choose_from_menu("Incident report").await;
     page.fill("textbox", "Title", "Outage of <the> cluster").await;
     page.fill("textbox", "Note for this moment", "Before the partition").await;
     page.press("Enter").await;

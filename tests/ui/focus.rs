@@ -42,13 +42,15 @@ async fn closing_a_panel_restores_the_focus() {
     page.press("Escape").await;
     wait_for_focus(&page, "Views").await;
     page.find("toolbar", "n2").await;
-    page.find("button", "Present").await.focus().await;
-    page.press("Enter").await;
+    for button in ["Menu", "Present"] {
+        page.find("button", button).await.focus().await;
+        page.press("Enter").await;
+    }
     page.find("button", "Exit").await;
     page.press("Escape").await;
     page.wait_until("nothing is selected", |page| !page.has("toolbar", "n2")).await;
     page.press("Escape").await;
-    wait_for_focus(&page, "Present").await;
+    wait_for_focus(&page, "Menu").await;
 }
 
 #[wasm_bindgen_test]
@@ -59,7 +61,10 @@ async fn the_live_region_announces_the_current_state() {
     assert!(!announcement(&page).contains(".."), "{}", announcement(&page));
     page.click("button", "n1, …").await;
     page.press("k").await;
-    page.wait_until("no leader is announced", |page| !announcement(page).contains("leads")).await;
-    page.click("button", "中文").await;
+    page.wait_until("no leader is announced", |page| {
+        announcement(page).contains(page.status().trim_end_matches('.')) && !announcement(page).contains("n1 leads")
+    })
+    .await;
+    page.choose_from_menu("中文").await;
     page.wait_until("the announcement is in Chinese", |page| announcement(page).starts_with("暂停于")).await;
 }

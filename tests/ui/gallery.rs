@@ -16,6 +16,7 @@ async fn a_system_offers_its_scenarios_and_a_new_cluster() {
     page.click("button", "Raft (etcd-io/raft)…").await;
     page.click("button", "New cluster").await;
     page.wait_until("the new cluster is open", |page| page.fragment().ends_with("#raft/new")).await;
+    page.click_selector(".option-fold > summary").await;
     page.click("button", "Two regions…").await;
     page.find("textbox", "RTT between east and west").await;
     page.click("button", "Start").await;

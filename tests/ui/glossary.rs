@@ -18,7 +18,7 @@ fn visible_term_position(page: &Page, selector: &str) -> Option<Point> {
 async fn terms_have_tooltips_everywhere() {
     let page = Page::open_script("system zab\nuntil synced x4\nc1 put x 1\nrun 1ms").await;
     page.find("button", "n5, …").await;
-    for part in [".stage .stage-overlay", ".legend", ".sentences"] {
+    for part in [".legend", ".sentences"] {
         page.wait_until(&format!("{part} has a term"), |page| visible_term_position(page, part).is_some()).await;
         page.hover_at(visible_term_position(&page, part).expect("a term")).await;
         page.wait_until(&format!("a term in {part} has a tooltip"), |page| !tooltip_text(page).is_empty()).await;

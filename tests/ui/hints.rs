@@ -4,11 +4,11 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::harness::Page;
 
-/// Opens the page as a first visitor, and steps to the first hint.
+/// Opens the page as a first visitor, which has the first hint.
 async fn open_at_first_hint() -> Page {
-    let page = Page::open_at("").await;
-    page.step_to_first_write().await;
-    page.wait_for_text("A write is committed. Crash the leader: select n5.").await;
+    let page = Page::open_default_level("").await;
+    page.find("button", "Crash the leader").await;
+    page.pause().await;
     page
 }
 
@@ -19,20 +19,18 @@ async fn step_until_text(page: &Page, text: &str) {
 #[wasm_bindgen_test]
 async fn three_hints_wait_for_their_events() {
     let page = open_at_first_hint().await;
-    page.click("button", "n5, …").await;
-    page.press("k").await;
+    page.click("button", "Crash the leader").await;
+    page.wait_until("the leader is down", |page| page.has_status("n5", "down")).await;
     page.wait_until("the crash dismisses the hint", |page| !page.text().contains("Crash the leader")).await;
-    page.press("Escape").await;
     step_until_text(&page, "The cluster recovered. Now cut the link").await;
     page.hover_at(page.find("button", "n4, …").await.centre()).await;
     page.press("i").await;
     step_until_text(&page, "n4 has no quorum, so it cannot commit conflicting writes. Press “Heal all”.").await;
     page.click("button", "Heal all").await;
     page.wait_for_text("All network and disk faults are healed").await;
-    page.click("button", "Close").await;
     page.wait_for_text("End of the tour.").await;
     page.open_in_new_tab("").await;
-    page.step_to_first_write().await;
+    page.wait_for_run().await;
     assert!(!page.has("button", "Skip"), "the tour is not repeated in the same browser");
 }
 
@@ -49,10 +47,7 @@ async fn opening_another_run_ends_the_hints() {
     page.fill("textbox", "Script of this branch", "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\nrun 1s")
         .await;
     page.click("button", "Run").await;
-    page.wait_until("another run is open", |page| {
-        !page.text().contains("Leader election in a five-server ZooKeeper ensemble")
-    })
-    .await;
+    page.wait_until("another run is open", |page| page.has("heading", "Custom run")).await;
     page.step_to_first_write().await;
     assert!(!page.has("button", "Skip"));
 }

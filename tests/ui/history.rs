@@ -96,7 +96,7 @@ async fn the_history_fits_the_window_and_is_redrawn_in_the_dark_theme() {
     page.assert_fits_width();
     page.assert_controls_are_named();
     page.wait_until("the canvas is light", |page| canvas_brightness(page) > 150.0).await;
-    page.click("button", "Light or dark theme").await;
+    page.choose_from_menu("Light or dark theme").await;
     page.wait_until("the canvas is dark", |page| canvas_brightness(page) < 100.0).await;
     // A longer history, with faults and concurrent clients.
     page.go("#zab/two_partitions_in_turn").await;

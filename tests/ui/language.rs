@@ -25,7 +25,7 @@ async fn assert_no_english(page: &Page, part: &str) {
 
 async fn switch_to_chinese(page: &Page) {
     assert!(!english_phrases(page).is_empty(), "English is recognized");
-    page.click("button", "中文").await;
+    page.choose_from_menu("中文").await;
 }
 
 #[wasm_bindgen_test]
@@ -47,7 +47,7 @@ async fn an_election_is_shown_in_chinese() {
     page.press("4").await;
     page.wait_for_text("每个 epoch 至多产生一个正式的 Leader").await;
     page.press("Escape").await;
-    page.click("button", "选项").await;
+    page.open_options().await;
     page.wait_for_text("tickTime：各项超时的基本单位").await;
     assert_no_english(&page, "the options").await;
     page.press("Escape").await;
@@ -59,7 +59,7 @@ async fn an_election_is_shown_in_chinese() {
     assert_no_english(&page, "a system's scenarios").await;
     page.press("Escape").await;
 
-    page.click("button", "English").await;
+    page.choose_from_menu("English").await;
     page.wait_until("the page is in English again", |page| {
         page.has("button", "n5, leading, …") || page.has("button", "n5, epoch 1, down")
     })

@@ -8,6 +8,8 @@
 
 mod assess;
 mod board;
+mod command;
+mod default_level;
 mod drawer;
 mod election;
 mod etcd;
@@ -34,6 +36,7 @@ mod presentation;
 mod recordings;
 mod side_by_side;
 mod timeline;
+mod tutorial;
 mod why;
 mod workers;
 mod zones;

@@ -25,18 +25,19 @@ fn readout_value(page: &Page, label: &str) -> String {
 #[wasm_bindgen_test]
 async fn a_stale_write_is_rejected_only_with_fencing() {
     let page = open_at_time(PAUSED_HOLDER, "4s").await;
-    page.wait_for_text("Two clients claim the lock").await;
     page.press("End").await;
+    page.wait_for_text("Two clients claim the lock").await;
     page.wait_until("the stale write is rejected", |page| readout_value(page, "Stale writes rejected") == "1").await;
+    assert!(!page.text().contains("Stale writes accepted"), "a counter at zero is hidden");
+    page.press("4").await;
     page.wait_for_text("No invariant violated").await;
-    assert_eq!(readout_value(&page, "Stale writes accepted"), "0");
     let tracks = page.text();
     assert!(tracks.contains("Writes to r1") && tracks.contains("printer waiters"), "{tracks}");
     page.wait_until("the timeline marks the rejected write", |page| page.count(".resource-writes .rejected path") == 1)
         .await;
 
     // The same run, with a resource that ignores fencing tokens.
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.click("checkbox", "The resource does not check fencing tokens…").await;
     page.wait_for_text("invariants violated").await;
     page.press("Escape").await;
@@ -69,6 +70,7 @@ async fn a_blocked_transaction_shows_how_to_unblock_it() {
 async fn committing_on_a_majority_of_votes_violates_atomicity() {
     let page = open_at_time(MAJORITY, "0s").await;
     page.press("End").await;
+    page.press("4").await;
     page.wait_for_text("tx1 was committed without a yes vote from n3").await;
     page.wait_for_text("invariants violated").await;
     page.find("button", "n3, tx1 aborted, no locks").await;

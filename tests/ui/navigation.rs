@@ -31,7 +31,7 @@ async fn undo_returns_to_the_users_run() {
 #[wasm_bindgen_test]
 async fn options_changed_in_one_dialog_create_one_branch() {
     let page = Page::open_paused().await;
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.submit("backups…", "4").await;
     page.wait_for_text("Based on “").await;
     page.click("button", "Three zones…").await;

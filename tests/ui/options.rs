@@ -7,7 +7,7 @@ use crate::harness::Page;
 #[wasm_bindgen_test]
 async fn a_topology_preset_creates_a_branch_that_can_be_undone() {
     let page = Page::open_paused().await;
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.click("button", "Three continents…").await;
     page.wait_for_text("Re-ran with the new settings; the previous run is kept as a branch").await;
     page.press("Escape").await;
@@ -16,7 +16,7 @@ async fn a_topology_preset_creates_a_branch_that_can_be_undone() {
     page.press("6").await;
     page.wait_until("the script is shown", |page| page.value("Script of this branch").contains("system ")).await;
     assert!(!page.value("Script of this branch").contains("zone"));
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.click("button", "Three continents…").await;
     page.press("Escape").await;
     page.wait_until("the script has the zones", |page| {
@@ -25,12 +25,20 @@ async fn a_topology_preset_creates_a_branch_that_can_be_undone() {
     .await;
 }
 
+#[wasm_bindgen_test]
+async fn five_options_are_shown_and_the_rest_is_folded() {
+    let page = Page::open_default_level("#zookeeper/opening").await;
+    page.choose_from_menu("Options").await;
+    page.find("dialog", "Options").await;
+    assert_eq!(page.all("textbox").len() + page.all("combobox").len() + page.all("checkbox").len(), 5);
+}
+
 /// A playing run renders many times between two key presses.
 #[wasm_bindgen_test]
 async fn typed_text_survives_rendering_until_submitted() {
     let page = Page::open_paused().await;
     page.click("button", "Play").await;
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.find("textbox", "seed").await.focus().await;
     page.select_text();
     for letter in ["4", "2"] {
@@ -49,7 +57,7 @@ async fn typed_text_survives_rendering_until_submitted() {
 #[wasm_bindgen_test]
 async fn a_workload_is_applied_to_the_clients() {
     let page = Page::open_paused().await;
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.choose("Operations…", "reads").await;
     page.choose("Interval per client", "500ms").await;
     page.click("button", "Apply from now").await;

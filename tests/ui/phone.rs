@@ -2,6 +2,7 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
+use crate::default_level::{assert_canvas_is_uncovered, canvas_bounds};
 use crate::drawer::check_every_view;
 use crate::fuzz::start_fuzzing;
 use crate::harness::{Page, link};
@@ -32,7 +33,7 @@ async fn a_node_is_crashed_and_undo_stays_visible() {
     page.wait_for_text("n1 crashes").await;
     page.wait_until("n1 is down", |page| page.has_status("n1", "down")).await;
     page.assert_fits_phone();
-    page.click_selector("[role=main] > button[aria-label=Undo]").await;
+    page.click("button", "Undo").await;
     page.wait_until("n1 is up again", |page| !page.has_status("n1", "down")).await;
     assert!(page.get("button", "Undo").bounds()[2] >= MIN_TARGET_PX);
 }
@@ -56,29 +57,43 @@ async fn a_zone_is_crashed() {
 }
 
 #[wasm_bindgen_test]
-async fn the_board_starts_as_a_strip_and_one_tap_enlarges_it() {
-    let page = Page::open_script("system raft\nuntil elected\n").await;
-    let height = |page: &Page| page.select(".board").bounds()[3];
-    let is_shown = |page: &Page| height(page) > 300.0;
-    page.find("button", "Raft log").await;
-    assert!(height(&page) > 90.0 && !is_shown(&page), "{}", height(&page));
-    page.click("button", "Raft log").await;
-    page.wait_until("the board covers the stage", is_shown).await;
-    page.click_selector(".board-node").await;
-    page.wait_until("n1 is selected", |page| page.count(".board-node.selected") == 1).await;
-    assert!(is_shown(&page));
+async fn the_default_level_has_a_large_stage_and_large_targets() {
+    let page = Page::open_default_level("").await;
+    let canvas = canvas_bounds(&page);
+    assert!(canvas[3] >= 0.55 * 844.0, "{canvas:?}");
+    page.click("button", "Crash the leader").await;
+    page.pause().await;
+    page.click("button", "n1, …").await;
+    page.find("toolbar", "n1").await;
+    assert_eq!(canvas_bounds(&page), canvas);
+    assert_canvas_is_uncovered(&page);
     page.assert_fits_phone();
-    page.click("button", "Cluster").await;
-    page.wait_until("the cluster is shown again", |page| !is_shown(page)).await;
+    for control in page.select_all("button:not(.hit-target, .title *), [role=slider]") {
+        let [_, _, width, height] = control.bounds();
+        assert!(height == 0.0 || width.min(height) >= MIN_TARGET_PX, "{} is {width} by {height} px", control.name());
+    }
 }
 
 #[wasm_bindgen_test]
-async fn the_menu_opens_at_its_top_and_starts_presentation_mode() {
+async fn the_board_is_in_the_sheet_which_never_covers_the_stage() {
+    let page = Page::open_script("system raft\nuntil elected\n").await;
+    for _ in 0..2 {
+        page.click("button", "Resize the panel").await;
+        assert_canvas_is_uncovered(&page);
+    }
+    page.click_selector(".board-node").await;
+    page.wait_until("n1 is selected", |page| page.count(".board-node.selected") == 1).await;
+    page.assert_fits_phone();
+}
+
+#[wasm_bindgen_test]
+async fn the_gallery_opens_at_its_top_and_the_menu_starts_presentation_mode() {
     let page = Page::open().await;
-    page.click("button", "Menu").await;
+    page.click("button", "Scenarios").await;
     page.find("dialog", "Scenarios").await;
     assert_eq!(page.select(".dialog-body").0.scroll_top(), 0);
-    page.click("button", "Present").await;
+    page.click("button", "Close").await;
+    page.choose_from_menu("Present").await;
     page.find("button", "Exit").await;
     page.assert_fits_phone();
     page.click("button", "Exit").await;
@@ -121,8 +136,8 @@ async fn scale_measuring_and_run_until_are_in_the_menu() {
 
 #[wasm_bindgen_test]
 async fn hints_can_be_skipped() {
-    let page = Page::open_at("").await;
-    page.step_until("the first hint is shown", |page| page.text().contains("Crash the leader")).await;
+    let page = Page::open_default_level("").await;
+    page.find("button", "Crash the leader").await;
     page.assert_fits_phone();
     page.click("button", "Skip").await;
     page.wait_until("the hint is gone", |page| !page.has("button", "Skip")).await;
@@ -134,8 +149,7 @@ async fn fuzzing_this_cluster_keeps_its_options_and_zones() {
     let script = format!("system replication\noption disk 3ms\n{zones}run 1s\n");
     let page = Page::open_script(&script).await;
     page.find("button", "n1, …").await;
-    page.click("button", "Menu").await;
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.choose("mode…", "asynchronous").await;
     page.press("Escape").await;
     page.click("button", "Menu").await;
@@ -153,7 +167,7 @@ async fn fuzzing_this_cluster_keeps_its_options_and_zones() {
     page.click("button", "Replay").await;
     page.wait_until("the stage is shown again", |page| !page.has("button", "Replay")).await;
     page.click("button", "Play").await;
-    page.wait_until("the property is violated", |page| page.text().contains("violated")).await;
+    page.wait_until("the property is violated", |page| page.count(".cluster-status.harmed") == 1).await;
 
     page.press("6").await;
     let branch_script = || page.value("Script of this branch");
@@ -233,8 +247,7 @@ async fn the_requests_per_instance_fit() {
 #[wasm_bindgen_test]
 async fn the_resilience_report_fits() {
     let page = Page::open_run(&link(assess::TWO_ZONES, "3s")).await;
-    page.click("button", "Menu").await;
-    page.click("button", "Assess").await;
+    page.choose_from_menu("Assess").await;
     page.wait_for_text("etcd advises an election timeout").await;
     page.click("button", "Stop").await;
     page.wait_for_text("failover takes").await;

@@ -72,7 +72,6 @@ async fn the_future_is_hidden() {
     page.press("p").await;
     page.find("button", "Exit").await;
     assert_eq!(page.count(".projector-dock .leader-bar"), 0, "the future leader is hidden");
-    assert!((1..=6).contains(&page.count(".projector-ruler span")));
 }
 
 #[wasm_bindgen_test]

@@ -119,7 +119,7 @@ async fn a_verdict_names_the_conflicting_operation() {
     page.wait_for_text("in the order shown").await;
     page.drop_files(&[("many.txt", KEY_VALUE)]).await;
     page.wait_for_text("written by process 4 (line 2").await;
-    page.click("button", "中文").await;
+    page.choose_from_menu("中文").await;
     page.choose("模型", "key-value").await;
     page.wait_for_text("由进程 4 写入（第 2 行").await;
 }

@@ -2,7 +2,8 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::harness::Page;
+use crate::harness::{Page, link};
+
 /// Two of three servers are up, but the link between them is cut.
 pub const OUTAGE: &str =
     "system zab\noption voters 3\noption clients 1\nuntil established\ncrash n3\nuntil established\ncut n1 n2\nrun 60s";
@@ -32,6 +33,20 @@ async fn a_cause_is_tested_and_its_rerun_opens_as_a_branch() {
     page.click("button", "If the link between n1 and n2 had not been cut…").await;
     page.wait_for_text("Created a new branch; the previous one is kept").await;
     page.wait_until("the branch has no fault to heal", |page| !page.has("button", "Heal")).await;
-    page.press("Escape").await;
-    page.wait_until("the answer is closed", |page| !page.has("region", "Why?")).await;
+    assert!(!page.has("region", "Why?"), "the answer was about the other branch");
+}
+
+#[wasm_bindgen_test]
+async fn the_status_is_explained_while_a_node_is_selected_and_until_it_changes() {
+    let page = Page::open_default_level(&link(&format!("{OUTAGE}\nrestart n3\nrun 20s"), "50s")).await;
+    page.click("button", "n1, …").await;
+    page.press("w").await;
+    page.click("button", "Explain n1 instead").await;
+    page.click("button", "Explain the status instead").await;
+    page.wait_for_text("Causes (tested by re-running").await;
+    page.press("ArrowLeft").await;
+    page.wait_for_replies().await;
+    assert!(page.has("region", "Why?"), "the events of an answer can be visited");
+    page.press("End").await;
+    page.wait_until("the answer is outdated", |page| !page.has("region", "Why?")).await;
 }

@@ -19,7 +19,7 @@ async fn a_zone_is_acted_on_by_mouse_and_keyboard_and_changed_in_the_editor() {
     page.press("i").await;
     page.find("button", "link n1 n3, cut…").await;
 
-    page.click("button", "Options").await;
+    page.open_options().await;
     page.choose("Zone of n2", "b").await;
     page.wait_for_text("Re-ran with the new settings").await;
     page.submit("Name of zone a", "leader").await;

@@ -5,9 +5,9 @@ use text::Diagnostic;
 
 use super::{Strings, fill};
 
-/// Returns the seconds with three decimals, and separately the fourth decimal, which the clock draws paler.
+/// Returns the seconds with one decimal, and separately the next three decimals, which only a precise clock shows.
 pub fn clock_parts(at: Time) -> (String, String) {
-    (seconds_millis(at), format!("{}", at.0 / 100 % 10))
+    (format!("{}.{}", at.0 / 1_000_000, at.0 / 100_000 % 10), format!("{:03}", at.0 / 100 % 1_000))
 }
 
 /// Formats seconds with three decimals, such as `25.501`.
@@ -60,11 +60,6 @@ pub fn speed(micros_per_second: f64, strings: &Strings) -> String {
     let unit = 10_f64.powi(times.log10().floor() as i32 - 1);
     let rounded = (times / unit).round() * unit;
     fill(template, &[&trim_decimals(rounded, if rounded < 10.0 { 1 } else { 0 })])
-}
-
-/// Maps a speed to `0.0..=1.0`, logarithmically from 1/10,000 of real time to 100 times real time.
-pub fn speed_fraction(micros_per_second: f64) -> f64 {
-    (((micros_per_second / 1e6).max(1e-9).log10() + 4.0) / 6.0).clamp(0.0, 1.0)
 }
 
 /// Formats a worker's error as one paragraph: place, cause and hint.
@@ -131,7 +126,7 @@ mod tests {
 
     #[test]
     fn a_clock_shows_tenths_of_a_millisecond() {
-        assert_eq!(clock_parts(Time(25_501_100)), ("25.501".into(), "1".into()));
+        assert_eq!(clock_parts(Time(25_501_100)), ("25.5".into(), "011".into()));
         assert_eq!(timestamp(Time(25_501_100)), "25.5011");
         assert_eq!(timestamp(Time(2_000_000)), "2.000");
     }
@@ -148,7 +143,6 @@ mod tests {
         assert_eq!(speed(700.0, &EN), "1400 × slower");
         assert_eq!(speed(1e6, &EN), "real time");
         assert_eq!(speed(2.5 * 1e6, &EN), "2.5 × faster");
-        assert_eq!((speed_fraction(100.0), speed_fraction(1e8)), (0.0, 1.0));
     }
 
     #[test]

@@ -8,7 +8,6 @@ string_table! {
         language_tag: "en", "zh-Hans";
         embed_or_export: "Embed or export", "嵌入或导出";
         learn: "Learn", "课程";
-        learn_offer: "New to this? Learn the basics", "初学者？从课程开始";
         /// The name of the other language, in that language.
         other_language: "中文", "English";
         scenarios: "Scenarios", "场景";
@@ -80,7 +79,6 @@ string_table! {
         legend: "Legend", "图例";
         command_button: "Command", "命令";
         client: "Client", "客户端";
-        client_command: "Client command", "客户端命令";
         heal_all: "Heal all", "全部恢复";
         command: "Command", "命令";
         command_hint: "any script line, such as crash n2", "任意一行脚本，例如 crash n2";
@@ -121,7 +119,8 @@ string_table! {
         recent_events: "Recent events", "最近事件";
         select_hint: "select a node to inspect it", "选中节点以查看详情";
         no_events: "No events yet.", "暂无事件。";
-        selected: "selected", "已选中";
+        deselect: "Deselect", "取消选择";
+        explain_selection: "Explain this state", "解释当前状态";
         in_duration: "in {}", "{} 后";
         clock_row: "Clock", "时钟";
         disk_row: "Disk", "磁盘";
@@ -178,9 +177,6 @@ string_table! {
         track_branches: "Branches", "分支";
         none: "none", "无";
         timeline: "Timeline", "时间线";
-        dock_hint:
-            "Faults appear here as bars. A change in the past creates a new branch and keeps the old one.",
-            "故障在这里显示为横条。回到过去再操作会创建新分支，原分支保留。";
         first_branch: "original", "原始运行";
         undo: "Undo", "撤销";
         remove_fault: "Remove this fault", "移除此故障";
@@ -263,13 +259,9 @@ string_table! {
         outbound: "outbound from {}", "{} 的出方向";
         inbound: "inbound to {}", "{} 的入方向";
         key_group: "add the node to the selection, or remove it", "将节点加入或移出选区";
-        bottom_sheet: "Details", "详情";
+        bottom_sheet: "Resize the panel", "调整面板高度";
         next_branch: "Branch {}; switch to the next", "分支 {}；切换到下一个";
         skip: "Skip", "跳过";
-        hint_crash_leader:
-            "A write is committed. Crash the leader: select {}.",
-            "写入已提交。选中 Leader {}，让它崩溃试试。";
-        hint_crash: "A write is committed. Select {} and crash it.", "写入已提交。选中 {}，让它崩溃试试。";
         hint_cut:
             "The cluster recovered. Now cut the link between {} and {}.",
             "集群已恢复。接着断开 {} 与 {} 之间的链路。";
@@ -348,10 +340,6 @@ string_table! {
         fault_being_moved: "{} · Enter to apply", "{} · 按 Enter 生效";
         find_scenario: "Search scenarios", "搜索场景";
         no_scenario: "No matching scenarios.", "没有匹配的场景。";
-        welcome:
-            "Netsplit simulates distributed systems in your browser: crash a node, cut the network, rewind, and see \
-             what happens.",
-            "Netsplit 在浏览器里模拟分布式系统：让节点宕机、切断网络、回退时间，看看会发生什么。";
         conclusion: "Conclusion", "结论";
         next_scenario: "Next: {}", "下一个：{}";
         more_scenarios: "More scenarios", "更多场景";
@@ -453,7 +441,7 @@ string_table! {
         related_scenario: "Related scenario: {}", "相关场景：{}";
         deadline: "{}: {} in {}", "{}：{}（{} 后）";
         deadline_option: "The option that controls this timeout", "控制该超时的选项";
-        key_why: "explain the selection, or the cluster's state", "解释所选对象或集群状态的原因";
+        key_why: "explain the status, or the selection", "解释集群状态或所选对象";
         concurrent_faults: "Faults during the operation", "操作期间的故障";
         undo_last: "Undo the last change", "撤销上次更改";
         one_branch:
@@ -600,7 +588,6 @@ string_table! {
         about: "About this run", "关于本次运行";
         glossary: "Glossary", "术语表";
         no_glossary: "This run has no glossary.", "本次运行没有术语表。";
-        cluster_size: "Cluster size", "集群规模";
         other_options: "Other options", "其他选项";
         hint_heal:
             "{} has no quorum, so it cannot commit conflicting writes. Press “{}”.",

@@ -60,10 +60,25 @@ impl Page {
         page
     }
 
-    /// Opens the page as a first visitor. `fragment` is empty or starts with `#`.
+    /// Opens the page with Details on, as all the functions above do. `fragment` is empty or starts with `#`.
     pub async fn open_at(fragment: &str) -> Page {
+        Page::open_with_preferences(fragment, &[("netsplit.details", "true")]).await
+    }
+
+    /// Opens the page as a first visitor, at the default level, and waits until a run is shown.
+    pub async fn open_default_level(fragment: &str) -> Page {
+        let page = Page::open_with_preferences(fragment, &[]).await;
+        page.wait_for_run().await;
+        page
+    }
+
+    async fn open_with_preferences(fragment: &str, preferences: &[(&str, &str)]) -> Page {
         unmount();
-        window().local_storage().ok().flatten().and_then(|storage| storage.clear().ok()).expect("there is storage");
+        let storage = window().local_storage().ok().flatten().expect("there is storage");
+        storage.clear().expect("storage can be cleared");
+        for (key, value) in preferences {
+            storage.set_item(key, value).expect("storage can be written");
+        }
         // The tasks of the previous app end before its errors are discarded.
         bindings::sleep(0).await;
         bindings::take_errors();
@@ -113,7 +128,21 @@ impl Page {
     }
 
     pub async fn step_to_first_write(&self) {
-        self.step_until("a write is acknowledged", |page| page.body_text().contains("1 kept")).await;
+        self.step_until("a write is acknowledged", |page| page.count(".write-square") > 0).await;
+    }
+
+    /// Chooses a command from the top bar's menu, in either language.
+    pub async fn choose_from_menu(&self, name: &str) {
+        self.click_selector(".top-bar > [aria-haspopup]").await;
+        self.click("button", name).await;
+    }
+
+    /// Opens the Options dialog and all its folded sections.
+    pub async fn open_options(&self) {
+        self.choose_from_menu(if self.has("button", "Menu") { "Options" } else { "选项" }).await;
+        while self.count(".option-fold:not([open])") > 0 {
+            self.click_selector(".option-fold:not([open]) > summary").await;
+        }
     }
 
     pub async fn wait_for_run(&self) {

@@ -60,9 +60,9 @@ impl Page {
         self.select("body").text()
     }
 
-    /// Returns the app's text, including what the layout hides.
-    pub(super) fn body_text(&self) -> String {
-        self.select("#page").text_content()
+    /// Returns the status sentence.
+    pub fn status(&self) -> String {
+        self.select(".cluster-status p").text()
     }
 
     /// Returns the displayed virtual time, in seconds.

@@ -1,23 +1,66 @@
 //! Chooses the sentence that is shown with the cluster.
 
 use describe::Time;
-use worker_api::{PaceSegment, Sentence, SentenceKind};
-
-use crate::model::shared_view::SharedView;
-
-/// Returns the scenario's latest `say` line, if it is among the recent sentences and no command has followed it.
-pub fn current_narration(view: &SharedView) -> Option<&Sentence> {
-    let newest = || view.narration.iter().rev();
-    let narration = newest().find(|sentence| sentence.kind == SentenceKind::Caption)?;
-    (!newest().any(|other| other.kind == SentenceKind::Command && other.at > narration.at)).then_some(narration)
-}
+use worker_api::{MarkKind, PaceSegment, Sentence, SentenceKind, View};
 
 /// Returns the scenario's `say` text until the burst in which it was said is over, and otherwise the newest sentence.
-pub fn current_caption(view: &SharedView) -> &str {
+fn current_sentence(view: &View) -> Option<&Sentence> {
     let scripted = view.narration.iter().rev().find(|sentence| sentence.kind == SentenceKind::Caption);
     let scripted =
         scripted.filter(|sentence| sentence.at >= current_burst_start(&view.timeline.pacing, view.frame.at.time));
-    scripted.or(view.narration.last()).map_or(&view.run.caption, |sentence| &sentence.text)
+    scripted.or(view.narration.last())
+}
+
+/// Returns the text of the current sentence, or the run's title before the first.
+pub fn current_caption(view: &View) -> &str {
+    current_sentence(view).map_or(&view.run.caption, |sentence| &sentence.text)
+}
+
+/// The caption below the stage. While the run plays, a sentence stays until it can have been read, and is then replaced
+/// by the most important one that has appeared since.
+#[derive(Default)]
+pub struct HeldCaption {
+    shown: Option<Sentence>,
+    /// The real time at which `shown` may be replaced, in milliseconds.
+    held_until_ms: f64,
+    revision: u32,
+}
+
+impl HeldCaption {
+    /// Returns the sentence to show at the real time `now_ms`.
+    pub fn update(&mut self, view: &View, is_playing: bool, now_ms: f64) -> Option<&Sentence> {
+        let is_advancing = is_playing && !view.pace.is_finished && self.revision == view.timeline.revision;
+        let next = match self.shown.as_ref().filter(|shown| is_advancing && shown.at <= view.frame.at.time) {
+            Some(shown) if now_ms < self.held_until_ms => Some(shown),
+            Some(shown) => most_important_after(view, shown).or(Some(shown)),
+            None => current_sentence(view),
+        };
+        if next != self.shown.as_ref() {
+            self.held_until_ms = now_ms + next.map_or(0.0, reading_time_ms);
+            self.shown = next.cloned();
+        }
+        self.revision = view.timeline.revision;
+        self.shown.as_ref()
+    }
+}
+
+/// Among equals, the newest wins.
+fn most_important_after<'a>(view: &'a View, shown: &Sentence) -> Option<&'a Sentence> {
+    let newer = view.narration.iter().rev().take_while(|sentence| *sentence != shown && sentence.at >= shown.at);
+    let is_milestone =
+        |at: Time| view.timeline.marks.iter().any(|mark| mark.kind == MarkKind::Milestone && mark.at.time == at);
+    newer.min_by_key(|sentence| match sentence.kind {
+        SentenceKind::Violation => 0,
+        SentenceKind::Caption => 1,
+        SentenceKind::Note if is_milestone(sentence.at) => 2,
+        SentenceKind::Note | SentenceKind::Command => 3,
+    })
+}
+
+/// About 200 words a minute. A Chinese character has three bytes, and takes about as long as three letters.
+fn reading_time_ms(sentence: &Sentence) -> f64 {
+    let max_ms = if sentence.kind == SentenceKind::Caption { 8_000.0 } else { 4_000.0 };
+    (sentence.text.len() as f64 * 50.0).clamp(2_000.0, max_ms)
 }
 
 /// Returns the start of the current burst of activity or, while idle, of the last one.
@@ -32,6 +75,32 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
+    use crate::model::shared_view::empty_view;
+
+    fn view_with(sentences: &[(u64, SentenceKind, &'static str)]) -> View {
+        let sentence =
+            |&(at, kind, text): &(u64, SentenceKind, &'static str)| Sentence { at: Time(at), text: text.into(), kind };
+        let narration: Vec<Sentence> = sentences.iter().map(sentence).collect();
+        let mut view = View { narration, ..empty_view() };
+        view.frame.at.time = view.narration.last().map_or(Time::ZERO, |last| last.at);
+        view
+    }
+
+    #[wasm_bindgen_test]
+    fn a_caption_is_held_and_then_replaced_by_the_most_important_sentence() {
+        use SentenceKind::{Caption, Note};
+        let sentences = [(1, Note, "first"), (2, Caption, "scripted"), (3, Note, "routine"), (4, Note, "latest")];
+        let mut caption = HeldCaption::default();
+        let mut show = |count: usize, is_playing, now_ms| {
+            let shown = caption.update(&view_with(&sentences[..count]), is_playing, now_ms);
+            shown.map(|sentence| sentence.text.to_string()).unwrap_or_default()
+        };
+        assert_eq!(show(1, true, 0.0), "first");
+        assert_eq!(show(3, true, 1_000.0), "first");
+        assert_eq!(show(4, true, 2_500.0), "scripted");
+        assert_eq!(show(4, true, 5_000.0), "latest");
+        assert_eq!(show(1, true, 5_100.0), "first", "rewinding takes effect at once");
+    }
 
     #[wasm_bindgen_test]
     fn an_idle_segment_belongs_to_the_preceding_burst() {

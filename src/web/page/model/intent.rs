@@ -8,7 +8,7 @@ use stage::placement::arrangement::Arrangement;
 use stage::selection::Selection;
 use web_sys::{File, MouseEvent};
 use worker_api::ScheduleEdit;
-use worker_api::frame::Position;
+use worker_api::frame::{NodeAction, Position};
 use worker_api::fuzz::Counterexample;
 use worker_api::history::CheckOptions;
 use worker_api::presentation::PresentationStep;
@@ -53,6 +53,7 @@ pub enum Intent {
         system: String,
         name: String,
     },
+    /// Opens a script and plays it.
     RunScript(String),
     /// Opens a counterexample shortly before its violation.
     OpenCounterexample(Rc<Counterexample>),
@@ -144,6 +145,8 @@ pub enum Intent {
     Zoom {
         zoom_in: bool,
     },
+    /// Switches between the default level and Details, and remembers the choice.
+    ToggleDetails,
     ToggleDrawer(DrawerView),
     OpenDrawer(DrawerView),
     CloseDrawer,
@@ -151,6 +154,8 @@ pub enum Intent {
     LeaveField,
     TogglePanel(Panel),
     ClosePanel,
+    /// Tells the user why an action can do nothing.
+    ShowNotice(String),
     DismissNotice,
     SkipTour,
     ToggleLanguage,
@@ -179,6 +184,14 @@ pub enum PresentationCommand {
 }
 
 impl Intent {
+    /// Runs an action's command, or says why the action is unavailable.
+    pub fn for_action(action: &NodeAction) -> Intent {
+        match &action.disabled_reason {
+            Some(reason) => Intent::ShowNotice(format!("{} – {reason}", action.label)),
+            None => Intent::RunCommand(action.command.clone()),
+        }
+    }
+
     /// Returns a click handler that emits this intent. One shared closure keeps the wasm binary smaller than one per
     /// button would.
     pub fn on_click(self, on_intent: &Callback<Intent>) -> Callback<MouseEvent> {

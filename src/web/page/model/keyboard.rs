@@ -3,7 +3,7 @@
 use stage::placement::arrangement::Arrangement;
 use stage::placement::hit_test::Hit;
 use stage::selection::Selection;
-use ui_strings::Strings;
+use ui_strings::{Strings, string_table};
 use worker_api::ScheduleEdit;
 
 use crate::model::actions;
@@ -13,13 +13,21 @@ use crate::model::intent::{Intent, PresentationCommand};
 use crate::model::panel::{DrawerView, Panel};
 use crate::model::state::AppState;
 
+string_table! {
+    struct KeyStrings {
+        key_details: "show or hide Details", "显示或隐藏详情";
+        needs_node: "Select a node first, or point at one.", "请先选中或指向一个节点。";
+        needs_link: "Select a link first, or hold X and drag across links.", "请先选中一条链路，或按住 X 划过链路。";
+    }
+}
+
 pub struct KeyPress<'a> {
     pub key: &'a str,
     pub alt: bool,
     pub shift: bool,
     /// Control, or Command.
     pub command: bool,
-    /// Whether a button has the focus, in which case Space presses it.
+    /// Whether a button that Space presses has the focus. Nodes and links are selected by Enter instead.
     pub on_button: bool,
     /// Whether the focus is in the drawer. Escape then leaves the input field first, and closes the drawer next.
     pub in_drawer: bool,
@@ -62,6 +70,7 @@ pub fn intent_for(press: &KeyPress, state: &AppState) -> Option<Intent> {
         (" ", false) if !press.on_button => Intent::PlayPause,
         ("ArrowLeft", false) if press.shift => Intent::StepBurst { forward: false },
         ("ArrowRight", false) if press.shift => Intent::StepBurst { forward: true },
+        ("d" | "D", false) => Intent::ToggleDetails,
         ("a" | "A", false) => Intent::SetScale(state.scale.toggled()),
         ("m" | "M", false) => Intent::SetCursors(toggled_cursors(state)),
         ("ArrowLeft", true) => Intent::StepMark { forward: false },
@@ -116,7 +125,8 @@ pub fn cut_intent(hover: Option<Hit>, state: &AppState) -> Option<Intent> {
     action_for_key("x", hover, state)
 }
 
-/// Returns the enabled action that `key` triggers on the selection, or else on the hovered node or link.
+/// Returns the action that `key` triggers on the selection, or else on the hovered node or link. If there is none, a
+/// notice says why.
 fn action_for_key(key: &str, hover: Option<Hit>, state: &AppState) -> Option<Intent> {
     let view = state.view.as_ref().filter(|_| state.panel.is_none() && !state.shows_recording())?;
     let hovered = hover.map(|hit| match hit {
@@ -126,11 +136,15 @@ fn action_for_key(key: &str, hover: Option<Hit>, state: &AppState) -> Option<Int
     });
     // While a group is selected, a key never applies to a single hovered node.
     let hovered = hovered.filter(|_| !matches!(state.selection, Some(Selection::Group(_))));
-    [state.selection, hovered].into_iter().flatten().find_map(|selection| {
-        let actions = actions::for_selection(view, selection, state.strings);
-        let action = actions::by_key(&actions, key).filter(|action| action.disabled_reason.is_none())?;
-        Some(Intent::RunCommand(action.command.clone()))
-    })
+    let targets = [state.selection, hovered].into_iter().flatten();
+    let offered: Vec<_> = targets.flat_map(|target| actions::for_selection(view, target, state.strings)).collect();
+    let own = KeyStrings::of(state.strings);
+    match (actions::by_key(&offered, key), key) {
+        (Some(action), _) => Some(Intent::for_action(action)),
+        (None, "k" | "K" | "z" | "Z" | "i" | "I") => Some(Intent::ShowNotice(own.needs_node.to_owned())),
+        (None, "x") => Some(Intent::ShowNotice(own.needs_link.to_owned())),
+        (None, _) => None,
+    }
 }
 
 /// Returns two cursors at the playhead, or `None` if cursors are already shown.
@@ -185,6 +199,7 @@ pub fn shortcuts(strings: &Strings) -> Vec<(&'static [&'static str], &'static st
         (&["Ctrl Z"], strings.undo_last),
         (&["Del"], strings.key_remove_fault),
         (&["+", "−", "0"], strings.key_zoom),
+        (&["D"], KeyStrings::of(strings).key_details),
         (&["S"], strings.scenarios),
         (&["P"], strings.key_present),
         (&["PgUp", "PgDn"], strings.key_steps),

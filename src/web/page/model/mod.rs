@@ -3,6 +3,7 @@
 pub mod actions;
 pub mod axis;
 pub mod caption;
+pub mod command_line;
 pub mod cursors;
 pub mod cut_key;
 pub mod fault_edit;
@@ -20,6 +21,7 @@ pub mod playback;
 pub mod shared_view;
 pub mod state;
 pub mod state_text;
+pub mod subject;
 pub mod tour;
 pub mod trace_cache;
 pub mod verdict;

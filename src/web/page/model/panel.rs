@@ -46,7 +46,10 @@ impl DrawerView {
 /// A modal panel. At most one is open.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Panel {
+    /// The gallery of scenarios.
     Menu,
+    /// The commands that the top bar has no button for.
+    More,
     /// The scenario's description.
     About,
     /// The resilience report.

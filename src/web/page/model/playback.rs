@@ -54,7 +54,24 @@ impl PlaybackSpeed {
     }
 }
 
+/// The speeds of the default level, each as a label and an index into `FLIGHT_TIMES_MS`.
+const PRESETS: [(&str, u8); 3] = [("1×", DEFAULT_FLIGHT_INDEX), ("2×", 0), ("½×", 4)];
+
 impl PlaybackSpeed {
+    fn preset_index(self) -> usize {
+        (0..PRESETS.len()).min_by_key(|index| PRESETS[*index].1.abs_diff(self.flight_index)).unwrap_or_default()
+    }
+
+    /// Returns the label of the nearest preset.
+    pub fn preset_label(self) -> &'static str {
+        PRESETS[self.preset_index()].0
+    }
+
+    pub fn next_preset(self) -> PlaybackSpeed {
+        let (_, flight_index) = PRESETS[(self.preset_index() + 1) % PRESETS.len()];
+        PlaybackSpeed { mode: PlaybackMode::Auto, flight_index, ..self }
+    }
+
     /// Returns how long a median message takes on screen in auto mode.
     pub fn flight_ms(&self) -> u32 {
         FLIGHT_TIMES_MS[usize::from(self.flight_index.min(MAX_FLIGHT_INDEX))]

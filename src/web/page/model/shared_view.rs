@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use describe::NodeKind;
 use worker_api::View;
-use worker_api::frame::NodeFrame;
+use worker_api::frame::{Frame, NodeFrame};
 
 #[derive(Clone, Debug)]
 pub struct SharedView(pub Rc<View>);
@@ -39,5 +39,22 @@ impl Deref for SharedView {
     type Target = View;
     fn deref(&self) -> &View {
         &self.0
+    }
+}
+
+/// A view without nodes.
+pub fn empty_view() -> View {
+    View {
+        frame: Frame::default(),
+        run: Default::default(),
+        timeline: Default::default(),
+        pace: Default::default(),
+        notice: None,
+        narration: Vec::new(),
+        schedule: Vec::new(),
+        is_seeking_condition: false,
+        undo: None,
+        live: None,
+        workload: None,
     }
 }

@@ -13,7 +13,7 @@ pub enum TourStep {
     /// The tour is finished or skipped.
     #[default]
     Inactive,
-    /// Suggests crashing the leader, once a write has been acknowledged.
+    /// Suggests crashing the leader, once there is one.
     Crash,
     /// Suggests cutting a link, once there is a leader again.
     Cut,
@@ -57,9 +57,10 @@ fn is_cut_off_from_leader(frame: &Frame, id: NodeId) -> bool {
     frame.stats.leader.is_some() && is_looking && frame.links.iter().any(is_cut)
 }
 
-/// Whether a script line begins with a client's name, as in `c1 put x 1`.
+/// Whether a script line is a workload or begins with a client's name, as in `c1 put x 1`.
 fn is_client_request(line: &str) -> bool {
-    line.strip_prefix('c').is_some_and(|rest| rest.starts_with(|next: char| next.is_ascii_digit()))
+    line.starts_with("workload")
+        || line.strip_prefix('c').is_some_and(|rest| rest.starts_with(|next: char| next.is_ascii_digit()))
 }
 
 impl TourStep {
@@ -69,11 +70,7 @@ impl TourStep {
         match self {
             TourStep::Inactive => None,
             TourStep::Closing => Some(Hint::Closing),
-            TourStep::Crash => {
-                let has_write = frame.stats.sides.iter().any(|side| side.ok > 0);
-                let node = leader.or_else(|| frame.nodes.first().map(|node| node.id))?;
-                has_write.then_some(Hint::Crash { node })
-            }
+            TourStep::Crash => leader.map(|node| Hint::Crash { node }),
             TourStep::Cut => {
                 let has_recovered = leader.is_some() || frame.stats.leaderless.is_none();
                 let has_unhealthy_node = frame.nodes.iter().any(|node| node.health != Health::Up);
@@ -131,7 +128,6 @@ impl TourStep {
 mod tests {
     use describe::NodeGroup;
     use wasm_bindgen_test::wasm_bindgen_test;
-    use worker_api::frame::PartitionSide;
 
     use super::*;
     use crate::model::panel::Panel;
@@ -145,9 +141,8 @@ mod tests {
     #[wasm_bindgen_test]
     fn each_hint_waits_for_its_event() {
         let mut frame = frame();
-        assert_eq!(TourStep::Crash.hint(&frame), None, "nothing was written");
+        assert_eq!(TourStep::Crash.hint(&frame), None, "there is no leader");
         frame.stats.leader = Some(NodeId(2));
-        frame.stats.sides = vec![PartitionSide { members: vec![NodeId(0)], ok: 1, failed: 0, indeterminate: 0 }];
         assert_eq!(TourStep::Crash.hint(&frame), Some(Hint::Crash { node: NodeId(2) }));
         assert_eq!(TourStep::Cut.hint(&frame), None, "no node has crashed");
         frame.nodes[2].health = Health::Crashed;

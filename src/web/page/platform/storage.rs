@@ -9,6 +9,7 @@ use worker_api::frame::Position;
 const TOUR_DONE_KEY: &str = "netsplit.opening";
 const LANGUAGE_KEY: &str = "netsplit.language";
 const THEME_KEY: &str = "netsplit.theme";
+const DETAILS_KEY: &str = "netsplit.details";
 const PRESENTATION_KEY: &str = "netsplit.lecture";
 const RUN_KEY: &str = "netsplit.run";
 /// The index of the history entry that this tab showed last.
@@ -57,6 +58,15 @@ pub fn theme() -> Option<String> {
 
 pub fn save_theme(theme: &str) {
     write(local_storage(), THEME_KEY, theme);
+}
+
+/// Returns whether the Details switch is on, if the user has ever used it.
+pub fn shows_details() -> Option<bool> {
+    read(local_storage(), DETAILS_KEY)?.parse().ok()
+}
+
+pub fn save_shows_details(shows_details: bool) {
+    write(local_storage(), DETAILS_KEY, &shows_details.to_string());
 }
 
 /// Returns the text of the presentation being edited.

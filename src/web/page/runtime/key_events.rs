@@ -30,7 +30,8 @@ pub fn handle_key(event: &KeyboardEvent, driver: &Driver, state: &AppState) -> O
     if key.starts_with("Arrow") && !alt && !shift && target.as_ref().is_some_and(scrolls_sideways) {
         return None;
     }
-    let (on_button, in_drawer, in_field) = (within("button"), within(DRAWER_SELECTOR), within("input, textarea"));
+    let (on_button, in_drawer, in_field) =
+        (within("button:not(.hit-target), summary"), within(DRAWER_SELECTOR), within("input, textarea"));
     let press = KeyPress { key: &key, alt, shift, command, on_button, in_drawer, in_field, hover: driver.hover() };
     intent_for(&press, state).map(Some)
 }

@@ -305,6 +305,7 @@ impl Controller {
                 driver.send(Request::Step { events });
             }
             Intent::Seek(to) => self.seek(to),
+            Intent::ShowNotice(text) => self.show_notice(text),
             Intent::RunCommand(lines) => match self.refusal(&lines) {
                 Some(reason) => self.show_notice(reason),
                 None => {

@@ -75,7 +75,7 @@ pub fn key_intent(event: &KeyboardEvent, driver: &Driver, state: &AppState) -> O
                 alt: false,
                 shift: event.shift_key(),
                 command,
-                on_button: is_within("button, a"),
+                on_button: is_within("button:not(.hit-target), a"),
                 in_drawer: false,
                 in_field: false,
                 hover: driver.hover(),

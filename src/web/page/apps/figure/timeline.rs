@@ -14,9 +14,10 @@ use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html, u
 use crate::model::axis::{TimeAxis, TimeScale};
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
+use crate::model::subject::has_leader_track;
 use crate::runtime::driver::Driver;
 use crate::ui::panels::interval_rows::{actual_rows, interval_bars};
-use crate::ui::panels::tracks::{fault_label, has_leader_track};
+use crate::ui::panels::tracks::fault_label;
 use crate::ui::widgets::icons::icon;
 
 const SLIDER_STEPS: f64 = 200.0;

@@ -27,7 +27,7 @@ use crate::platform::hooks::{focused_element, use_media_query};
 use crate::platform::theme;
 use crate::ui::hooks::driver_sync::use_driver_sync;
 use crate::ui::panels::LiveRegion;
-use crate::ui::stage_view::Stage;
+use crate::ui::stage_view::{Clock, Stage};
 use crate::ui::widgets::glossary_text::{GlossaryText, with_code};
 use crate::ui::widgets::icons::icon;
 
@@ -107,9 +107,10 @@ fn RunFigure(props: &FigureProps) -> Html {
             onfocusin={on_focus_in} onfocusout={on_focus_out}>
             <div class="figure-body">
                 <div class="figure-stage">
-                    <Stage driver={driver.clone()} view={state.view.clone()} label_version={driver.label_version()} selection={state.selection}
-                        is_playing={state.is_playing} speed={state.speed} {strings} is_narrow=true is_starting={view.is_none() && progress.error.is_none()}
-                        first_picture={None::<AttrValue>} tool={state.tool} arrangement={state.arrangement.clone()} hint={None} has_previous_run=false
+                    <Clock driver={driver.clone()} speed={state.speed} {strings} is_precise=true />
+                    <Stage driver={driver.clone()} view={state.view.clone()} selection={state.selection}
+                        is_playing={state.is_playing} {strings} is_narrow=true is_starting={view.is_none() && progress.error.is_none()}
+                        first_picture={None::<AttrValue>} tool={state.tool} arrangement={state.arrangement.clone()} hint={None}
                         name={AttrValue::from(stage_name)} projected=false on_intent={on_intent.clone()} />
                     if view.is_some() && is_interactive && progress.moves == 0 && selected.is_none() && !props.is_challenge {
                         <p class="figure-hint">{ own.select_hint }</p>

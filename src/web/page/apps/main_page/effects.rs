@@ -104,6 +104,17 @@ pub fn use_timeline_sync(driver: &Rc<Driver>, state: &AppState) {
     }
 }
 
+/// Stops the query of a "Why?" answer that the run has outdated.
+#[hook]
+pub fn use_why_cancellation(driver: &Rc<Driver>, state: &AppState) {
+    let driver = driver.clone();
+    use_effect_with(state.why.is_some(), move |&is_open| {
+        if !is_open {
+            driver.services.why_runner.stop();
+        }
+    });
+}
+
 #[hook]
 pub fn use_notice_timeout(state: &UseReducerHandle<AppState>) {
     let dispatch = state.dispatcher();

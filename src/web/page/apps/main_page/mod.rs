@@ -8,28 +8,33 @@ use std::rc::Rc;
 use ui_strings::glossary::Glossary;
 use worker_api::presentation::Presentation;
 use yew::{
-    AttrValue, ContextProvider, Html, Properties, component, hook, html, use_effect_with, use_memo, use_reducer,
+    AttrValue, Callback, ContextProvider, Html, Properties, classes, component, hook, html, use_effect_with, use_memo,
+    use_reducer,
 };
 
 use self::effects::{
     use_animation, use_catalog, use_driver, use_incident_download, use_navigation, use_notice_timeout, use_theme,
-    use_timeline_sync,
+    use_timeline_sync, use_why_cancellation,
 };
 use self::input::use_intents;
 use crate::model::hide_future::without_future;
+use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::model::state::{AppState, WorkerStatus};
 use crate::model::tour::TourStep;
 use crate::platform::hooks::{use_focus_restore, use_media_query};
 use crate::platform::{cluster, fragment, history, storage, theme};
 use crate::runtime::driver::Driver;
-use crate::ui::board::Board;
+use crate::ui::board::{Board, BoardSections};
 use crate::ui::hooks::driver_sync::use_driver_sync;
 use crate::ui::hooks::recording::use_recording;
 use crate::ui::live;
-use crate::ui::panels::{LiveRegion, Overlay, SidePanel, TimeControls, Tooltip, dock, drawer, toast, top_bar};
+use crate::ui::panels::{
+    LiveRegion, Overlay, SidePanel, TimeControls, Tooltip, dock, drawer, stage_footer, status_bar, toast, top_bar,
+    use_lesson_card,
+};
 use crate::ui::projector::projector_panels;
-use crate::ui::stage_view::Stage;
+use crate::ui::stage_view::{Clock, Stage};
 
 #[derive(Properties, PartialEq)]
 pub struct AppProps {
@@ -49,7 +54,9 @@ pub fn App(props: &AppProps) -> Html {
     use_driver_sync(&driver, &state);
     use_timeline_sync(&driver, &state);
     use_focus_restore(state.drawer.is_some());
-    use_focus_restore(state.is_presenting);
+    // A presentation that is started from a dialog returns the focus to the dialog's opener.
+    use_focus_restore(state.is_presenting || state.panel.is_some());
+    use_why_cancellation(&driver, &state);
     use_notice_timeout(&state);
     use_incident_download(&driver, &state);
     let on_intent = use_intents(&driver, &state);
@@ -64,30 +71,40 @@ pub fn App(props: &AppProps) -> Html {
     let view = use_displayed_view(&driver, &state, is_projected);
     let shows_recording = state.shows_recording();
     use_recording(&driver, shows_recording, &on_intent);
-    let class = match (is_projected, state.drawer) {
-        (true, _) => "app presenting",
-        _ if shows_recording => "app with-drawer with-recording",
-        (false, Some(_)) => "app with-drawer",
-        (false, None) => "app",
-    };
-    let time_controls = TimeControls { speed: state.speed, scale: state.scale, cursors: state.cursors };
+    let lesson = use_lesson_card(strings, view.clone(), &on_intent);
+    let shows_details = state.shows_details;
+    let class = classes!(
+        "app",
+        match (is_projected, shows_details) {
+            (true, _) => "presenting",
+            (false, true) => "detailed",
+            (false, false) => "basic",
+        },
+        shows_recording.then_some("with-recording"),
+    );
+    let time_controls = (shows_details && is_narrow).then(|| TimeControls {
+        speed: state.speed,
+        scale: state.scale,
+        cursors: state.cursors,
+    });
+    // Without Details, the clock is at the end of the timeline.
+    let clock = html! { if shows_details && !is_projected { <Clock driver={driver.clone()} speed={state.speed} {strings} is_precise=true /> } };
     html! {
         <ContextProvider<Glossary> context={(*glossary).clone()}>
         <div {class}>
-            { top_bar(strings, view.as_ref(), state.tool, is_narrow, state.tour != TourStep::Inactive, live::indicator(&state, &on_intent), &on_intent) }
-            <Stage driver={driver.clone()} view={view.clone()} label_version={driver.label_version()} selection={state.selection} is_playing={state.is_playing}
-                speed={state.speed} {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view && fragment::current().is_none() && !cluster::is_requested()).then(|| props.first_picture.clone())} tool={state.tool}
-                arrangement={state.arrangement.clone()} hint={state.hint().filter(|_| !is_projected)} has_previous_run={state.has_previous_run} projected={is_projected} on_intent={on_intent.clone()} />
+            { top_bar(&state, is_narrow, live::indicator(&state, &on_intent), &on_intent) }
+            { status_bar(strings, view.as_ref().map(|view| &view.frame), clock, Some(&on_intent)) }
+            <Stage driver={driver.clone()} view={view.clone()} selection={state.selection} is_playing={state.is_playing}
+                {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view && fragment::current().is_none() && !cluster::is_requested()).then(|| props.first_picture.clone())} tool={state.tool}
+                arrangement={state.arrangement.clone()} hint={state.hint().filter(|_| !is_projected)} projected={is_projected} on_intent={on_intent.clone()} />
             if let (true, Some(view)) = (is_projected, &view) {
                 { projector_panels(&driver, &state, view, &on_intent) }
             } else {
-                if let Some(view) = view.as_ref().filter(|_| !shows_recording) {
-                    <Board {strings} view={view.clone()} selection={state.selection} on_intent={on_intent.clone()} />
-                }
+                { stage_footer(&driver, &state, lesson.clone(), is_narrow, &on_intent) }
                 if let Some(drawer_view) = state.drawer {
                     { drawer(&driver, &state, view.as_ref(), drawer_view, &on_intent) }
                 }
-                <SidePanel {strings} view={view.clone()} selection={state.selection} operation_trace={driver.operation_trace()} why={state.why.clone()} what_ifs={state.what_ifs.clone()} is_playing={state.is_playing} hint={state.hint()} {is_narrow} on_intent={on_intent.clone()} />
+                if shows_details { { details_column(&driver, &state, lesson, is_narrow, &on_intent) } }
                 { dock(&driver, &state, is_narrow, &on_intent) }
             }
             <Overlay {strings} live={state.live.clone()} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()} view={view.clone()}
@@ -101,13 +118,37 @@ pub fn App(props: &AppProps) -> Html {
     }
 }
 
+/// The board above the side panel. On a phone the board is inside it.
+fn details_column(
+    driver: &Rc<Driver>,
+    state: &AppState,
+    lesson: Option<Html>,
+    is_narrow: bool,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let AppState { strings, selection, is_playing, .. } = *state;
+    let view = state.view.as_ref().filter(|_| !state.shows_recording());
+    let board = html! {
+        if let Some(view) = view.filter(|_| is_narrow) { <BoardSections {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} /> }
+    };
+    html! {
+        <div class="details-column">
+            if let Some(view) = view.filter(|_| !is_narrow) { <Board {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} /> }
+            <SidePanel {strings} view={state.view.clone()} {selection} operation_trace={driver.operation_trace()} why={state.why.clone()} what_ifs={state.what_ifs.clone()}
+                {is_playing} {lesson} {board} {is_narrow} on_intent={on_intent.clone()} />
+        </div>
+    }
+}
+
 fn initial_state() -> AppState {
     // Skip the tour for visitors who follow a link or have been here before.
     let follows_link = fragment::current().is_some() || cluster::is_requested();
     let is_returning = history::is_revisit() || follows_link || storage::is_tour_done();
     let tour = if is_returning { TourStep::Inactive } else { TourStep::Crash };
     let presentation = storage::presentation().and_then(|text| Presentation::parse(&text)).unwrap_or_default();
-    AppState { tour, presentation: Rc::new(presentation), ..AppState::new(theme::preferred_strings()) }
+    // The keys that a real client writes are on the board.
+    let shows_details = storage::shows_details().unwrap_or_else(cluster::is_requested);
+    AppState { tour, shows_details, presentation: Rc::new(presentation), ..AppState::new(theme::preferred_strings()) }
 }
 
 /// Returns the current view. On a projector it hides future events, and makes the driver's trace do the same.

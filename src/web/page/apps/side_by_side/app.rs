@@ -22,9 +22,10 @@ use crate::apps::side_by_side::strings::SideBySideStrings;
 use crate::model::intent::Intent;
 use crate::model::state::{Notice, StateAction};
 use crate::platform::hooks::use_media_query;
-use crate::platform::theme;
+use crate::platform::{storage, theme};
 use crate::runtime::services::AppServices;
 use crate::ui::panels::Tooltip;
+use crate::ui::widgets::switch::switch;
 
 #[component]
 pub fn SideBySideApp() -> Html {
@@ -34,6 +35,7 @@ pub fn SideBySideApp() -> Html {
     let on_intent = use_memo((), |()| [0, 1].map(|side| intent_callback(&latest, side)));
     let route = use_memo((), |()| url::initial_route());
     let is_table = use_state_eq(|| *route == Route::Partition);
+    let shows_details = use_state_eq(|| storage::shows_details().unwrap_or_default());
     let is_narrow = use_media_query("(max-width: 720px), (max-height: 520px)");
     use_startup(&controller, &route);
     use_catalog(&controller);
@@ -63,15 +65,23 @@ pub fn SideBySideApp() -> Html {
             is_table.set(shows_table);
         })
     };
+    let details = {
+        let (is_on, setter) = (*shows_details, shows_details.setter());
+        let toggle = Callback::from(move |_| {
+            storage::save_shows_details(!is_on);
+            setter.set(!is_on);
+        });
+        switch(strings.details, strings.details.to_owned(), is_on, toggle)
+    };
     let body = if *is_table {
-        cap_table(services, own_strings, &table.borrow())
+        cap_table(services, strings, &table.borrow(), *shows_details)
     } else {
         two_runs(&controller, difference.as_ref(), is_narrow, &on_intent)
     };
     html! {
         <ContextProvider<Glossary> context={(*glossary).clone()}>
         <div {class}>
-            { top_bar(strings, own_strings, &controller, *is_table, &on_switch, &on_intent[0]) }
+            { top_bar(strings, own_strings, &controller, *is_table, details, &on_switch, &on_intent[0]) }
             { body }
             <Tooltip />
             <p class="drop-overlay" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ own_strings.drop_kinds }</span></p>

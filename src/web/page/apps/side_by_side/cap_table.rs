@@ -11,6 +11,7 @@ use worker_api::history::Verdict;
 use yew::{Callback, Html, MouseEvent, hook, html, use_effect_with, use_force_update, use_mut_ref};
 
 use super::cap_chart::{ChartRow, cap_chart_svg};
+use super::cap_summary::cap_summary;
 use super::strings::SideBySideStrings;
 use super::url::pack_run;
 use crate::platform::download::download_text;
@@ -175,7 +176,9 @@ fn table_head(own_strings: &SideBySideStrings) -> Html {
     }
 }
 
-pub fn cap_table(services: &AppServices, own_strings: &'static SideBySideStrings, table: &CapTable) -> Html {
+/// The summary and, with `shows_details`, the table and the chart of all stores.
+pub fn cap_table(services: &AppServices, strings: &Strings, table: &CapTable, shows_details: bool) -> Html {
+    let own_strings = SideBySideStrings::of(strings);
     let mut rows = Vec::new();
     for Row { runs, .. } in &table.rows {
         let mut labels = [runs[0].title.clone(), runs[0].mode.clone(), runs[0].guarantee.clone()];
@@ -183,22 +186,26 @@ pub fn cap_table(services: &AppServices, own_strings: &'static SideBySideStrings
         let [title, mode, guarantee] = labels;
         rows.push(ChartRow { title, mode, guarantee, runs });
     }
-    let chart = (table.seeds_done > 0).then(|| cap_chart_svg(&rows, table.seeds_done as usize, own_strings));
+    let chart =
+        (shows_details && table.seeds_done > 0).then(|| cap_chart_svg(&rows, table.seeds_done as usize, own_strings));
     let save =
         chart.clone().map(|chart| Callback::from(move |_: MouseEvent| download_text("cap-comparison.svg", &chart)));
     let status = match table.is_complete {
-        true => fill(own_strings.measured, &[&table.seeds_done]),
+        true => fill(if shows_details { own_strings.measured } else { own_strings.summarized }, &[&table.seeds_done]),
         false => fill(own_strings.measuring, &[&table.seeds_done, &DEFAULT_SEEDS]),
     };
     html! {
         <main class="cap-comparison" tabindex="0">
             <h2>{ own_strings.cap_comparison }</h2>
             <p class="muted">{ own_strings.table_note }</p>
+            { cap_summary(strings, &rows, table.seeds_done > 0) }
             <p role="status" class="muted">{ status }</p>
-            <div class="table-scroll"><table>
-                { table_head(own_strings) }
-                <tbody>{ for table.rows.iter().zip(&rows).map(|(row, labels)| table_row(own_strings, row, labels)) }</tbody>
-            </table></div>
+            if shows_details {
+                <div class="table-scroll"><table>
+                    { table_head(own_strings) }
+                    <tbody>{ for table.rows.iter().zip(&rows).map(|(row, labels)| table_row(own_strings, row, labels)) }</tbody>
+                </table></div>
+            }
             <ul>{ for own_strings.theorem.into_iter().map(|line| html! { <li>{ line }</li> }) }</ul>
             if let Some(chart) = chart {
                 <figure>

@@ -87,6 +87,7 @@ impl Controller {
             | Intent::Zoom { .. }
             | Intent::TogglePanel(_)
             | Intent::ClosePanel
+            | Intent::ShowNotice(_)
             | Intent::DismissNotice
             | Intent::CopyNodeState(_)
             | Intent::Reload => {

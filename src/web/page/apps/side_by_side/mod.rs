@@ -6,6 +6,7 @@
 
 mod app;
 mod cap_chart;
+mod cap_summary;
 mod cap_table;
 mod controller;
 mod diff_poller;

@@ -16,8 +16,8 @@ use crate::runtime::driver::{Driver, DriverEvent};
 use crate::runtime::driver_events;
 use crate::runtime::services::AppServices;
 use crate::ui::hooks::driver_sync::use_driver_sync;
-use crate::ui::panels::{Overlay, TimeControls, readout, toast};
-use crate::ui::stage_view::Stage;
+use crate::ui::panels::{Overlay, readout, status_sentence, toast};
+use crate::ui::stage_view::{Stage, Toolbar};
 use crate::ui::widgets::icons::icon;
 
 #[derive(Clone)]
@@ -89,7 +89,6 @@ impl Pane {
         let (state, driver) = (&self.state, &self.driver);
         let strings = state.strings;
         let view = state.view.as_ref();
-        let time_controls = TimeControls { speed: state.speed, scale: state.scale, cursors: None };
         let header = view.map(|view| {
             let settings = other.view.as_ref().map(|other| differing_settings(&view.run, &other.run)).unwrap_or_default();
             let standalone_link = format!("#{}", pack_run(&state.script, view.frame.at));
@@ -109,14 +108,20 @@ impl Pane {
         html! {
             <section class="pane" aria-label={self.accessible_name(own_strings, side, title)}>
                 { header.unwrap_or_else(|| html! { <header class="pane-header"></header> }) }
-                <Stage driver={driver.clone()} view={state.view.clone()} label_version={driver.label_version()} selection={state.selection} is_playing={state.is_playing}
-                    speed={state.speed} {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={None::<AttrValue>} tool={state.tool}
-                    arrangement={state.arrangement.clone()} hint={None} has_previous_run=false name={self.accessible_name(own_strings, side, strings.stage)} projected={is_presenting} on_intent={on_intent.clone()} />
+                <Stage driver={driver.clone()} view={state.view.clone()} selection={state.selection} is_playing={state.is_playing}
+                    {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={None::<AttrValue>} tool={state.tool}
+                    arrangement={state.arrangement.clone()} hint={None} name={self.accessible_name(own_strings, side, strings.stage)} projected={is_presenting} on_intent={on_intent.clone()} />
+                if let Some(view) = view {
+                    <div class="pane-status">
+                        { status_sentence(strings, &view.frame, None) }
+                        <Toolbar {strings} view={view.clone()} tool={state.tool} has_previous_run=false hint={None} shows_all=true {is_narrow} on_intent={on_intent.clone()} />
+                    </div>
+                }
                 // Only system-specific metrics are here. The common ones are in the table of differences.
                 if let Some(view) = view.filter(|view| !view.frame.stats.metrics.is_empty()) { <div class="pane-footer">{ readout(strings, view, is_narrow) }</div> }
                 { toast(strings, state.notice.as_ref(), state.worker_status, on_intent) }
                 <Overlay {strings} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()}
-                    view={state.view.clone()} diagnostic={state.field_error.clone()} {time_controls} drawer={None} {is_narrow} is_side_by_side=true on_intent={on_intent.clone()} />
+                    view={state.view.clone()} diagnostic={state.field_error.clone()} drawer={None} {is_narrow} is_side_by_side=true on_intent={on_intent.clone()} />
             </section>
         }
     }

@@ -53,6 +53,9 @@ string_table! {
         measured:
             "Ranges are over {} seeds. Click a value to open its worst run at that moment.",
             "范围来自 {} 个随机种子。点击数值可打开最差一次运行的对应时刻。";
+        summarized:
+            "Ranges are over {} seeds. An operation is ok if it succeeds within 1 s. Details has the table of all stores.",
+            "范围来自 {} 个随机种子，1 秒内成功的操作记为成功。打开“详情”可查看所有存储系统的表格。";
         table_note:
             "Five servers are split 3:2 for 50 seconds, with the leader in the minority. Two clients on each side \
              read and write throughout, so the failover is included.",

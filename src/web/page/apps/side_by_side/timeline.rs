@@ -15,7 +15,7 @@ use crate::platform::hooks::use_size;
 use crate::runtime::driver::Driver;
 use crate::ui::panels::interval_rows::{actual_rows, interval_bars};
 use crate::ui::panels::tracks::{
-    ScrubHandlers, assign_fault_rows, fault_label, leader_bars, markers, ruler, use_playhead, use_scrubbing, zigzags,
+    ScrubHandlers, assign_fault_rows, fault_label, leader_bars, markers, ruler, use_playhead, use_scrubbing,
 };
 use crate::ui::widgets::icons::icon;
 
@@ -72,7 +72,6 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             </div>
             <div class="track-area" ref={field.clone()} onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up}>
                 { ruler(strings, &axis, *scale, width, &merged, now, on_intent) }
-                { zigzags(&axis, width) }
                 { for views.iter().map(leader_track) }
                 <div class="track faults" style="--track-height:30px">{ for merged.faults.iter().zip(fault_rows).map(fault) }</div>
                 { for views.iter().map(|view| html! { <div class="track markers">{ for markers(&view.timeline, &axis, width, view.frame.at, on_intent) }</div> }) }

@@ -13,13 +13,16 @@ use crate::model::intent::Intent;
 use crate::model::panel::Panel;
 use crate::platform::fragment;
 use crate::ui::panels::{playback_mode_selector, scale_selector};
+use crate::ui::stage_view::Clock;
 use crate::ui::widgets::icons::icon;
 
+/// `details` is the switch that the CAP comparison has.
 pub fn top_bar(
     strings: &'static Strings,
     own_strings: &'static SideBySideStrings,
     controller: &Rc<Controller>,
     is_table: bool,
+    details: Html,
     on_switch: &Callback<bool>,
     on_intent: &Callback<Intent>,
 ) -> Html {
@@ -37,7 +40,9 @@ pub fn top_bar(
             <div class="segmented-control" role="group" aria-label={own_strings.title}>{ tab(false, own_strings.two_runs) }{ tab(true, own_strings.cap_comparison) }</div>
             if !is_table { { example_select(own_strings, controller) } }
             <span class="spacer"></span>
-            if !is_table {
+            if is_table {
+                { details }
+            } else {
                 <button class="button-plain" aria-label={own_strings.save} title={own_strings.save} onclick={save}>{ icon("download") }</button>
                 <button class="button-plain" aria-label={strings.share} onclick={Intent::Share.on_click(on_intent)}>{ icon("share") }<span>{ strings.share }</span></button>
                 <button class="button-plain" aria-label={strings.present} onclick={Intent::TogglePresenting.on_click(on_intent)} title={format!("{} (P)", strings.present)}>{ icon("present") }<span>{ strings.present }</span></button>
@@ -105,6 +110,7 @@ pub fn playback_controls(
                     <button class="icon-button" aria-label={strings.exit_presentation} title={format!("{} (Esc)", strings.exit_presentation)} onclick={Intent::TogglePresenting.on_click(on_intent)}>{ icon("cross") }</button>
                 }
             }
+            <Clock driver={controller.panes[0].driver.clone()} speed={state.speed} {strings} is_precise={!is_narrow} />
         </div>
     }
 }

@@ -37,6 +37,8 @@ pub struct AppState {
     pub view: Option<SharedView>,
     /// Present if the run comes from a live cluster.
     pub live: Option<Rc<LiveState>>,
+    /// Whether the board, the side panel and the full timeline are shown.
+    pub shows_details: bool,
     pub is_playing: bool,
     pub speed: PlaybackSpeed,
     pub selection: Option<Selection>,
@@ -130,6 +132,7 @@ impl AppState {
             catalog: None,
             view: None,
             live: None,
+            shows_details: false,
             is_playing: false,
             speed: PlaybackSpeed::default(),
             selection: None,

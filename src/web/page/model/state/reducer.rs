@@ -39,6 +39,7 @@ pub enum StateAction {
         text: String,
         is_applied: bool,
     },
+    SetDetails(bool),
     SetPlaying(bool),
     SetSpeed(PlaybackSpeed),
     Select(Option<Selection>),
@@ -63,6 +64,8 @@ pub enum StateAction {
     SetImportedHistory(Option<Rc<ImportedHistory>>),
     SetFuzzProgress(Rc<FuzzProgress>),
     SetWhy(Option<Rc<WhyState>>),
+    /// Progress of the open question. It is ignored if the question has been closed.
+    UpdateWhy(Rc<WhyState>),
     SetWhatIfs(Rc<Vec<WhatIf>>),
     SetPanel(Option<Panel>),
     SetNotice(Option<Notice>),
@@ -93,6 +96,7 @@ impl Reducible for AppState {
             StateAction::SetView(view) => next.set_view(view),
             StateAction::SetLive(live) => next.set_live(live),
             StateAction::LiveCommand { text, is_applied } => next.report_live_command(text, is_applied),
+            StateAction::SetDetails(shows_details) => next.set_details(shows_details),
             StateAction::SetPlaying(is_playing) => next.is_playing = is_playing,
             StateAction::SetSpeed(speed) => next.speed = speed,
             StateAction::Select(selection) => {
@@ -114,11 +118,15 @@ impl Reducible for AppState {
                 _ => next.panel = Some(Panel::Link(url)),
             },
             StateAction::SetDrawer(drawer) => {
+                next.shows_details |= drawer.is_some();
                 next.drawer = drawer;
                 next.last_drawer = drawer.unwrap_or(next.last_drawer);
             }
-            StateAction::SetScale(scale) => next.scale = scale,
-            StateAction::SetCursors(cursors) => next.cursors = cursors,
+            StateAction::SetScale(scale) => (next.scale, next.shows_details) = (scale, true),
+            StateAction::SetCursors(cursors) => {
+                next.shows_details |= cursors.is_some();
+                next.cursors = cursors;
+            }
             StateAction::SelectEvent(selected_event) => next.selected_event = selected_event,
             StateAction::SelectFault(selected_fault) => next.selected_fault = selected_fault,
             StateAction::SetOutcomes(outcomes) => next.outcomes = outcomes,
@@ -127,6 +135,7 @@ impl Reducible for AppState {
             StateAction::SetImportedHistory(imported_history) => next.imported_history = imported_history,
             StateAction::SetFuzzProgress(progress) => next.set_fuzz_progress(progress),
             StateAction::SetWhy(why) => next.why = why,
+            StateAction::UpdateWhy(why) => next.why = next.why.and(Some(why)),
             StateAction::SetWhatIfs(what_ifs) => next.what_ifs = what_ifs,
             StateAction::RunReplaced { was_edited } => next.has_previous_run = was_edited,
             StateAction::SettingsChanged => next.has_changed_settings = true,
@@ -167,13 +176,13 @@ impl AppState {
         }
         self.selected_fault =
             self.selected_fault.filter(|&entry| old.as_ref().is_some_and(|old| is_same_fault(old, &view, entry)));
+        self.why.take_if(|why| why.is_outdated_by(&view));
         if let Some(old) = &old {
             if !is_same_run(old, &view) {
                 self.selection = self.selection.filter(|_| view.run.selection.is_some());
                 self.arrangement = Arrangement::default();
                 self.loop_range = None;
                 self.notice = None;
-                self.why = None;
                 // The tour applies only to the opening scenario.
                 self.tour = TourStep::Inactive;
             }
@@ -185,6 +194,14 @@ impl AppState {
         }
         self.worker_status = WorkerStatus::Running;
         self.view = Some(view);
+    }
+
+    /// Turning Details off also closes everything that only that level shows.
+    fn set_details(&mut self, shows_details: bool) {
+        self.shows_details = shows_details;
+        if !shows_details {
+            (self.drawer, self.cursors, self.selected_fault) = (None, None, None);
+        }
     }
 
     fn set_presenting(&mut self, is_presenting: bool) {

@@ -129,9 +129,10 @@ impl Driver {
         });
     }
 
-    /// Opens and plays the opening scenario.
+    /// Opens the opening scenario, and plays it from the moment at which its cluster works.
     pub fn open_default(&self) {
         self.open(site::opening_scenario());
+        self.start_when_serving();
         self.set_playing(true);
     }
 

@@ -1,4 +1,4 @@
-//! The clock, speed needle and playhead. They can change on every frame, so they are written directly to the DOM.
+//! The clock, the speed and the playhead. They can change on every frame, so they are written directly to the DOM.
 
 use std::cell::{Cell, RefCell};
 
@@ -20,7 +20,6 @@ pub struct Instruments {
     pub clock: Slot,
     pub clock_tail: Slot,
     pub speed: Slot,
-    pub needle: Slot,
     pub idle_label: Slot,
     pub playhead: Playhead,
     pub strings: Cell<Option<&'static Strings>>,
@@ -40,7 +39,6 @@ impl Instruments {
         self.clock_tail.set_text(tail);
         if let Some(rate) = rate {
             self.speed.set_text(self.speed_label(rate));
-            self.needle.set_style("left", format!("{:.2}%", format::speed_fraction(rate) * 100.0));
         } else {
             self.speed.set_text(self.strings.get().map_or("", |strings| strings.idle).to_owned());
         }

@@ -1,4 +1,4 @@
-//! Plays a scenario as a lesson: it starts at its subject and pauses at its end.
+//! How a newly opened run starts. A scenario that is played as a lesson starts at its subject and pauses at its end.
 
 use std::cell::Cell;
 
@@ -7,10 +7,19 @@ use worker_api::{Request, View};
 
 use super::{Driver, DriverEvent};
 
+#[derive(Clone, Copy, PartialEq)]
+enum Start {
+    Lesson,
+    /// At the first successful operation.
+    Serving,
+    /// Playing, from wherever the worker opens it.
+    Playing,
+}
+
 #[derive(Default)]
 pub struct LessonPlayback {
-    /// Whether the run that is being opened is to be played as a lesson.
-    is_requested: Cell<bool>,
+    /// How the run that is being opened is to start.
+    requested: Cell<Option<Start>>,
     /// Whether the open run is played as a lesson.
     is_active: Cell<bool>,
     /// Set while seeking to the start. The view at time 0 is not shown meanwhile.
@@ -22,11 +31,21 @@ pub struct LessonPlayback {
 impl Driver {
     /// Makes the scenario that was just requested start at its subject and pause at its end.
     pub fn play_as_lesson(&self) {
-        self.lesson.is_requested.set(true);
+        self.lesson.requested.set(Some(Start::Lesson));
+    }
+
+    /// Makes the run that was just requested skip its start-up.
+    pub(super) fn start_when_serving(&self) {
+        self.lesson.requested.set(Some(Start::Serving));
+    }
+
+    /// Plays the run that was just requested, unless it is rejected.
+    pub fn play_once_open(&self) {
+        self.lesson.requested.set(Some(Start::Playing));
     }
 
     pub(super) fn cancel_lesson_request(&self) {
-        self.lesson.is_requested.set(false);
+        self.lesson.requested.set(None);
         self.lesson.is_seeking.set(false);
     }
 
@@ -37,11 +56,18 @@ impl Driver {
         if !matches!(request, Request::Open { .. }) {
             return;
         }
-        let is_requested = lesson.is_requested.take();
+        let requested = lesson.requested.take();
         let Some(view) = view else { return };
-        lesson.is_active.set(is_requested);
-        let start = view.run.lesson.as_ref().map(|lesson| lesson.start);
-        if let Some(start) = start.filter(|start| is_requested && *start > view.frame.at) {
+        lesson.is_active.set(requested == Some(Start::Lesson));
+        if requested == Some(Start::Playing) {
+            self.set_playing(true);
+        }
+        let start = match requested {
+            Some(Start::Lesson) => view.run.lesson.as_ref().map(|lesson| lesson.start),
+            Some(Start::Serving) => view.timeline.writes.first().map(|&time| Position { time, seq: u32::MAX }),
+            Some(Start::Playing) | None => None,
+        };
+        if let Some(start) = start.filter(|start| *start > view.frame.at) {
             lesson.is_seeking.set(true);
             self.seek(start);
         }

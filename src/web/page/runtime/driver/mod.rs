@@ -6,7 +6,7 @@
 //!
 //! - `connection`, `queue`, `replies` and `view_decoder`: the worker and its replies
 //! - `clock`: when and how fast time advances
-//! - `lesson`: where a scenario starts and pauses
+//! - `lesson`: where a run starts, and where a scenario pauses
 //! - `live`: the connection to a live cluster
 //! - `renderer` and `instruments`: the canvas and the per-frame DOM updates
 //! - `queries` and `history_poller`: data that is fetched only while a view needs it

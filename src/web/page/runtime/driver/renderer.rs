@@ -3,7 +3,6 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use stage::draw::label::LabelLine;
 use stage::paint::{Painter, RenderOptions};
 use stage::palette::Palette;
 use stage::placement::arrangement::Arrangement;
@@ -77,16 +76,6 @@ impl Driver {
         Some(self.renderer.painter.borrow().as_ref()?.layout().clone())
     }
 
-    /// Returns a counter that increases whenever the node labels change.
-    pub fn label_version(&self) -> u32 {
-        self.renderer.painter.borrow().as_ref().map_or(0, Painter::label_version)
-    }
-
-    /// Returns the text lines of the node labels, with their positions.
-    pub fn label_lines(&self) -> Vec<LabelLine> {
-        self.renderer.painter.borrow().as_ref().map(|painter| painter.label_lines().to_vec()).unwrap_or_default()
-    }
-
     pub fn arrangement(&self) -> Arrangement {
         self.renderer.options.borrow().arrangement.clone()
     }
@@ -143,7 +132,6 @@ impl Driver {
         let is_moving = self.is_playing() && !is_at_rest;
         let rate = self.speed().rate(&self.pace(&view));
         self.renderer.options.borrow_mut().rate = if is_moving { rate } else { 0.0 };
-        let before = self.label_version();
         if let (Some(painter), Some(canvas)) =
             (&mut *self.renderer.painter.borrow_mut(), &*self.renderer.canvas.borrow())
         {
@@ -152,11 +140,6 @@ impl Driver {
             if is_animating {
                 self.request_redraw();
             }
-        }
-        // The glossary tooltips are DOM elements over the labels, so Yew must render them again.
-        if self.label_version() != before {
-            self.publisher.is_stale.set(true);
-            request_frame();
         }
         // The drawer reads its canvas size. Doing that before the instruments write to the DOM avoids a reflow.
         let draw = self.renderer.draw_drawer.borrow().clone();

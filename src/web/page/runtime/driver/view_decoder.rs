@@ -4,8 +4,9 @@
 use std::rc::Rc;
 
 use serde::de::DeserializeOwned;
-use worker_api::frame::Frame;
 use worker_api::{Reply, View, decode};
+
+use crate::model::shared_view::empty_view;
 
 /// The variant index of [`Reply::View`].
 const VIEW_REPLY: u32 = 0;
@@ -51,22 +52,6 @@ impl ViewDecoder {
         if let Some(encoding) = self.decoded.take() {
             self.older = self.newer.replace((view.clone(), encoding));
         }
-    }
-}
-
-fn empty_view() -> View {
-    View {
-        frame: Frame::default(),
-        run: Default::default(),
-        timeline: Default::default(),
-        pace: Default::default(),
-        notice: None,
-        narration: Vec::new(),
-        schedule: Vec::new(),
-        is_seeking_condition: false,
-        undo: None,
-        live: None,
-        workload: None,
     }
 }
 

@@ -15,7 +15,7 @@ use yew::UseReducerDispatcher;
 
 use crate::model::intent::Intent;
 use crate::model::state::live::refusal;
-use crate::model::state::{AppState, StateAction};
+use crate::model::state::{AppState, Notice, StateAction};
 use crate::model::tour::TourStep;
 use crate::platform::{fragment, storage};
 use crate::runtime::driver::Driver;
@@ -129,12 +129,14 @@ impl Handler<'_> {
             Intent::SetTool(tool) => self.update(StateAction::SetTool(tool)),
             Intent::SetArrangement(arrangement) => self.update(StateAction::SetArrangement(arrangement)),
             Intent::Zoom { zoom_in } => self.zoom(zoom_in),
+            Intent::ToggleDetails => self.toggle_details(),
             Intent::ToggleDrawer(drawer) => self.toggle_drawer(drawer),
             Intent::OpenDrawer(drawer) => self.update(StateAction::SetDrawer(Some(drawer))),
             Intent::CloseDrawer => self.update(StateAction::SetDrawer(None)),
             Intent::LeaveField => ui::focus_drawer(),
             Intent::TogglePanel(panel) => self.toggle_panel(panel),
             Intent::ClosePanel => self.update(StateAction::SetPanel(None)),
+            Intent::ShowNotice(text) => self.update(StateAction::SetNotice(Some(Notice::transient(text)))),
             Intent::DismissNotice => self.update(StateAction::SetNotice(None)),
             // `advance_tour` has handled it.
             Intent::SkipTour => {}

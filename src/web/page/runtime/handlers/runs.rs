@@ -24,6 +24,9 @@ impl Handler<'_> {
     pub(super) fn run_script(&self, text: String) {
         self.driver.set_playing(false);
         self.driver.navigate_to(RunSource::Script { text });
+        if !self.is_stepping() {
+            self.driver.play_once_open();
+        }
     }
 
     pub(super) fn open_counterexample(&self, counterexample: &Counterexample) {

@@ -1,6 +1,7 @@
 //! Links, QR codes and exports.
 
 use describe::NodeId;
+use gloo::timers::callback::Timeout;
 use worker_api::Request;
 
 use super::Handler;
@@ -24,7 +25,9 @@ impl Handler<'_> {
         self.update(StateAction::SetNotice(None));
         self.update(StateAction::SetPanel(None));
         if let Some(view) = self.driver.view() {
-            share_dialog::open(self.state.strings, &view, &self.driver.script());
+            // The menu closes first, and returns the focus to its button for this dialog to return to.
+            let (strings, script) = (self.state.strings, self.driver.script());
+            Timeout::new(0, move || _ = share_dialog::open(strings, &view, &script)).forget();
         }
     }
 

@@ -8,6 +8,7 @@ use web_sys::HtmlElement;
 use super::Handler;
 use crate::model::intent::DRAWER_SELECTOR;
 use crate::model::panel::{DrawerView, Panel};
+use crate::model::playback::{PlaybackMode, PlaybackSpeed};
 use crate::model::state::StateAction;
 use crate::platform::hooks::focused_element;
 use crate::platform::{storage, theme};
@@ -34,6 +35,16 @@ impl Handler<'_> {
         let centre = point(layout.width / 2.0, layout.height / 2.0);
         arrangement.zoom_by(if zoom_in { ZOOM_STEP } else { 1.0 / ZOOM_STEP }, centre);
         self.update(StateAction::SetArrangement(arrangement));
+    }
+
+    /// The default level has no control for the playback mode, so it returns to the automatic one.
+    pub(super) fn toggle_details(&self) {
+        let shows_details = !self.state.shows_details;
+        storage::save_shows_details(shows_details);
+        self.update(StateAction::SetDetails(shows_details));
+        if !shows_details {
+            self.set_speed(PlaybackSpeed { mode: PlaybackMode::Auto, ..self.state.speed });
+        }
     }
 
     pub(super) fn toggle_drawer(&self, drawer: DrawerView) {

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use stage::selection::Selection;
 use worker_api::frame::Position;
+use worker_api::status::StatusLevel;
 use worker_api::why::{Cause, Question, Removal, WhyRequest};
 use worker_api::{Request, ScheduleEdit};
 
@@ -15,13 +16,12 @@ use crate::runtime::why_runner::WhyUpdate;
 
 impl Handler<'_> {
     pub(super) fn ask_why(&self, question: Option<Question>) {
-        let Some(view) = &self.state.view else { return };
+        let Some(view) = self.driver.view() else { return };
         self.driver.set_playing(false);
         let question = question.unwrap_or_else(|| self.default_question());
-        let (at, branch) = (self.driver.position(), view.timeline.branch);
-        let why = WhyState { question: question.clone(), at, branch, answer: None, is_finished: false, error: None };
+        let why = WhyState::new(question.clone(), &view);
         self.update(StateAction::SetWhy(Some(Rc::new(why.clone()))));
-        let request = WhyRequest { script: self.state.script.to_string(), at: Some(at), question };
+        let request = WhyRequest { script: self.state.script.to_string(), at: Some(why.at), question };
         let (driver, dispatch) = (self.driver.clone(), self.dispatch.clone());
         self.driver.services.why_runner.start(request, move |update| {
             let mut why = why.clone();
@@ -36,16 +36,18 @@ impl Handler<'_> {
                     why.error = Some(error);
                 }
             }
-            dispatch.dispatch(StateAction::SetWhy(Some(Rc::new(why))));
+            dispatch.dispatch(StateAction::UpdateWhy(Rc::new(why)));
         });
     }
 
-    /// Asks about the selected trace entry, else the selection on the stage, else the run as a whole.
+    /// Asks about the selected trace entry, else the selection on the stage, else the run as a whole. A node often stays
+    /// selected after an action, so a status that reports trouble comes before it.
     fn default_question(&self) -> Question {
         let state = self.state;
         let event = state.selected_event.filter(|_| state.drawer.is_some_and(DrawerView::needs_trace));
+        let is_healthy = state.view.as_ref().is_none_or(|view| view.frame.status.level == StatusLevel::Healthy);
         let selected = match state.selection {
-            Some(Selection::Node(id)) => Some(Question::Node(id)),
+            Some(Selection::Node(id)) => is_healthy.then_some(Question::Node(id)),
             Some(Selection::Operation(id)) => Some(Question::Operation(id)),
             Some(Selection::Message(message)) => self.send_entry(message).map(Question::Event),
             Some(Selection::Link(..) | Selection::Group(_) | Selection::Zone(_)) | None => None,
@@ -61,8 +63,10 @@ impl Handler<'_> {
     /// Stops the query and keeps its partial answer.
     pub(super) fn stop_why(&self) {
         self.driver.services.why_runner.stop();
-        let why = self.state.why.as_deref().map(|why| Rc::new(WhyState { is_finished: true, ..why.clone() }));
-        self.update(StateAction::SetWhy(why));
+        if let Some(mut why) = self.state.why.as_deref().cloned() {
+            why.is_finished = true;
+            self.update(StateAction::UpdateWhy(Rc::new(why)));
+        }
     }
 
     pub(super) fn close_why(&self) {
@@ -73,10 +77,7 @@ impl Handler<'_> {
     /// Branches from the queried run with `causes` removed.
     pub(super) fn branch_without(&self, causes: &[Cause]) {
         let Handler { driver, state, .. } = *self;
-        let (Some(why), Some(view)) = (&state.why, &state.view) else { return };
-        if view.timeline.branch != why.branch {
-            driver.send(Request::SwitchBranch { branch: why.branch });
-        }
+        let Some(why) = &state.why else { return };
         driver.seek(why.at);
         let (mut changes, mut lines) = (Vec::new(), Vec::new());
         for cause in causes {

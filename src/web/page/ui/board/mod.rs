@@ -1,6 +1,6 @@
 //! The board: a system's own tables, trees, logs and rings, next to the stage. Its styles are in `static/styles/board`.
 //!
-//! On a wide window it is a column. With a drawer open or on a narrow window, a button lays it over the stage.
+//! With Details it is above the side panel, or in the bottom sheet of a phone.
 
 mod history;
 mod logs;
@@ -17,7 +17,7 @@ use stage::tint::tint_index;
 use ui_strings::Strings;
 use worker_api::TrackInterval;
 use worker_api::frame::{Frame, Health};
-use yew::{Callback, Html, Properties, classes, component, html, use_mut_ref, use_state_eq};
+use yew::{Callback, Html, Properties, classes, component, html, use_mut_ref};
 
 use self::strings::BoardStrings;
 use crate::model::intent::Intent;
@@ -33,31 +33,14 @@ pub struct BoardProps {
     pub on_intent: Callback<Intent>,
 }
 
-/// The board with its button. Renders nothing for a system without sections.
+/// Renders nothing for a system without sections.
 #[component]
 pub fn Board(props: &BoardProps) -> Html {
-    let is_open = use_state_eq(|| false);
-    let Some(first) = props.view.frame.board.first() else { return Html::default() };
-    let strings = BoardStrings::of(props.strings);
-    let toggle = {
-        let is_open = is_open.clone();
-        Callback::from(move |_| is_open.set(!*is_open))
-    };
-    let (symbol, label) = if *is_open { (icon("back"), strings.cluster) } else { (table_icon(), first.title.as_str()) };
     html! {
-        <>
-            <button class="board-toggle button-outlined" onclick={toggle} aria-expanded={if *is_open { "true" } else { "false" }} aria-controls="board">
-                { symbol }<span>{ label }</span>
-            </button>
-            <aside id="board" class={classes!("board", is_open.then_some("open"))} aria-label={strings.system_state} tabindex="0">
-                <BoardSections ..props.clone() />
-            </aside>
-        </>
+        if !props.view.frame.board.is_empty() {
+            <aside class="board" aria-label={BoardStrings::of(props.strings).system_state} tabindex="0"><BoardSections ..props.clone() /></aside>
+        }
     }
-}
-
-fn table_icon() -> Html {
-    html! { <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d="M2.5 3h11v10h-11zM2.5 6.4h11M2.5 9.7h11M6.4 6.4V13" /></svg> }
 }
 
 /// The sections alone, for a parent that lays them out.
@@ -73,8 +56,10 @@ pub fn BoardSections(props: &BoardProps) -> Html {
 }
 
 fn section(context: &Context, section: &Section, heights: &mut RowHighWater) -> Html {
+    let mut is_unused = false;
     let body = match &section.body {
         SectionBody::Table { columns, rows, placeholder } => {
+            is_unused = !heights.has_had_rows(&section.title, rows.len());
             table::table(context, columns, rows, placeholder, heights.reserve(&section.title, rows.len()))
         }
         SectionBody::Logs(replicas) => logs::logs(context, replicas),
@@ -82,7 +67,7 @@ fn section(context: &Context, section: &Section, heights: &mut RowHighWater) -> 
         SectionBody::Programs(threads) => programs::programs(context, threads),
     };
     html! {
-        <div class="board-section" role="group" aria-label={section.title.to_string()}>
+        <div class={classes!("board-section", is_unused.then_some("unused"))} role="group" aria-label={section.title.to_string()}>
             <div class="board-header">
                 <h2><GlossaryText text={section.title.to_string()} is_focusable=false /></h2>
                 <span title={section.note.to_string()}>{ section.note.as_str() }</span>
@@ -133,6 +118,8 @@ impl Context<'_> {
 struct RowHighWater {
     run: String,
     rows: Vec<(String, usize)>,
+    /// The tables that have had a row.
+    used: Vec<String>,
 }
 
 impl RowHighWater {
@@ -141,8 +128,17 @@ impl RowHighWater {
 
     fn select_run(&mut self, run: String) {
         if self.run != run {
-            *self = RowHighWater { run, rows: Vec::new() };
+            *self = RowHighWater { run, ..RowHighWater::default() };
         }
+    }
+
+    /// Whether a table that has `count` rows now has ever had one. The main page hides it until then.
+    fn has_had_rows(&mut self, title: &str, count: usize) -> bool {
+        let was_used = self.used.iter().any(|known| known == title);
+        if !was_used && count > 0 {
+            self.used.push(title.to_owned());
+        }
+        was_used || count > 0
     }
 
     /// Returns the height, in rows, of a table that has `count` rows now. An empty one has a row for its placeholder.

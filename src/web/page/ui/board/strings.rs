@@ -6,7 +6,6 @@ use ui_strings::string_table;
 string_table! {
     pub struct BoardStrings {
         system_state: "System state", "系统状态";
-        cluster: "Cluster", "集群";
         /// The key to log cells: not synced, durable, committed, applied.
         cell_states[4]: ["not synced", "on disk", "committed", "applied"], ["未落盘", "已落盘", "已提交", "已应用"];
         ring: "Hash ring", "哈希环";

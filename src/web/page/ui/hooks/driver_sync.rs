@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use yew::{UseReducerHandle, hook, use_effect_with};
 
-use crate::model::caption::current_narration;
 use crate::model::state::AppState;
 use crate::platform::hooks::use_media_query;
 use crate::platform::theme;
@@ -29,14 +28,6 @@ pub fn use_driver_sync(driver: &Rc<Driver>, state: &UseReducerHandle<AppState>) 
         let driver = driver.clone();
         use_effect_with(state.arrangement.clone(), move |arrangement| {
             driver.update_options(|options| options.arrangement = arrangement.clone());
-        });
-    }
-    {
-        let driver = driver.clone();
-        let has_narration = || state.view.as_ref().is_some_and(|view| current_narration(view).is_some());
-        let has_banner = state.notice.is_some() || state.hint().is_some() || has_narration();
-        use_effect_with(has_banner, move |&has_banner| {
-            driver.update_options(|options| options.has_banner = has_banner)
         });
     }
 }

@@ -1,8 +1,9 @@
 //! A system's own metrics: the main ones in large type, and the others below.
 
+use describe::Span;
 use ui_strings::format;
 use worker_api::frame::{MetricFrame, MetricValue};
-use yew::{Html, html};
+use yew::{Html, classes, html};
 
 use crate::model::shared_view::SharedView;
 
@@ -29,12 +30,19 @@ fn is_violation(metric: &MetricFrame) -> bool {
     metric.is_bad && !matches!(metric.value, MetricValue::Count(0) | MetricValue::Text(_))
 }
 
+/// The side panel hides a metric with this class.
+fn zero_class(metric: &MetricFrame) -> Option<&'static str> {
+    matches!(metric.value, MetricValue::Count(0) | MetricValue::Duration { elapsed: Span::ZERO, .. })
+        .then_some("zero-metric")
+}
+
 pub fn metric_list(view: &SharedView) -> Html {
     let metrics = &view.frame.stats.metrics;
     let (main, rest): (Vec<_>, Vec<_>) = metrics.iter().partition(|metric| metric.is_main);
     let big = |metric: &&MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
-        let class = if matches!(metric.value, MetricValue::Text(_)) { "metric textual" } else { "metric" };
+        let class =
+            classes!("metric", matches!(metric.value, MetricValue::Text(_)).then_some("textual"), zero_class(metric));
         html! {
             <div {class}>
                 <dt class="caption">{ metric.label.as_str() }</dt>
@@ -45,7 +53,7 @@ pub fn metric_list(view: &SharedView) -> Html {
     let small = |metric: &&MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
         let class = if is_violation(metric) { "violation-text" } else { "" };
-        html! { <div><dt>{ metric.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
+        html! { <div class={zero_class(metric)}><dt>{ metric.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
     };
     html! {
         <>
@@ -61,7 +69,7 @@ pub fn main_metric_rows(view: &SharedView, class: &'static str) -> Html {
     let row = |metric: &MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
         let text_class = matches!(metric.value, MetricValue::Text(_)).then_some("textual");
-        html! { <div {class}><span class="row-label">{ metric.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
+        html! { <div class={classes!(class, zero_class(metric))}><span class="row-label">{ metric.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
     };
     html! { <>{ for main.map(row) }</> }
 }

@@ -1,12 +1,14 @@
 //! The panels around the stage. They render their properties and emit intents; none changes the state directly.
 //!
-//! `top_bar` is above the stage, `side` next to it, and `dock` (`playback_controls` and `tracks`) below it. `drawer`
-//! shows one large view, and `overlay` the dialogs.
+//! `top_bar` and `status` are above the stage, and `stage_footer` and the `dock` with the timeline below it. With
+//! Details, `side` is next to it, and `drawer` shows one large view. `overlay` has the dialogs.
 
 mod about;
+mod caption;
 mod dock;
 mod drawer;
 mod gallery;
+mod hint;
 pub mod interval_rows;
 mod live_region;
 mod log_cells;
@@ -15,11 +17,14 @@ mod narration;
 mod overlay;
 mod playback_controls;
 mod side;
+mod stage_footer;
+mod status;
 mod toast;
 mod tooltip;
 mod top_bar;
 pub mod tracks;
 
+pub use caption::Caption;
 pub use dock::dock;
 pub use drawer::{drawer, logs, property_list, scroll_to_open_tab};
 pub use interval_rows::ownership_sections;
@@ -30,8 +35,10 @@ pub use overlay::{Overlay, TimeControls};
 pub use playback_controls::{playback_mode_selector, scale_selector};
 pub use side::{
     SidePanel, WaitGraph, call_counts, finished_lesson, leader_name, leader_terms, leaderless_period,
-    operations_heading, outages, readout, side_row, thread_list, verdict_bar, why_panel,
+    operations_heading, outages, readout, side_row, thread_list, use_lesson_card, verdict_bar, why_panel,
 };
+pub use stage_footer::stage_footer;
+pub use status::{status_bar, status_sentence};
 pub use toast::toast;
 pub use tooltip::Tooltip;
 pub use top_bar::{logo, top_bar};

@@ -17,6 +17,25 @@ use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
 use crate::ui::widgets::icons::icon;
 
+fn play_button(state: &AppState, on_intent: &Callback<Intent>) -> Html {
+    let (symbol, label) = if state.is_playing { ("pause", state.strings.pause) } else { ("play", state.strings.play) };
+    html! {
+        <button class="play-button" aria-label={label} title={format!("{label} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(symbol) }</button>
+    }
+}
+
+/// The controls of the default level: back to the start, play, and one of three speeds.
+pub fn basic_playback_controls(state: &AppState, on_intent: &Callback<Intent>) -> Html {
+    let (strings, speed) = (state.strings, state.speed.preset_label());
+    html! {
+        <div class="playback-controls" role="toolbar" aria-label={strings.timeline}>
+            <button class="icon-button" aria-label={strings.to_start} title={format!("{} (Home)", strings.to_start)} onclick={Intent::SeekToStart.on_click(on_intent)}>{ icon("start") }</button>
+            { play_button(state, on_intent) }
+            <button class="icon-button" aria-label={format!("{} {speed}", strings.speed)} title={strings.speed} onclick={Intent::SetSpeed(state.speed.next_preset()).on_click(on_intent)}>{ speed }</button>
+        </div>
+    }
+}
+
 pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback<Intent>) -> Html {
     let strings = state.strings;
     let button = |name: &'static str, label: &'static str, keys: &'static str, intent: Intent| {
@@ -24,7 +43,6 @@ pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback
             <button class="icon-button" aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button>
         }
     };
-    let (play_icon, play_label) = if state.is_playing { ("pause", strings.pause) } else { ("play", strings.play) };
     let timeline = state.view.as_ref().map(|view| &view.timeline);
     let fixed_speed = state.is_following().then(|| LiveStrings::of(strings).no_speed);
     html! {
@@ -32,7 +50,7 @@ pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback
             { button("start", strings.to_start, "Home", Intent::SeekToStart) }
             { button("mark-back", strings.previous_marker, "Alt ←", Intent::StepMark { forward: false }) }
             { button("back", strings.step_back, "←", Intent::StepEvents(-1)) }
-            <button class="play-button" aria-label={play_label} title={format!("{play_label} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(play_icon) }</button>
+            { play_button(state, on_intent) }
             { button("forward", strings.step_forward, "→", Intent::StepEvents(1)) }
             { button("mark-forward", strings.next_marker, "Alt →", Intent::StepMark { forward: true }) }
             { button("end", strings.to_end, "End", Intent::SeekToEnd) }

@@ -25,7 +25,7 @@ pub fn toast(
                 <div class="toast"><span>{ failure }</span><button class="button-outlined" onclick={Intent::Reload.on_click(on_intent)}>{ strings.reload }</button></div>
             }
             if let Some(notice) = notice {
-                <div class={if matches!(notice.action, Some((_, Intent::Undo))) { "toast undoable" } else { "toast" }}>
+                <div class="toast">
                     <span>{ with_code(&notice.text) }if !notice.hint.is_empty() { <em>{ with_code(&notice.hint) }</em> }</span>
                     if let Some((name, intent)) = notice.action.clone() {
                         <button class="button-outlined" onclick={intent.clone().on_click(on_intent)}>{ name }</button>

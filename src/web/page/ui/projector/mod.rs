@@ -1,8 +1,8 @@
-//! The layout in presentation mode: a large stage, one view, a caption, and a timeline that hides the future.
+//! The layout in presentation mode: the default level in large type, with a timeline that hides the future. Details adds
+//! a side panel with one view.
 
 mod controls;
 mod side;
-mod timeline;
 
 use std::rc::Rc;
 
@@ -10,16 +10,16 @@ use yew::{Callback, Html, html};
 
 use self::controls::controls;
 use self::side::side_panel;
-use self::timeline::Timeline;
-use crate::model::caption::current_caption;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
 use crate::runtime::driver::Driver;
-use crate::ui::panels::finished_lesson;
+use crate::ui::panels::tracks::SlimTimeline;
+use crate::ui::panels::{Caption, finished_lesson};
+use crate::ui::stage_view::Clock;
 use crate::ui::widgets::glossary_text::with_code;
 
-/// Everything except the stage.
+/// Everything below and beside the stage. `view` has no future events.
 pub fn projector_panels(
     driver: &Rc<Driver>,
     state: &AppState,
@@ -27,16 +27,20 @@ pub fn projector_panels(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let strings = state.strings;
-    let caption = match finished_lesson(view).filter(|lesson| !lesson.conclusion.is_empty()) {
-        Some(lesson) => html! { <span class="conclusion">{ with_code(&lesson.conclusion) }</span> },
-        None => html! { <span>{ with_code(current_caption(view)) }</span> },
-    };
     html! {
         <>
-            { side_panel(driver, state, view, on_intent) }
-            <section class="projector-caption" aria-label={strings.recent_events}><h1 class="visually-hidden">{ "Netsplit" }</h1>{ caption }</section>
+            if state.shows_details || state.why.is_some() { { side_panel(driver, state, view, on_intent) } }
+            <section class="projector-caption" aria-label={strings.recent_events}>
+                <h1 class="visually-hidden">{ "Netsplit" }</h1>
+                if let Some(lesson) = finished_lesson(view).filter(|lesson| !lesson.conclusion.is_empty()) {
+                    <p class="stage-caption conclusion"><span>{ with_code(&lesson.conclusion) }</span></p>
+                } else {
+                    <Caption view={view.clone()} is_playing={state.is_playing} />
+                }
+            </section>
             <footer class="projector-dock">
-                <Timeline driver={driver.clone()} {strings} view={view.clone()} scale={state.scale} loop_range={state.loop_range} on_intent={on_intent.clone()} />
+                <SlimTimeline driver={driver.clone()} {strings} view={view.clone()} scale={state.scale} loop_range={state.loop_range} on_intent={on_intent.clone()} />
+                <Clock driver={driver.clone()} speed={state.speed} {strings} is_precise={state.shows_details} />
                 { controls(state, on_intent) }
             </footer>
         </>

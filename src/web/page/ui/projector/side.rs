@@ -1,4 +1,4 @@
-//! The side panel in presentation mode: the verdict, the readout and one view.
+//! The side panel in presentation mode: the readout and one view, or the answer to "Why?".
 
 use std::rc::Rc;
 
@@ -17,19 +17,21 @@ use crate::runtime::driver::Driver;
 use crate::ui::board::BoardSections;
 use crate::ui::panels::{
     LogCells, WaitGraph, call_counts, drawer, leader_name, leader_terms, leaderless_period, lost_writes,
-    main_metric_rows, operations_heading, outages, ownership_sections, side_row, verdict_bar, why_panel,
+    main_metric_rows, operations_heading, outages, ownership_sections, side_row, why_panel,
 };
 use crate::ui::widgets::glyphs::outcome_glyph;
 use crate::ui::widgets::icons::icon;
 
 pub fn side_panel(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_intent: &Callback<Intent>) -> Html {
     let strings = state.strings;
+    if let Some(query) = &state.why {
+        return html! { <aside class="side-panel projector-side">{ why_panel(strings, query, view, state.selection, on_intent) }</aside> };
+    }
     let drawer_view = state.drawer.unwrap_or(DrawerView::Logs);
     html! {
         <aside class="side-panel projector-side">
-            { verdict_bar(strings, &view.frame, on_intent) }
             { outages(strings, &view.frame, &state.what_ifs, on_intent) }
-            if let Some(query) = &state.why { { why_panel(strings, query, &view.run, on_intent) } } else { { readout(strings, view) } }
+            { readout(strings, view) }
             if drawer_view == DrawerView::Logs && !view.frame.board.is_empty() {
                 <BoardSections {strings} view={view.clone()} selection={state.selection} on_intent={on_intent.clone()} />
             } else if drawer_view == DrawerView::Logs {

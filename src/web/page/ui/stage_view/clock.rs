@@ -1,9 +1,9 @@
-//! The simulated clock, and the playback speed as a number and as a needle on a logarithmic scale.
+//! The simulated clock. The driver writes its text, without a render.
 
 use std::rc::Rc;
 
 use ui_strings::Strings;
-use yew::{Html, Properties, component, html, use_effect_with, use_node_ref};
+use yew::{Html, Properties, classes, component, html, use_effect_with, use_node_ref};
 
 use crate::model::playback::{PlaybackMode, PlaybackSpeed};
 use crate::runtime::driver::Driver;
@@ -13,53 +13,31 @@ pub struct ClockProps {
     pub driver: Rc<Driver>,
     pub speed: PlaybackSpeed,
     pub strings: &'static Strings,
-    pub is_narrow: bool,
+    /// Whether to show four decimals instead of one, and the playback speed.
+    pub is_precise: bool,
 }
 
 #[component]
-pub fn Clock(props: &ClockProps) -> Html {
-    let ClockProps { driver, speed, strings, is_narrow } = props;
-    let (head, tail) = (use_node_ref(), use_node_ref());
-    let (speed_label, needle, idle_label) = (use_node_ref(), use_node_ref(), use_node_ref());
+pub fn Clock(ClockProps { driver, speed, strings, is_precise }: &ClockProps) -> Html {
+    let nodes = [use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref()];
     driver.renderer.instruments.strings.set(Some(strings));
-    driver.renderer.instruments.is_auto.set(!*is_narrow && speed.mode == PlaybackMode::Auto);
+    driver.renderer.instruments.is_auto.set(speed.mode == PlaybackMode::Auto);
     {
-        let driver = driver.clone();
-        let elements = (head.clone(), tail.clone(), speed_label.clone(), needle.clone(), idle_label.clone());
-        use_effect_with(*is_narrow, move |_| {
+        let (driver, nodes) = (driver.clone(), nodes.clone());
+        use_effect_with(*is_precise, move |_| {
             let instruments = &driver.renderer.instruments;
-            instruments.clock.bind(&elements.0);
-            instruments.clock_tail.bind(&elements.1);
-            instruments.speed.bind(&elements.2);
-            instruments.needle.bind(&elements.3);
-            instruments.idle_label.bind(&elements.4);
+            let slots = [&instruments.clock, &instruments.clock_tail, &instruments.speed, &instruments.idle_label];
+            slots.iter().zip(&nodes).for_each(|(slot, node)| slot.bind(node));
+            driver.request_redraw();
         });
     }
+    let [head, tail, speed_label, idle_label] = nodes;
     html! {
-        <div class="clock" role="timer" aria-label={strings.clock}>
+        <div class={classes!("clock", is_precise.then_some("precise"))} role="timer" aria-label={strings.clock}>
             <div class="clock-time">
-                <span ref={head}>{ "0.000" }</span><span class="minor-digits" ref={tail}>{ "0" }</span><span class="unit">{ "s" }</span>
+                <span ref={head}>{ "0.0" }</span>if *is_precise { <span class="minor-digits" ref={tail}></span> }<span class="unit">{ "s" }</span>
             </div>
-            if !*is_narrow {
-                <div class="speed-scale" aria-hidden="true">{ speed_scale() }<span class="speed-needle" ref={needle}></span></div>
-            }
-            <div class="clock-speed"><span ref={speed_label}></span><b ref={idle_label}></b></div>
+            if *is_precise { <div class="clock-speed"><b ref={idle_label}></b><span ref={speed_label}></span></div> }
         </div>
     }
-}
-
-/// Draws six logarithmic decades, from ×1/10000 to ×100.
-fn speed_scale() -> Html {
-    let width = 194.0;
-    let mut path = String::from("M1 10.5H195");
-    for decade in 0..=6 {
-        for digit in 1..10 {
-            let fraction = (f64::from(decade) + f64::from(digit).log10()) / 6.0;
-            if fraction <= 1.0 {
-                let height = if digit == 1 { 6.0 } else { 2.5 };
-                path.push_str(&format!("M{:.1} 10.5v-{height}", 1.0 + fraction * width));
-            }
-        }
-    }
-    html! { <svg width="196" height="12" viewBox="0 0 196 12"><path d={path} /></svg> }
 }

@@ -17,11 +17,11 @@ use crate::ui::widgets::glyphs::{legend_glyph, message_glyph};
 pub struct LegendProps {
     pub view: SharedView,
     pub is_playing: bool,
-    /// The number of lines that fit: three per column.
-    pub max_lines: usize,
     pub strings: &'static Strings,
 }
 
+/// Those that do not fit the row are hidden by the style sheet.
+const MAX_LINES: usize = 6;
 const LINGER_MS: f64 = 4_000.0;
 
 /// A message type, by its index in the protocol's legend, or one of the page's own symbols.
@@ -40,7 +40,7 @@ impl LegendLine {
 
 #[component]
 pub fn Legend(props: &LegendProps) -> Html {
-    let LegendProps { view, is_playing, max_lines, strings } = props;
+    let LegendProps { view, is_playing, strings } = props;
     let last_seen = use_mut_ref(LiteMap::<LegendLine, f64>::new);
     let revision = use_mut_ref(|| 0);
     let now = performance_now();
@@ -58,7 +58,7 @@ pub fn Legend(props: &LegendProps) -> Html {
     }
     times.retain(|_, time| now - *time < LINGER_MS);
     let shown: Vec<LegendLine> =
-        lines_by_priority(frame).into_iter().filter(|line| times.contains_key(line)).take(*max_lines).collect();
+        lines_by_priority(frame).into_iter().filter(|line| times.contains_key(line)).take(MAX_LINES).collect();
     if shown.is_empty() {
         return Html::default();
     }
@@ -260,7 +260,7 @@ fn symbol_label(name: &str, strings: &Strings) -> &'static str {
     }
 }
 
-/// Two columns of lines of this length fit next to the node labels.
+/// Three lines of this length fit next to the tools.
 #[cfg(test)]
 const MAX_LINE_CHARS: usize = 23;
 

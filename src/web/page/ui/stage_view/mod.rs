@@ -1,10 +1,11 @@
 //! The stage (cluster view): a canvas that the driver paints, with real buttons over it for keyboards, screen readers
 //! and tests.
 //!
-//! The crate `stage` lays it out and draws it; [`input`] handles gestures and the buttons.
+//! The crate `stage` lays it out and draws it; [`input`] handles gestures and the buttons. Nothing else covers the
+//! canvas: its parent places the [`Clock`], the [`Toolbar`] and the [`Legend`] around it.
 
 mod clock;
-mod hint;
+mod hint_ring;
 pub mod input;
 mod legend;
 
@@ -12,7 +13,6 @@ use std::rc::Rc;
 
 use gloo::events::EventListener;
 use js_sys::Reflect;
-use stage::draw::label::LabelLine;
 use stage::gesture::Tool;
 use stage::placement::arrangement::Arrangement;
 use stage::placement::hit_test::Hit;
@@ -28,15 +28,13 @@ use yew::{
     use_memo, use_node_ref, use_state_eq,
 };
 
-use self::clock::Clock;
-pub use self::hint::hint_pill;
+pub use self::clock::Clock;
 use self::input::action_menu::ActionMenu;
 use self::input::hit_targets::HitTargets;
-use self::input::toolbar::Toolbar;
+pub use self::input::toolbar::Toolbar;
 use self::input::{InputProps, use_pointer_input};
-use self::legend::Legend;
+pub use self::legend::Legend;
 use crate::model::intent::Intent;
-use crate::model::playback::PlaybackSpeed;
 use crate::model::shared_view::SharedView;
 use crate::model::tour::Hint;
 use crate::platform::hooks::{use_media_query, use_size};
@@ -46,11 +44,8 @@ use crate::runtime::driver::Driver;
 pub struct StageProps {
     pub driver: Rc<Driver>,
     pub view: Option<SharedView>,
-    /// Changes whenever the node labels do, to re-render their tooltips.
-    pub label_version: u32,
     pub selection: Option<Selection>,
     pub is_playing: bool,
-    pub speed: PlaybackSpeed,
     pub strings: &'static Strings,
     pub is_narrow: bool,
     /// Whether a worker is starting.
@@ -60,12 +55,10 @@ pub struct StageProps {
     pub tool: Tool,
     pub arrangement: Arrangement,
     pub hint: Option<Hint>,
-    /// Whether Undo can return to a previous run that the user edited.
-    pub has_previous_run: bool,
     /// The stage's accessible name, on a page with two stages.
     #[prop_or_default]
     pub name: Option<AttrValue>,
-    /// Whether to use the projector layout: larger, and without legend or toolbar.
+    /// Whether to use the projector's larger layout.
     pub projected: bool,
     pub on_intent: Callback<Intent>,
 }
@@ -77,7 +70,6 @@ pub fn Stage(props: &StageProps) -> Html {
         view,
         selection,
         is_playing,
-        speed,
         strings,
         is_narrow,
         is_starting,
@@ -85,18 +77,15 @@ pub fn Stage(props: &StageProps) -> Html {
         tool,
         arrangement,
         hint,
-        has_previous_run,
         name,
         projected,
         on_intent,
-        ..
     } = props;
     let stage_ref = use_node_ref();
     let size = use_size(&stage_ref);
     let glossary = use_context::<Glossary>().unwrap_or_default();
     let hover = use_state_eq(|| None::<Hit>);
     let screen = use_screen(size, *is_narrow, *projected);
-    let is_desktop = matches!(screen, Screen::Desktop | Screen::LargeDesktop);
     let canvas_ref = use_canvas(driver, size, screen, &glossary, *hover);
     let zoom = magnification(screen, size.0);
     let layout = view.as_ref().map(|view| layout_of(&view.frame, size, screen, arrangement)).unwrap_or_default();
@@ -130,7 +119,6 @@ pub fn Stage(props: &StageProps) -> Html {
     html! {
         <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={stage_ref}>
             <canvas ref={canvas_ref} aria-hidden="true"></canvas>
-            <Clock driver={driver.clone()} speed={*speed} {strings} is_narrow={*is_narrow} />
             if let Some(first_picture) = first_picture {
                 { Html::from_html_unchecked(first_picture.clone()) }
             }
@@ -140,19 +128,11 @@ pub fn Stage(props: &StageProps) -> Html {
             if let Some(view) = view {
                 <div class="stage-overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
                     { HitTargets { view, layout: &layout, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
-                    // A separate list, so that its siblings keep their identity and focus when its length changes.
-                    <>{ for term_tooltips(driver, &glossary) }</>
-                    if let Some(hint) = hint {
-                        { hint::hint_overlay(view, &layout, *hint, strings, on_intent) }
-                    } else if is_desktop {
-                        { hint::narration_pill(view) }
-                    }
+                    { hint.and_then(Hint::target).map(|target| hint_ring::hint_ring(view, &layout, target)) }
                     if !*is_narrow || *projected {
                         <ActionMenu view={view.clone()} layout={layout.clone()} selection={*selection} {strings} on_intent={on_intent.clone()} />
                     }
                 </div>
-                if is_desktop { <Legend view={view.clone()} is_playing={*is_playing} max_lines={layout.legend_lines()} {strings} /> }
-                if !*projected { { Toolbar { strings, view, tool: *tool, has_previous_run: *has_previous_run, hint: *hint, layout: &layout }.render(on_intent) } }
             }
         </div>
     }
@@ -217,16 +197,6 @@ fn use_canvas(
         use_effect_with(hover, move |&hover| driver.update_options(|options| options.hover = hover));
     }
     canvas_ref
-}
-
-/// Renders an invisible tooltip element over each label line that has a glossary entry.
-fn term_tooltips(driver: &Driver, glossary: &Glossary) -> Vec<Html> {
-    let tooltip = |line: LabelLine| {
-        let (definition, area) = (line.definition(glossary)?, line.area);
-        let style = format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;height:{:.0}px", area.x, area.y, area.w, area.h);
-        Some(html! { <dfn class="canvas-term" tabindex="-1" data-says={definition} {style}></dfn> })
-    };
-    driver.label_lines().into_iter().filter_map(tooltip).collect()
 }
 
 fn layout_of(frame: &Frame, (width, height): (f64, f64), screen: Screen, arrangement: &Arrangement) -> Layout {

@@ -9,17 +9,9 @@ use crate::ui::widgets::icons::icon;
 
 /// The button is keyed by `index`, so it keeps the focus when its action is replaced by the opposite one.
 pub fn action_button(index: usize, action: &NodeAction, on_intent: &Callback<Intent>) -> Html {
-    let line = action.command.clone();
-    let disabled_reason = action.disabled_reason.clone();
-    // `aria-disabled` instead of `disabled` keeps the button focusable, so a screen reader can read the reason.
-    let on_click = {
-        let (on_intent, is_allowed) = (on_intent.clone(), disabled_reason.is_none());
-        Callback::from(move |_| {
-            if is_allowed {
-                on_intent.emit(Intent::RunCommand(line.clone()));
-            }
-        })
-    };
+    let disabled_reason = &action.disabled_reason;
+    // With `aria-disabled` instead of `disabled` the button can still be focused and pressed, to learn the reason.
+    let on_click = Intent::for_action(action).on_click(on_intent);
     // Naming the node distinguishes this button from the playback control "Pause".
     let label = (actions::command(action) == "pause" && !action.command.contains('\n'))
         .then(|| action.command.replacen("pause", &action.label, 1));

@@ -1,4 +1,4 @@
-//! The main page's links to the course, which is a page of its own.
+//! The main page's link to the course, which is a page of its own.
 
 use ui_strings::Strings;
 use yew::{Html, html};
@@ -9,18 +9,9 @@ const BOOK_ICON: &str =
 
 /// `class` is the style of a button.
 pub fn learn_link(strings: &Strings, class: &'static str) -> Html {
-    link(class, strings.learn)
-}
-
-/// The more prominent link for a first visit.
-pub fn learn_offer(strings: &Strings, is_narrow: bool) -> Html {
-    if is_narrow { learn_link(strings, "button-primary") } else { link("button-primary", strings.learn_offer) }
-}
-
-fn link(class: &'static str, label: &'static str) -> Html {
     html! {
         <a {class} href={ADDRESS}>
-            <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d={BOOK_ICON} /></svg>{ label }
+            <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d={BOOK_ICON} /></svg>{ strings.learn }
         </a>
     }
 }

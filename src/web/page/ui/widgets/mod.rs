@@ -9,3 +9,4 @@ pub mod icons;
 pub mod learn_link;
 pub mod qr;
 pub mod qr_path;
+pub mod switch;

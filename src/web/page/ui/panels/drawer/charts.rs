@@ -11,10 +11,10 @@ use super::system_metrics::{metric_tables, time_series_chart};
 use crate::model::axis::{TimeAxis, TimeScale};
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
+use crate::model::subject::has_leader_track;
 use crate::model::trace_cache::histogram::{Bucket, bucket_seconds, buckets};
 use crate::runtime::driver::Driver;
 use crate::ui::panels::side::{leader_terms, leaderless_after_startup};
-use crate::ui::panels::tracks::has_leader_track;
 
 pub const BAR_COUNT: usize = 80;
 pub const CHART_HEIGHT: f64 = 60.0;

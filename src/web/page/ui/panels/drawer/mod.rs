@@ -30,6 +30,7 @@ use worker_api::history::HistoryView;
 use yew::{Callback, Html, html};
 
 use super::playback_controls::{drawer_tabs, drawer_view_name};
+use super::side::safety_summary;
 use crate::model::hide_future::history_at;
 use crate::model::intent::Intent;
 use crate::model::panel::DrawerView;
@@ -64,7 +65,9 @@ pub fn drawer(
                     state.imported_history.as_ref().map(|imported| imported_history_view(driver, state, imported, on_intent)).unwrap_or_default()
                 }
                 (_, None) => Html::default(),
-                (DrawerView::Properties, Some(view)) => property_list(strings, view, on_intent),
+                (DrawerView::Properties, Some(view)) => html! {
+                    <><p class="properties-summary">{ safety_summary(strings, &view.frame) }</p>{ property_list(strings, view, on_intent) }</>
+                },
                 (DrawerView::Logs, Some(view)) => logs(strings, view, on_intent),
                 (DrawerView::Diagram, Some(view)) => html! {
                     <Diagram {strings} driver={driver.clone()} view={view.clone()} scale={state.scale} event={state.selected_event} {version}

@@ -1,17 +1,30 @@
-//! The Command dialog: a client command or any script line, applied at the playhead.
+//! The Command dialog: one field for any script line, applied at the playhead.
 
-use ui_strings::Strings;
-use web_sys::{HtmlInputElement, HtmlSelectElement, SubmitEvent};
-use worker_api::Diagnostic;
-use yew::{Callback, Event, Html, InputEvent, Properties, TargetCast, component, html, use_state_eq};
+use std::rc::Rc;
 
+use text::Text;
+use ui_strings::{Strings, string_table};
+use web_sys::{HtmlInputElement, SubmitEvent};
+use worker_api::{Diagnostic, SystemInfo};
+use yew::{Callback, Html, Properties, component, html, use_node_ref, use_state_eq};
+
+use crate::model::command_line::{LineContext, LineError, intent_for_line};
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::ui::widgets::diagnostic::diagnostic_view;
 
+string_table! {
+    struct CommandStrings {
+        examples: "Examples", "示例";
+        needs_script[2]: ["This line works only in a script", "press 6 to edit the script"], ["这一行只能用在脚本中", "按 6 编辑脚本"];
+        invalid_time[2]: ["Expected a time", "for example `run 5s` or `at 2.5s`"], ["此处应为时间", "例如 `run 5s` 或 `at 2.5s`"];
+    }
+}
+
 #[derive(Properties, PartialEq)]
 pub struct CommandFormProps {
     pub strings: &'static Strings,
+    pub catalog: Option<Rc<Vec<SystemInfo>>>,
     pub view: Option<SharedView>,
     pub diagnostic: Option<Diagnostic>,
     pub on_intent: Callback<Intent>,
@@ -19,48 +32,60 @@ pub struct CommandFormProps {
 
 #[component]
 pub fn CommandForm(props: &CommandFormProps) -> Html {
-    let CommandFormProps { strings, view, diagnostic, on_intent } = props;
-    let sample = view.as_ref().map(|view| view.run.sample_input.clone()).unwrap_or_default();
-    let clients = view.as_ref().map(SharedView::simulated_clients).unwrap_or_default();
-    let client = use_state_eq(|| clients.first().cloned().unwrap_or_default());
-    let input = use_state_eq(|| sample);
-    let line = use_state_eq(String::new);
-    let choose = {
-        let client = client.setter();
-        Callback::from(move |event: Event| client.set(event.target_unchecked_into::<HtmlSelectElement>().value()))
-    };
-    let submit = |text: String| {
-        on_intent.reform(move |event: SubmitEvent| {
+    let CommandFormProps { strings, catalog, view, diagnostic, on_intent } = props;
+    let own = CommandStrings::of(strings);
+    let field = use_node_ref();
+    let line_error = use_state_eq(|| None);
+    let Some(view) = view else { return Html::default() };
+    let request = view.simulated_clients().first().map(|client| format!("{client} {}", view.run.sample_input));
+    let submit = {
+        let (field, line_error, on_intent, now) =
+            (field.clone(), line_error.setter(), on_intent.clone(), view.frame.at.time);
+        let system = catalog.iter().flat_map(|catalog| catalog.iter()).find(|system| system.name == view.run.system);
+        let commands = system.into_iter().flat_map(|system| &system.vocabulary.commands).map(|(line, _)| line.clone());
+        let examples: Vec<String> = request.clone().into_iter().chain(commands).collect();
+        Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            Intent::RunCommand(text.trim().to_string())
+            let line = field.cast::<HtmlInputElement>().map(|field| field.value()).unwrap_or_default();
+            let intent = intent_for_line(&line, &LineContext { now, examples: &examples });
+            line_error.set(intent.as_ref().err().copied());
+            let Ok(intent) = intent else { return };
+            // A line that changes the run closes the dialog once the worker has accepted it.
+            if matches!(intent, Intent::Seek(_) | Intent::RunUntil(_)) {
+                on_intent.emit(Intent::ClosePanel);
+            }
+            on_intent.emit(intent);
         })
     };
+    let example = |line: String| {
+        let (field, text) = (field.clone(), line.clone());
+        let insert = Callback::from(move |_| {
+            if let Some(field) = field.cast::<HtmlInputElement>() {
+                field.set_value(&text);
+                let _ = field.focus();
+            }
+        });
+        html! { <button class="button-outlined" onclick={insert}><code>{ line }</code></button> }
+    };
+    let examples = request.clone().into_iter().chain(["crash n1", "run 5s"].map(String::from));
+    let line_error = line_error.map(|error| {
+        let [message, hint] = match error {
+            LineError::NeedsScript => own.needs_script,
+            LineError::InvalidTime => own.invalid_time,
+        };
+        Diagnostic::new(Text::verbatim(message), Text::verbatim(hint))
+    });
     html! {
         <>
-            if !clients.is_empty() {
-                <form onsubmit={submit(format!("{} {}", *client, *input))}>
-                    <label for="write">{ strings.client_command }</label>
-                    <div class="input-row">
-                        <select aria-label={strings.client} onchange={choose}>
-                            { for clients.iter().map(|name| html! { <option selected={*name == *client}>{ name }</option> }) }
-                        </select>
-                        <input id="write" value={(*input).clone()} oninput={bind_input(input.setter())} autocomplete="off" spellcheck="false" />
-                        <button class="button-primary">{ strings.send }</button>
-                    </div>
-                </form>
-            }
-            <form onsubmit={submit((*line).clone())}>
+            <form onsubmit={submit}>
                 <label for="command">{ strings.command_hint }</label>
                 <div class="input-row">
-                    <input id="command" placeholder="partition n1 | n2 n3" value={(*line).clone()} oninput={bind_input(line.setter())} autocomplete="off" spellcheck="false" />
-                    <button class="button-outlined">{ strings.send }</button>
+                    <input id="command" ref={field.clone()} placeholder={request} autocapitalize="off" autocomplete="off" spellcheck="false" />
+                    <button class="button-primary">{ strings.send }</button>
                 </div>
             </form>
-            if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }
+            <div class="command-examples" role="group" aria-label={own.examples}>{ for examples.map(example) }</div>
+            if let Some(diagnostic) = line_error.as_ref().or(diagnostic.as_ref()) { { diagnostic_view(strings, diagnostic) } }
         </>
     }
-}
-
-fn bind_input(setter: yew::UseStateSetter<String>) -> Callback<InputEvent> {
-    Callback::from(move |event: InputEvent| setter.set(event.target_unchecked_into::<HtmlInputElement>().value()))
 }

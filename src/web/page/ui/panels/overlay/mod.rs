@@ -4,6 +4,7 @@ mod command;
 mod help;
 mod incident;
 mod menu;
+mod more;
 mod options;
 mod presentation_editor;
 mod workload;
@@ -13,8 +14,9 @@ use std::rc::Rc;
 use command::CommandForm;
 use help::Help;
 use incident::IncidentEditor;
-pub use menu::TimeControls;
-use menu::{menu, side_by_side_menu};
+use menu::menu;
+pub use more::TimeControls;
+use more::more_menu;
 use options::options_panel;
 use presentation_editor::PresentationEditor;
 use ui_strings::Strings;
@@ -48,7 +50,8 @@ pub struct OverlayProps {
     pub presentation: Rc<Presentation>,
     /// The title of the incident report.
     pub incident_title: Rc<str>,
-    pub time_controls: TimeControls,
+    #[prop_or_default]
+    pub time_controls: Option<TimeControls>,
     pub drawer: Option<DrawerView>,
     pub is_narrow: bool,
     #[prop_or_default]
@@ -115,20 +118,9 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
         Panel::Menu => (
             "menu-dialog",
             strings.scenarios.to_owned(),
-            if props.is_side_by_side {
-                side_by_side_menu(strings, catalog.as_ref(), view.as_ref(), on_intent)
-            } else {
-                menu(
-                    strings,
-                    catalog.as_ref(),
-                    view.as_ref(),
-                    props.time_controls,
-                    props.drawer,
-                    props.is_narrow,
-                    on_intent,
-                )
-            },
+            menu(strings, catalog.as_ref(), view.as_ref(), props.is_side_by_side, on_intent),
         ),
+        Panel::More => ("more-dialog", strings.menu.to_owned(), more_menu(props)),
         Panel::About => {
             let title = view.as_ref().map(|view| view.run.caption.to_string()).filter(|title| !title.is_empty());
             (
@@ -175,7 +167,7 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
         Panel::ClientRequest => (
             "command-dialog",
             strings.command.to_owned(),
-            html! { <CommandForm {strings} view={view.clone()} diagnostic={diagnostic.clone()} on_intent={on_intent.clone()} /> },
+            html! { <CommandForm {strings} catalog={catalog.clone()} view={view.clone()} diagnostic={diagnostic.clone()} on_intent={on_intent.clone()} /> },
         ),
         Panel::Link(address) => (
             "link-dialog",

@@ -26,9 +26,6 @@ pub fn WorkloadEditor(props: &WorkloadEditorProps) -> Html {
     let current = current_workload(&view.schedule, view.frame.at);
     let kind = use_state_eq(|| current.as_ref().map(|(kind, _)| kind.clone()).unwrap_or_default());
     let interval = use_state_eq(|| current.map_or_else(|| "2s".to_string(), |(_, interval)| interval));
-    if clients.is_empty() || view.run.workloads.is_empty() {
-        return Html::default();
-    }
     let choose = {
         let kind = kind.setter();
         Callback::from(move |event: Event| kind.set(event.target_unchecked_into::<HtmlSelectElement>().value()))
@@ -46,7 +43,6 @@ pub fn WorkloadEditor(props: &WorkloadEditorProps) -> Html {
     let custom_interval = (!INTERVALS.contains(&interval.as_str())).then(|| (*interval).clone());
     html! {
         <>
-            <h3>{ strings.workload }</h3>
             <label class="option"><span>{ strings.workload_kind }<small>{ description.as_deref() }</small></span>
                 <select onchange={choose}>
                     <option value="" selected={kind.is_empty()}>{ strings.workload_none }</option>

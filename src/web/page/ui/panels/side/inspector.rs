@@ -13,6 +13,7 @@ use ui_strings::{Strings, fill};
 use worker_api::frame::{
     Frame, Health, InFlightMessage, LinkDirection, LinkFrame, LinkState, NodeFrame, OperationFrame,
 };
+use worker_api::why::Question;
 use yew::{Callback, Html, html};
 
 use super::operation::{find_operation, operation_body, operation_row, operation_title};
@@ -95,19 +96,22 @@ pub fn headline(
             .find(|message| message.id == number)
             .map(|message| message_title(frame, message, strings)),
     };
-    let positions = match selection {
-        Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(log_positions),
-        _ => None,
-    };
-    html! { <div class="inspector-header">{ title }<span class="spacer"></span>{ positions }{ why_button(strings, selection, on_intent) }{ copy_button(strings, selection, on_intent) }<span class="caption">{ strings.selected }</span><kbd>{ "Esc" }</kbd></div> }
+    html! {
+        <div class="inspector-header">
+            { title }<span class="spacer"></span>{ why_button(strings, selection, on_intent) }{ copy_button(strings, selection, on_intent) }
+            <button class="button-plain" aria-label={strings.deselect} title={format!("{} (Esc)", strings.deselect)} onclick={Intent::Select(None).on_click(on_intent)}>{ icon("cross") }</button>
+        </div>
+    }
 }
 
 fn why_button(strings: &'static Strings, selection: Selection, on_intent: &Callback<Intent>) -> Html {
-    if !matches!(selection, Selection::Node(_) | Selection::Operation(_)) {
-        return Html::default();
-    }
+    let question = match selection {
+        Selection::Node(id) => Question::Node(id),
+        Selection::Operation(id) => Question::Operation(id),
+        _ => return Html::default(),
+    };
     html! {
-        <button class="button-plain" aria-label={strings.key_why} title={strings.key_why} onclick={Intent::AskWhy(None).on_click(on_intent)}>{ icon("why") }</button>
+        <button class="button-plain" aria-label={strings.explain_selection} title={strings.explain_selection} onclick={Intent::AskWhy(Some(question)).on_click(on_intent)}>{ icon("why") }</button>
     }
 }
 
@@ -116,17 +120,6 @@ fn copy_button(strings: &'static Strings, selection: Selection, on_intent: &Call
     let Selection::Node(id) = selection else { return Html::default() };
     html! {
         <button class="button-plain" aria-label={strings.copy_state} title={strings.copy_state} onclick={Intent::CopyNodeState(id).on_click(on_intent)}>{ icon("copy") }</button>
-    }
-}
-
-/// The last and the committed log position, which a phone's stage omits.
-fn log_positions(node: &NodeFrame) -> Html {
-    let tint = format!("log-positions epoch-{}", tint_index(node.view.epoch));
-    html! {
-        <span class={tint}>
-            if let Some(last) = &node.view.last { <i></i>{ last } }
-            if let Some(committed) = &node.view.committed { <i class="committed"></i>{ committed } }
-        </span>
     }
 }
 
@@ -239,7 +232,7 @@ fn host_rows(node: &NodeFrame, strings: &Strings) -> Vec<Row> {
 }
 
 pub fn definition_list(rows: impl Iterator<Item = Row>) -> Html {
-    html! { <dl class="detail-list">{ for rows.map(|row| html! { <><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></> }) }</dl> }
+    html! { <dl class="detail-list">{ for rows.map(|row| html! { <div><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></div> }) }</dl> }
 }
 
 /// A vote count: the granted votes first, with a mark at the quorum size.

@@ -1,4 +1,5 @@
-//! The card that frames a scenario: its description until the user dismisses it, and its conclusion at the end.
+//! The card that frames a scenario: its description until the user dismisses it or changes the run, and its conclusion
+//! at the end.
 
 use ui_strings::{Strings, fill};
 use worker_api::frame::Position;
@@ -23,31 +24,31 @@ enum Card {
     Conclusion,
 }
 
-/// Returns the card to show, if any. With `hides_description`, the description gives way for now but is not dismissed.
+/// Returns the card to show, if any.
 #[hook]
 pub fn use_lesson_card(
     strings: &'static Strings,
     view: Option<SharedView>,
-    hides_description: bool,
     on_intent: &Callback<Intent>,
 ) -> Option<Html> {
     // The cards that were dismissed, and their scenario. It is identified by its system and its end, because its
     // name is dropped when the run is edited.
     let dismissed = use_state_eq(<((String, Position), Vec<Card>)>::default);
     let view = view?;
-    let lesson = view.run.lesson.as_ref()?;
+    // Without a scenario in its URL, the page shows a cluster that has no beginning and no end.
+    let lesson = view.run.lesson.as_ref().filter(|lesson| lesson.is_unchanged && fragment::current().is_some())?;
     let scenario = (view.run.system.clone(), lesson.end);
     let mut cards = if dismissed.0 == scenario { dismissed.1.clone() } else { Vec::new() };
-    // Without a scenario in its URL, the page shows a live cluster that has no end.
-    let is_front_page = fragment::current().is_none();
-    let card = if finished_lesson(&view).is_some() && !is_front_page { Card::Conclusion } else { Card::Description };
-    if cards.contains(&card) || card == Card::Description && (hides_description || lesson.description.is_empty()) {
+    let card = if finished_lesson(&view).is_some() { Card::Conclusion } else { Card::Description };
+    if cards.contains(&card) || card == Card::Description && lesson.description.is_empty() {
         return None;
     }
     cards.push(card);
     let dismiss = Callback::from(move |_| dismissed.set((scenario.clone(), cards.clone())));
     let (class, content) = match card {
-        Card::Description => ("lesson-card", description(strings, lesson, is_front_page)),
+        Card::Description => {
+            ("lesson-card", html! { <p><GlossaryText text={lesson.description.to_string()} is_focusable=false /></p> })
+        }
         Card::Conclusion => ("lesson-card conclusion", conclusion(strings, &view, lesson, on_intent)),
     };
     Some(html! {
@@ -56,15 +57,6 @@ pub fn use_lesson_card(
             <button class="button-plain" aria-label={strings.dismiss} onclick={dismiss}>{ icon("cross") }</button>
         </div>
     })
-}
-
-fn description(strings: &Strings, lesson: &Lesson, is_front_page: bool) -> Html {
-    html! {
-        <>
-            if is_front_page { <p class="welcome">{ strings.welcome }</p> }
-            <p><GlossaryText text={lesson.description.to_string()} is_focusable=false /></p>
-        </>
-    }
 }
 
 fn conclusion(strings: &Strings, view: &View, lesson: &Lesson, on_intent: &Callback<Intent>) -> Html {

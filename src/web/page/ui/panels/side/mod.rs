@@ -1,4 +1,5 @@
-//! The side panel: the verdict and the readout, and below them the inspector or the recent events.
+//! The side panel of Details: the inspector, the readout and the recent events. The default level shows its cards below
+//! the stage.
 
 mod bottom_sheet;
 mod inspector;
@@ -15,8 +16,7 @@ use std::rc::Rc;
 
 use bottom_sheet::{SheetHandle, SheetHeight};
 use inspector::{headline, inspector};
-pub use lesson::finished_lesson;
-use lesson::use_lesson_card;
+pub use lesson::{finished_lesson, use_lesson_card};
 pub use outage::outages;
 use readout::{WaitingSince, lasting_waits, wait_list};
 pub use readout::{
@@ -26,26 +26,23 @@ pub use readout::{
 use stage::selection::Selection;
 pub use threads::thread_list;
 use ui_strings::Strings;
-pub use verdict::{verdict_bar, verdict_summary};
+pub use verdict::{safety_summary, verdict_bar};
 pub use wait_graph::WaitGraph;
 use wait_graph::transitive_waits;
 pub use why::why_panel;
 use worker_api::outage::WhatIf;
 use yew::{Callback, Html, Properties, component, html, use_mut_ref, use_state_eq};
 
+use super::caption::Caption;
 use super::interval_rows::ownership_sections;
 use super::narration::narration;
 use crate::model::actions;
 use crate::model::actions::split_primary;
-use crate::model::caption::current_caption;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
-use crate::model::tour::Hint;
 use crate::model::trace_cache::operation::OperationTrace;
 use crate::model::why::WhyState;
-use crate::ui::stage_view::hint_pill;
 use crate::ui::widgets::action_button::action_button;
-use crate::ui::widgets::glossary_text::GlossaryText;
 use crate::ui::widgets::icons::icon;
 
 #[derive(Properties, PartialEq)]
@@ -57,7 +54,10 @@ pub struct SidePanelProps {
     pub why: Option<Rc<WhyState>>,
     pub what_ifs: Rc<Vec<WhatIf>>,
     pub is_playing: bool,
-    pub hint: Option<Hint>,
+    /// The scenario's card.
+    pub lesson: Option<Html>,
+    /// The board's sections, on a phone.
+    pub board: Html,
     pub is_narrow: bool,
     pub on_intent: Callback<Intent>,
 }
@@ -72,17 +72,15 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
         why,
         what_ifs,
         is_playing,
-        hint,
+        lesson,
+        board,
         is_narrow,
         on_intent,
     } = props;
-    // The operation's trace is computed after the selection changes, so it may still belong to the previous one.
-    let operation_trace = operation_trace
-        .as_deref()
-        .filter(|operation_trace| *selection == Some(Selection::Operation(operation_trace.id)));
+    let operation_trace = selected_trace(operation_trace.as_deref(), *selection);
     let waiting_since = use_mut_ref(WaitingSince::new);
     let sheet = use_state_eq(SheetHeight::default);
-    let lesson = use_lesson_card(strings, view.clone(), selection.is_some(), on_intent).filter(|_| why.is_none());
+    let lesson = lesson.clone().filter(|_| why.is_none() && selection.is_none());
     let Some(view) = view else { return html! { <aside class="side-panel"></aside> } };
     let mut lasting = lasting_waits(&view.frame, *is_playing, &mut waiting_since.borrow_mut());
     // Waits that the wait-for graph or the inspector shows are not repeated as sentences.
@@ -96,8 +94,7 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
     lasting.retain(|wait| !inspected_waits.contains(&wait));
     let graph = wait_graph.map(|wait_graph| wait_graph.render(strings));
     let waiting = wait_list(strings, &view.frame, &lasting);
-    let why_section = why.as_ref().map(|why| why_panel(strings, why, &view.run, on_intent));
-    let verdict = verdict_bar(strings, &view.frame, on_intent);
+    let why_section = why.as_ref().map(|why| why_panel(strings, why, view, *selection, on_intent));
     let outage = outages(strings, &view.frame, what_ifs, on_intent);
     let inspected =
         selection.map(|selection| inspector(strings, view, selection, operation_trace, *is_narrow, on_intent));
@@ -108,19 +105,15 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
         };
         return html! {
             <aside class={sheet.class()}>
-                { verdict }
-                if let Some(hint) = hint { { hint_pill(view, *hint, strings, on_intent) } } else { { newest_sentence(view) } }
                 <div class="bottom-sheet">
                     <SheetHandle {strings} height={*sheet} {on_resize} />
-                    if lesson.is_none() { { readout(strings, view, true) } }
                     if let Some(selection) = selection {
                         { headline(strings, view, *selection, operation_trace, on_intent) }
                         <ActionRow {strings} view={view.clone()} selection={*selection} on_intent={on_intent.clone()} />
                     }
                     <div class="scroll-area" tabindex="0" role="group" aria-label={strings.recent_events}>
-                        if let Some(lesson) = lesson { { lesson }{ readout(strings, view, true) } }
-                        { why_section }{ outage }{ graph }{ waiting }{ ownership_sections(view, strings) }
-                        { inspected.unwrap_or_else(|| narration(strings, view, true, on_intent)) }
+                        { why_section }{ inspected }{ lesson }{ outage }{ readout(strings, view, true) }{ board.clone() }
+                        { graph }{ waiting }{ ownership_sections(view, strings) }{ narration(strings, view, true, on_intent) }
                     </div>
                 </div>
             </aside>
@@ -128,26 +121,43 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
     }
     html! {
         <aside class="side-panel">
-            { verdict }
-            { lesson }
-            // The answer to "Why?" takes the place of the outage and the readout, so that it is always visible.
-            if why.is_none() { { outage.clone() }{ readout(strings, view, false) } }
             <div class="scroll-area" tabindex="0" role="group" aria-label={strings.details}>
-                if why.is_some() { { why_section }{ outage } }
-                // The inspector is near the top, because the user opened it.
-                { inspected.unwrap_or_default() }
-                { graph }
-                { waiting }
-                { ownership_sections(view, strings) }
+                // What the user opened comes first.
+                { why_section }{ inspected }{ lesson }{ outage }{ readout(strings, view, false) }
+                { graph }{ waiting }{ ownership_sections(view, strings) }
             </div>
-            // While the narration is hidden, its newest sentence stays visible.
-            if selection.is_none() && why.is_none() { { narration(strings, view, false, on_intent) } } else { { newest_sentence(view) } }
+            // The inspector and an answer need the narration's space.
+            if selection.is_none() && why.is_none() {
+                { narration(strings, view, false, on_intent) }
+            } else {
+                <Caption view={view.clone()} is_playing={*is_playing} />
+            }
         </aside>
     }
 }
 
-fn newest_sentence(view: &SharedView) -> Html {
-    html! { <p class="latest-sentence"><span><GlossaryText text={current_caption(view).to_owned()} is_focusable=false /></span></p> }
+/// The selection's state at the default level. On a phone it also has the actions, which are not on the stage there.
+pub fn selection_card(
+    strings: &'static Strings,
+    view: &SharedView,
+    selection: Selection,
+    operation_trace: Option<&OperationTrace>,
+    is_narrow: bool,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let operation_trace = selected_trace(operation_trace, Some(selection));
+    html! {
+        <div class="selection-card">
+            { headline(strings, view, selection, operation_trace, on_intent) }
+            if is_narrow { <ActionRow {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} /> }
+            { inspector(strings, view, selection, operation_trace, true, on_intent) }
+        </div>
+    }
+}
+
+/// An operation's trace is computed after the selection changes, so it may still belong to the previous one.
+fn selected_trace(trace: Option<&OperationTrace>, selection: Option<Selection>) -> Option<&OperationTrace> {
+    trace.filter(|trace| selection == Some(Selection::Operation(trace.id)))
 }
 
 #[derive(Properties, PartialEq)]

@@ -6,12 +6,10 @@ use ui_strings::format::duration;
 use ui_strings::{Strings, fill};
 use worker_api::frame::Frame;
 use worker_api::outage::{HealOutcome, Outage, WhatIf};
-use worker_api::why::Question;
 use yew::{Callback, Html, html};
 
 use crate::model::intent::Intent;
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
 
 const MAX_ROWS: usize = 2;
 
@@ -38,7 +36,7 @@ pub fn outages(strings: &'static Strings, frame: &Frame, what_ifs: &[WhatIf], on
         html! { <ul class="outage-faults">{ for what_ifs.iter().map(|what_if| heal_row(strings, frame, what_if, on_intent)) }</ul> }
     };
     html! {
-        <section class="outage" role="status">
+        <section class="outage">
             { for reasons.iter().take(MAX_ROWS).map(|reason| html! {
                 <p>if is_blocked { <strong>{ strings.blocked }{ strings.colon }</strong> }{ with_code(reason) }</p>
             }) }
@@ -50,7 +48,6 @@ pub fn outages(strings: &'static Strings, frame: &Frame, what_ifs: &[WhatIf], on
             } else if !unhelpful.is_empty() {
                 { repairs(&unhelpful) }
             }
-            <button class="button-outlined" onclick={Intent::AskWhy(Some(Question::Service)).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
         </section>
     }
 }
@@ -79,15 +76,14 @@ fn heal_row(strings: &'static Strings, frame: &Frame, what_if: &WhatIf, on_inten
     }
 }
 
-/// Lists the next timeouts that will end a wait, and the options that control them.
+/// Lists the next timeouts that will end a wait, with the options that control them as tooltips.
 pub fn deadlines(strings: &'static Strings, frame: &Frame) -> Html {
     let mut next: Vec<_> = frame.deadlines.iter().filter(|deadline| deadline.ends_at > frame.at.time).collect();
     next.sort_by_key(|deadline| deadline.ends_at);
     let row = |deadline: &&describe::Deadline| {
         let left = duration(deadline.ends_at.since(frame.at.time));
         html! {
-            <p>{ fill(strings.deadline, &[&node_name(frame, deadline.node), &deadline.action, &left]) }
-                if let Some(option) = &deadline.option { { " " }<code title={strings.deadline_option}>{ option }</code> }</p>
+            <p title={deadline.option.as_ref().map(|option| format!("{}{}{option}", strings.deadline_option, strings.colon))}>{ fill(strings.deadline, &[&node_name(frame, deadline.node), &deadline.action, &left]) }</p>
         }
     };
     html! { <>{ for next.iter().take(MAX_ROWS).map(row) }</> }

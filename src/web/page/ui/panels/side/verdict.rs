@@ -1,5 +1,5 @@
-//! The verdict line. Safety alone is not success, because a stalled system violates nothing: the line gets a tick only
-//! if an invariant was really checked and the system serves its clients.
+//! The counts of invariants, and the verdict line of a figure. Safety alone is not success, because a stalled system
+//! violates nothing: the line gets a tick only if an invariant was really checked and the system serves its clients.
 
 use ui_strings::{Strings, fill};
 use worker_api::frame::{Frame, PropertyFrame, PropertyKind};
@@ -59,19 +59,11 @@ fn coverage(strings: &Strings, frame: &Frame) -> String {
 }
 
 /// Says how many invariants are violated, or else how many were checked.
-fn safety_summary(strings: &Strings, frame: &Frame) -> String {
+pub fn safety_summary(strings: &Strings, frame: &Frame) -> String {
     match frame.properties.iter().filter(|property| property.violation.is_some()).count() {
         0 if invariants(frame).count() == 0 => strings.no_invariants.into(),
         0 => format!("{}{}", strings.no_invariant_violated, fill(strings.parenthesized, &[&coverage(strings, frame)])),
         violated => fill(strings.invariants_violated, &[&violated, &frame.properties.len()]),
-    }
-}
-
-/// The verdict as text, for screen readers.
-pub fn verdict_summary(strings: &Strings, frame: &Frame) -> String {
-    match health(strings, frame) {
-        Health::Degraded(reason) => format!("{reason}{}{}", strings.full_stop, safety_summary(strings, frame)),
-        Health::Inconclusive | Health::Ok => safety_summary(strings, frame),
     }
 }
 
@@ -131,9 +123,9 @@ mod tests {
     fn liveness_properties_are_not_counted_as_invariants() {
         let mut frame = frame(&[0, 3]);
         frame.properties[0].kind = PropertyKind::Eventually;
-        assert_eq!(verdict_summary(&EN, &frame), "No invariant violated (1 checked)");
+        assert_eq!(safety_summary(&EN, &frame), "No invariant violated (1 checked)");
         frame.properties.pop();
-        assert_eq!(verdict_summary(&EN, &frame), EN.no_invariants);
+        assert_eq!(safety_summary(&EN, &frame), EN.no_invariants);
         assert_eq!(health(&EN, &frame), Health::Inconclusive);
     }
 
@@ -144,10 +136,7 @@ mod tests {
         let mut leaderless = frame(&[3, 0, 0]);
         leaderless.stats.unavailable = Some("No leader".into());
         assert_eq!(health(&EN, &leaderless), Health::Degraded("No leader".into()));
-        assert_eq!(
-            verdict_summary(&EN, &leaderless),
-            "No leader. No invariant violated (1 checked, 2 not yet exercised)"
-        );
+        assert_eq!(safety_summary(&EN, &leaderless), "No invariant violated (1 checked, 2 not yet exercised)");
         let mut lossy = frame(&[3]);
         lossy.stats.lost_writes = 2;
         assert_eq!(health(&EN, &lossy), Health::Degraded("2 acknowledged writes lost".into()));

@@ -1,10 +1,11 @@
 //! The answer to "Why?": the cause, the unmet requirements, the counterfactual runs, and the events that led there.
 
+use stage::selection::{Selection, node_name};
 use ui_strings::format::timestamp;
 use ui_strings::{Strings, fill, string_table};
-use worker_api::RunInfo;
 use worker_api::frame::Position;
-use worker_api::why::{Cause, CauseKind, Counterfactual, Explanation, Influence, to_clause};
+use worker_api::why::{Cause, CauseKind, Counterfactual, Explanation, Influence, Question, to_clause};
+use worker_api::{RunInfo, View};
 use yew::{Callback, Html, html};
 
 use crate::model::intent::Intent;
@@ -16,11 +17,29 @@ string_table! {
     /// The strings that only this panel uses.
     struct WhyStrings {
         temporary_because: "{}. This is temporary, and happens because {}.", "{}。这只是暂时的，原因是 {}。";
+        as_of: "at {} s", "{} 秒时";
+        explain_node: "Explain {} instead", "改为解释 {}";
+        explain_status: "Explain the status instead", "改为解释集群状态";
         only_timing: "Only changed the timing", "只影响发生的时间";
     }
 }
 
-pub fn why_panel(strings: &'static Strings, query: &WhyState, run: &RunInfo, on_intent: &Callback<Intent>) -> Html {
+/// While a node is selected, a button switches between the questions about it and about the cluster.
+pub fn why_panel(
+    strings: &'static Strings,
+    query: &WhyState,
+    view: &View,
+    selection: Option<Selection>,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let own = WhyStrings::of(strings);
+    let alternative = match (&query.question, selection) {
+        (Question::Node(_), _) => Some((own.explain_status.to_owned(), Question::MostNotable)),
+        (Question::MostNotable, Some(Selection::Node(id))) => {
+            Some((fill(own.explain_node, &[&node_name(&view.frame, id)]), Question::Node(id)))
+        }
+        _ => None,
+    };
     let head = match (&query.answer, query.is_finished) {
         (_, true) => Html::default(),
         (answer, false) => {
@@ -36,11 +55,16 @@ pub fn why_panel(strings: &'static Strings, query: &WhyState, run: &RunInfo, on_
     html! {
         <section class="explanation" aria-label={strings.why}>
             <div class="inspector-header">
-                { icon("why") }<strong>{ strings.why }</strong><span class="spacer"></span>{ head }
+                { icon("why") }<strong>{ strings.why }</strong>
+                if view.frame.at != query.at { <span class="muted">{ fill(own.as_of, &[&timestamp(query.at.time)]) }</span> }
+                <span class="spacer"></span>{ head }
+                if let Some((label, question)) = alternative.filter(|_| query.is_finished) {
+                    <button class="button-plain" onclick={Intent::AskWhy(Some(question)).on_click(on_intent)}>{ label }</button>
+                }
                 <button class="button-plain" aria-label={strings.close} title={strings.close} onclick={Intent::CloseWhy.on_click(on_intent)}>{ icon("cross") }</button>
             </div>
             if let Some(diagnostic) = &query.error { <p class="cause">{ format!("{}{}{}", diagnostic.message, strings.colon, diagnostic.hint) }</p> }
-            if let Some(answer) = &query.answer { { answer_view(strings, answer, query.is_finished, run, on_intent) } }
+            if let Some(answer) = &query.answer { { answer_view(strings, answer, query.is_finished, &view.run, on_intent) } }
         </section>
     }
 }
@@ -66,8 +90,11 @@ fn answer_view(
     };
     html! {
         <>
+        <div class="answer">
             <p class="cause"><GlossaryText text={cause_sentence(strings, answer)} /></p>
             if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
+        </div>
+        <div class="evidence">
             if !answer.blockers.is_empty() {
                 <ul class="blockers">{ for answer.blockers.iter().map(|missing| html! {
                     <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="timestamp">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
@@ -98,6 +125,7 @@ fn answer_view(
                     <button class="button-outlined" onclick={Intent::OpenScenario { system: run.system.clone(), name: name.clone() }.on_click(on_intent)}>{ fill(strings.related_scenario, &[title]) }</button>
                 }
             </p>
+        </div>
         </>
     }
 }

@@ -20,10 +20,9 @@ const MIN_LANES: usize = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct TrackHeights {
-    /// This and the next two are heights in pixels. `spare` is the part that neither track needs.
+    /// This and the next are heights in pixels.
     pub faults: f64,
     pub branches: f64,
-    pub spare: f64,
     /// The number of branches that get a lane.
     pub lanes: usize,
 }
@@ -45,7 +44,7 @@ impl TrackHeights {
         let (min_branches, max_branches) = (lanes as f64 * MIN_LANE_PX, lanes as f64 * LANE_PX);
         let faults = (available - max_branches).clamp(min_faults, max_faults);
         let branches = (available - faults).clamp(min_branches, max_branches);
-        TrackHeights { faults, branches, spare: (available - faults - branches).max(0.0), lanes }
+        TrackHeights { faults, branches, lanes }
     }
 }
 
@@ -56,14 +55,14 @@ mod tests {
     use super::*;
 
     #[wasm_bindgen_test]
-    fn the_dock_height_does_not_depend_on_branches() {
+    fn faults_and_branches_fit_their_shared_height() {
         for (rows, branches) in [(1, 0), (1, 2), (1, 3), (1, 5), (1, 30), (2, 3), (3, 2), (3, 9), (4, 0)] {
-            let TrackHeights { faults, branches, spare, .. } = TrackHeights::new(SHARED_HEIGHT_PX, rows, branches);
-            assert_eq!(faults + branches + spare, SHARED_HEIGHT_PX, "{rows} rows");
+            let TrackHeights { faults, branches, .. } = TrackHeights::new(SHARED_HEIGHT_PX, rows, branches);
+            assert!(faults + branches <= SHARED_HEIGHT_PX, "{rows} rows");
         }
         for branches in [0, 2, 9] {
-            let TrackHeights { faults, branches, spare, .. } = TrackHeights::new(SHORT_SHARED_HEIGHT_PX, 1, branches);
-            assert_eq!(faults + branches + spare, SHORT_SHARED_HEIGHT_PX);
+            let TrackHeights { faults, branches, .. } = TrackHeights::new(SHORT_SHARED_HEIGHT_PX, 1, branches);
+            assert!(faults + branches <= SHORT_SHARED_HEIGHT_PX);
         }
     }
 

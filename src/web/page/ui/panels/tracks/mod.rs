@@ -13,6 +13,7 @@ mod measure;
 mod playhead;
 mod resource_writes;
 mod ruler;
+mod slim;
 
 use std::rc::Rc;
 
@@ -26,8 +27,9 @@ pub use leaders::leader_bars;
 use levels::step_chart;
 pub use markers::markers;
 use measure::measurement;
-pub use playhead::{ScrubHandlers, time_at_pointer, use_playhead, use_scrubbing};
-pub use ruler::{notable_times, ruler, zigzags};
+pub use playhead::{ScrubHandlers, use_playhead, use_scrubbing};
+pub use ruler::ruler;
+pub use slim::SlimTimeline;
 use ui_strings::Strings;
 use worker_api::frame::Position;
 use yew::{Callback, Html, Properties, component, html, use_node_ref};
@@ -38,6 +40,7 @@ use crate::model::axis::{TimeAxis, TimeScale};
 use crate::model::cursors::Cursors;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
+use crate::model::subject::has_leader_track;
 use crate::platform::hooks::{use_media_query, use_size};
 use crate::runtime::driver::Driver;
 
@@ -102,26 +105,28 @@ pub fn Tracks(props: &TracksProps) -> Html {
     let heights = TrackHeights::new(available, assign_fault_rows(&timeline.faults).1, timeline.branches.len());
     let name_column = track_names(strings, view, shows_leader, &actual, &levels, heights);
     html! {
-        <div class="tracks" style={format!("--spare-height:{}px", heights.spare)}>
+        <div class="tracks">
             if !*is_narrow { { name_column } }
             <div class={if is_measuring { "track-area measuring" } else { "track-area" }} ref={field.clone()} onpointerdown={on_down} onpointermove={on_move}
                 onpointerup={on_up.clone()} onpointercancel={on_up}>
                 { ruler(strings, &axis, *scale, width, timeline, now, on_intent) }
-                { zigzags(&axis, width) }
                 if shows_leader {
                     <div class="track leaders">{ leader_bars(view, &axis, width, strings) }</div>
                 }
                 { for actual.iter().map(|(name, bars)| html! {
                     <div class="track intervals" key={name.clone()}>{ interval_bars(bars, timeline.end.max(now), |from, to| axis.bar_style(from, to)) }</div>
                 }) }
-                <FaultTrack strings={*strings} view={view.clone()} axis={axis.clone()} width={width} height={heights.faults} selected={*fault} {is_measuring} field={field.clone()} on_intent={on_intent.clone()} />
-                if !*is_narrow && view.live.is_none() && timeline.faults.is_empty() && timeline.branches.len() < 2 { <p class="dock-hint">{ strings.dock_hint }</p> }
+                if !timeline.faults.is_empty() {
+                    <FaultTrack strings={*strings} view={view.clone()} axis={axis.clone()} width={width} height={heights.faults} selected={*fault} {is_measuring} field={field.clone()} on_intent={on_intent.clone()} />
+                }
                 { for levels.iter().map(|(name, bars)| html! {
                     <div class="track intervals" key={name.clone()}>{ step_chart(bars, timeline.end.max(now), &axis, width) }</div>
                 }) }
-                <div class="track writes">
-                    if timeline.arrivals.is_empty() { { acknowledged_writes::acknowledged_writes(view, &axis, width) } } else { { resource_writes::resource_writes(view, &axis, width) } }
-                </div>
+                if has_writes(view) {
+                    <div class="track writes">
+                        if timeline.arrivals.is_empty() { { acknowledged_writes::acknowledged_writes(view, &axis, width) } } else { { resource_writes::resource_writes(view, &axis, width) } }
+                    </div>
+                }
                 <div class="track markers">{ for markers(timeline, &axis, width, view.frame.at, on_intent) }</div>
                 if !*is_narrow && heights.lanes > 0 { { branch_track(timeline, heights, &axis, width, strings, on_intent) } }
                 if let Some(cursors) = cursors { { measurement(strings, driver, &axis, *cursors, on_intent) } }
@@ -131,10 +136,8 @@ pub fn Tracks(props: &TracksProps) -> Html {
     }
 }
 
-/// Returns whether to show the leader track. A system without voters shows it only if it has nothing else to show.
-pub fn has_leader_track(view: &SharedView) -> bool {
-    let stats = &view.frame.stats;
-    stats.leaderless.is_some() && (stats.voters > 0 || stats.metrics.is_empty() && view.timeline.intervals.is_empty())
+fn has_writes(view: &SharedView) -> bool {
+    !(view.timeline.writes.is_empty() && view.timeline.arrivals.is_empty() && view.frame.stats.acked_writes.is_empty())
 }
 
 /// The column of track names, each as high as its track.
@@ -152,9 +155,10 @@ fn track_names(
             <span class="ruler-spacer"></span>
             if shows_leader { <span>{ leader_terms(view, strings).leader }</span> }
             { for actual.iter().map(|(name, _)| html! { <span class="intervals" title={name.clone()}>{ name }</span> }) }
-            <span style={height_style(heights.faults)}>{ strings.track_faults }</span>
+            if !view.timeline.faults.is_empty() { <span style={height_style(heights.faults)}>{ strings.track_faults }</span> }
             { for levels.iter().map(|(name, _)| html! { <span class="intervals" title={name.clone()}>{ name }</span> }) }
-            <span>{ resource_writes::track_title(view, strings) }</span><span class="markers">{ strings.track_markers }</span>
+            if has_writes(view) { <span>{ resource_writes::track_title(view, strings) }</span> }
+            <span class="markers">{ strings.track_markers }</span>
             if heights.lanes > 0 { <span style={height_style(heights.branches)}>{ strings.track_branches }</span> }
         </div>
     }

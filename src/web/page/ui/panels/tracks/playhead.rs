@@ -40,7 +40,7 @@ pub fn use_playhead(driver: &Rc<Driver>, axis: &TimeAxis, field: &NodeRef, width
 }
 
 /// Returns the time under the pointer, where `field` is the element that spans the axis.
-pub fn time_at_pointer(field: &NodeRef, event: &PointerEvent, axis: &TimeAxis) -> Option<Time> {
+fn time_at_pointer(field: &NodeRef, event: &PointerEvent, axis: &TimeAxis) -> Option<Time> {
     let bounds = field.cast::<HtmlElement>()?.get_bounding_client_rect();
     let fraction = (f64::from(event.client_x()) - bounds.left()) / bounds.width().max(1.0);
     Some(axis.time_at(fraction))

@@ -1,4 +1,4 @@
-//! The ruler, and the zigzags that mark compressed idle periods.
+//! The ruler of the timeline.
 
 use describe::Time;
 use ui_strings::{Strings, format};
@@ -9,9 +9,6 @@ use yew::{Callback, Html, html};
 use crate::model::axis::{TimeAxis, TimeScale};
 use crate::model::intent::Intent;
 
-/// A narrower idle period gets no zigzag.
-const MIN_ZIGZAG_GAP_PX: f64 = 9.0;
-const MAX_ZIGZAGS: usize = 40;
 /// The maximum number of round times that are offered as labels.
 const ROUND_TICK_COUNT: u64 = 8;
 
@@ -38,7 +35,7 @@ pub fn ruler(
 }
 
 /// The ruler's key handler: Up and Down go to the next and the previous marker.
-fn on_ruler_key(on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
+pub fn on_ruler_key(on_intent: &Callback<Intent>) -> Callback<KeyboardEvent> {
     let on_intent = on_intent.clone();
     Callback::from(move |event: KeyboardEvent| {
         let forward = match event.key().as_str() {
@@ -68,7 +65,7 @@ fn ruler_labels(axis: &TimeAxis, scale: TimeScale, width: f64, timeline: &Timeli
 
 /// Returns the times worth a label, most important first: starts of faults, new leaders, ends of faults, the end of the
 /// run, and round times.
-pub fn notable_times(timeline: &TimelineView) -> Vec<Time> {
+fn notable_times(timeline: &TimelineView) -> Vec<Time> {
     let fault_starts = timeline.faults.iter().map(|bar| bar.from);
     let elections = timeline.leaders.iter().filter(|bar| !bar.is_unconfirmed).map(|bar| bar.from);
     let fault_ends = timeline.faults.iter().filter_map(|bar| bar.to);
@@ -76,20 +73,4 @@ pub fn notable_times(timeline: &TimelineView) -> Vec<Time> {
     let step = format::ruler_step(timeline.end.0.max(1), ROUND_TICK_COUNT);
     let round = (1..=timeline.end.0 / step).map(|nth| Time(nth * step));
     fault_starts.chain(elections).chain(fault_ends).chain(end).chain(round).collect()
-}
-
-/// Draws all zigzags as one path.
-pub fn zigzags(axis: &TimeAxis, width: f64) -> Html {
-    let centers = axis.idle_periods().iter().filter_map(|&(from, to)| {
-        let (a, b) = (axis.fraction_at(from) * width, axis.fraction_at(to) * width);
-        (b - a >= MIN_ZIGZAG_GAP_PX).then_some((a + b) / 2.0)
-    });
-    let path: String = centers
-        .take(MAX_ZIGZAGS)
-        .map(|x| {
-            let teeth: String = (0..9).map(|tooth| format!("l{} 6", if tooth % 2 == 0 { 4 } else { -4 })).collect();
-            format!("M{x:.1} 26l-2 3{teeth}")
-        })
-        .collect();
-    html! { <svg class="idle-breaks" aria-hidden="true"><path d={path} /></svg> }
 }

@@ -1,5 +1,5 @@
-//! The Options dialog: cluster size, zones, workload, seeded bugs, seed and other options. Each change is a script
-//! line. For a new cluster it is also the form that sets it up.
+//! The Options dialog: the main options and, folded, the zones, workload, seeded bugs and other options. Each change is
+//! a script line. For a new cluster it is also the form that sets it up.
 
 mod zones;
 
@@ -28,26 +28,45 @@ pub fn options_panel(
     let run = &view.run;
     let (is_new, zone_strings) = (run.scenario == NEW_CLUSTER, ZoneStrings::of(strings));
     let seed = on_intent.reform(|value: String| Intent::ChangeSetting(format!("seed {value}")));
-    let (sizes, others): (Vec<&OptionView>, Vec<&OptionView>) = run.options.iter().partition(|option| option.is_size);
+    let (main, others): (Vec<&OptionView>, Vec<&OptionView>) = run.options.iter().partition(|option| option.is_main);
+    let row = |option: &&OptionView| option_row(option, diagnostic.is_some(), strings, on_intent);
+    let changed = others.iter().filter(|option| option.value != option.default).count();
+    let enabled = run.bugs.iter().filter(|bug| bug.is_enabled).count();
     html! {
         <>
             <p class="muted">{ if is_new { zone_strings.new_cluster_note } else { strings.options_note } }</p>
             if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }
-            if !sizes.is_empty() { <h3>{ strings.cluster_size }</h3> }
-            { for sizes.into_iter().map(|option| option_row(option, diagnostic.is_some(), strings, on_intent)) }
-            <ZoneEditor {strings} topology={view.frame.topology()} roster={view.frame.roster()} default_rtt={default_rtt(&run.options)}
-                has_error={diagnostic.is_some()} on_intent={on_intent.clone()} />
-            <WorkloadEditor {strings} view={view.clone()} on_intent={on_intent.clone()} />
-            // Seeded bugs come before the many other options, because users look for them.
-            if !run.bugs.is_empty() { <h3>{ strings.seeded_bugs }</h3> }
-            { for run.bugs.iter().map(|bug| bug_row(bug, strings, on_intent)) }
-            <h3>{ strings.other_options }</h3>
-            <label class="option"><span>{ strings.seed }</span><Field value={run.seed.to_string()} is_number=true has_error={diagnostic.is_some()} on_submit={seed} /></label>
-            { for others.into_iter().map(|option| option_row(option, diagnostic.is_some(), strings, on_intent)) }
+            <>{ for main.iter().map(row) }</>
+            { fold(zone_strings.zones, view.frame.zones.len(), html! {
+                <ZoneEditor {strings} topology={view.frame.topology()} roster={view.frame.roster()} default_rtt={default_rtt(&run.options)}
+                    has_error={diagnostic.is_some()} on_intent={on_intent.clone()} />
+            }) }
+            if !run.workloads.is_empty() && !view.simulated_clients().is_empty() {
+                { fold(strings.workload, 0, html! { <WorkloadEditor {strings} view={view.clone()} on_intent={on_intent.clone()} /> }) }
+            }
+            if !run.bugs.is_empty() {
+                { fold(strings.seeded_bugs, enabled, run.bugs.iter().map(|bug| bug_row(bug, strings, on_intent)).collect()) }
+            }
+            { fold(strings.other_options, changed, html! {
+                <>
+                    <label class="option"><span>{ strings.seed }</span><Field value={run.seed.to_string()} is_number=true has_error={diagnostic.is_some()} on_submit={seed} /></label>
+                    <>{ for others.iter().map(row) }</>
+                </>
+            }) }
             if is_new {
                 <div class="form-footer"><button class="button-primary" onclick={Intent::ClosePanel.on_click(on_intent)}>{ zone_strings.start }</button></div>
             }
         </>
+    }
+}
+
+/// A folded section. Its heading shows `in_use`, the number of its settings that are not at their defaults.
+fn fold(title: &'static str, in_use: usize, content: Html) -> Html {
+    html! {
+        <details class="option-fold">
+            <summary>{ title }if in_use > 0 { <b>{ in_use }</b> }</summary>
+            <div>{ content }</div>
+        </details>
     }
 }
 

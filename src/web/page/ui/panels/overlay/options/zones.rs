@@ -30,7 +30,6 @@ pub fn ZoneEditor(props: &ZoneEditorProps) -> Html {
     let can_add = topology.zones().len() < Topology::MAX_ZONES;
     html! {
         <>
-            <h3>{ strings.zones }</h3>
             { presets(props, strings) }
             if topology.is_empty() {
                 <p class="muted">{ strings.no_zones_note }</p>

@@ -1,0 +1,167 @@
+//! The two levels of the page: what the default shows, how much of the window the canvas has, and the Details switch.
+
+use wasm_bindgen_test::wasm_bindgen_test;
+
+use crate::harness::{Page, link};
+
+const WINDOW_AREA: f64 = 1440.0 * 900.0;
+const MAX_CONTROLS: usize = 20;
+/// The first screen may have 120 words, of which the canvas draws up to 45.
+const MAX_WORDS: usize = 75;
+/// Terms of protocols and of verification, which belong to Details.
+const JARGON: [&str; 14] = [
+    "zxid",
+    "epoch",
+    "finalizewait",
+    "diff",
+    "snap",
+    "trunc",
+    "proposal",
+    "ack",
+    "zab",
+    "invariant",
+    "exercised",
+    "linearizable",
+    "seed",
+    "txn",
+];
+
+pub fn canvas_bounds(page: &Page) -> [f64; 4] {
+    page.select("[role=main] canvas").bounds()
+}
+
+fn canvas_share(page: &Page) -> f64 {
+    let [_, _, width, height] = canvas_bounds(page);
+    width * height / WINDOW_AREA
+}
+
+#[track_caller]
+pub fn assert_canvas_is_uncovered(page: &Page) {
+    let [x, y, width, height] = canvas_bounds(page);
+    let around =
+        ".cluster-status, .clock, .stage-caption, .hint, .stage-card, .stage-toolbar, .legend, .toast, .side-panel";
+    for element in page.select_all(around) {
+        let [left, top, w, h] = element.bounds();
+        let overlap = ((left + w).min(x + width) - left.max(x)).min((top + h).min(y + height) - top.max(y));
+        assert!(overlap < 1.0, "{:?} covers the canvas", element.attribute("class"));
+    }
+}
+
+fn shows_details(page: &Page) -> bool {
+    page.get("switch", "Details").attribute("aria-checked").as_deref() == Some("true")
+}
+
+#[wasm_bindgen_test]
+async fn the_first_screen_is_a_working_cluster_with_few_controls_and_words() {
+    let page = Page::open_default_level("").await;
+    assert!(page.node_with_status("leading").is_some() && page.has("image", "Healthy"), "{}", page.text());
+    assert!(page.has("button", "Pause") && page.has("button", "Crash the leader"));
+    assert!(canvas_share(&page) >= 0.65, "{:?}", canvas_bounds(&page));
+    assert!(page.select(".slim-dock").bounds()[3] <= 90.0);
+    // The caption changes from step to step.
+    for _ in 0..8 {
+        let controls = page.select_all("#page :is(button, a, input, select, summary, [tabindex='0']):not(.hit-target)");
+        assert!(
+            controls.len() <= MAX_CONTROLS,
+            "{:?}",
+            controls.iter().map(|control| control.name()).collect::<Vec<_>>()
+        );
+        let regions = page.select_all(".top-bar, .status-bar, .stage-footer, .slim-dock");
+        let text = regions.iter().map(|region| region.text()).collect::<Vec<_>>().join(" ").to_lowercase();
+        assert!(text.split_whitespace().count() <= MAX_WORDS, "{text}");
+        assert!(!text.split(|char: char| !char.is_alphanumeric()).any(|word| JARGON.contains(&word)), "{text}");
+        page.press("Shift+ArrowRight").await;
+        page.wait_for_replies().await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn faults_and_cards_neither_resize_nor_cover_the_canvas() {
+    let page = Page::open_default_level("").await;
+    page.pause().await;
+    for min_share in [0.65, 0.45] {
+        let before = canvas_bounds(&page);
+        assert!(canvas_share(&page) >= min_share, "{before:?}");
+        for (node, key) in [("n5", "k"), ("n4", "i"), ("n3", "z"), ("n2", "i"), ("n1", "k"), ("n1", "w")] {
+            page.find("button", &format!("{node}, …")).await.focus().await;
+            page.press("Enter").await;
+            page.press(key).await;
+            page.wait_for_replies().await;
+            assert_eq!(canvas_bounds(&page), before, "after {key} on {node}");
+            assert_canvas_is_uncovered(&page);
+        }
+        page.press("d").await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn tools_appear_when_they_are_needed_and_the_status_reports_the_fault() {
+    let page = Page::open_default_level("").await;
+    assert!(["Undo", "Heal all", "Why?"].iter().all(|name| !page.has("button", name)));
+    page.pause().await;
+    page.click("button", "n1, …").await;
+    page.find("region", "n1").await;
+    page.click("button", "Crash").await;
+    page.find("image", "Degraded").await;
+    assert!(page.status().contains("n1"), "{}", page.status());
+    assert!(["Undo", "Heal all", "Why?"].iter().all(|name| page.has("button", name)));
+    assert_eq!(page.count(".fault-marks i"), 1);
+}
+
+#[wasm_bindgen_test]
+async fn details_is_remembered_and_a_key_that_needs_it_opens_it() {
+    let page = Page::open_default_level("#raft/opening").await;
+    for key in ["6", "m", "a"] {
+        assert!(!shows_details(&page) && page.count(".board, .side-panel, .drawer, .tracks") == 0);
+        page.press(key).await;
+        assert!(shows_details(&page), "{key}");
+        page.click("switch", "Details").await;
+    }
+    page.click("switch", "Details").await;
+    page.open_in_new_tab("#raft/opening").await;
+    page.wait_for_run().await;
+    assert!(shows_details(&page) && page.count(".board") == 1);
+}
+
+#[wasm_bindgen_test]
+async fn a_link_opens_at_its_moment_with_its_selection() {
+    let page = Page::open_default_level(&link("system raft\nrun 9s\nselect n2", "7.25s")).await;
+    page.find("region", "n2").await;
+    assert_eq!(page.clock(), 7.2);
+}
+
+#[wasm_bindgen_test]
+async fn the_timeline_follows_the_subject_and_is_dragged() {
+    for (scenario, bar) in [("raft", ".leader-bar"), ("lock_queue", ".interval"), ("two_phase_commit", ".interval")] {
+        let page = Page::open_default_level(&format!("#{scenario}/opening")).await;
+        assert!(page.count(&format!(".subject-lane {bar}")) > 0, "{scenario}");
+        let [left, top, width, height] = page.get("slider", "Timeline").bounds();
+        let at = |fraction: f64| ((left + width * fraction) as i32, (top + height / 2.0) as i32);
+        page.drag(at(0.1), at(0.9)).await;
+        page.wait_for_replies().await;
+        assert!(page.has("button", "Play") && page.select(".playhead").bounds()[0] > left + width / 2.0, "{scenario}");
+    }
+}
+
+#[wasm_bindgen_test]
+async fn a_description_goes_when_the_run_is_changed() {
+    let page = Page::open_default_level("#replication/two_primaries").await;
+    page.wait_for_text("n1 is partitioned but still running").await;
+    page.find("button", "n3, …").await.focus().await;
+    page.press("k").await;
+    page.wait_until("the description is gone", |page| !page.has("button", "Dismiss")).await;
+}
+
+#[wasm_bindgen_test]
+async fn one_switch_turns_the_workload_off_and_on() {
+    let page = Page::open_default_level("#raft/new").await;
+    page.press("Escape").await;
+    page.pause().await;
+    for is_on in ["true", "false", "true"] {
+        page.wait_until(is_on, |page| {
+            page.get("switch", "Workload").attribute("aria-checked").as_deref() == Some(is_on)
+        })
+        .await;
+        page.click("switch", "Workload").await;
+    }
+}
