@@ -26,7 +26,7 @@ fn readout_value(page: &Page, label: &str) -> String {
 async fn a_stale_write_is_rejected_only_with_fencing() {
     let page = open_at_time(PAUSED_HOLDER, "4s").await;
     page.press("End").await;
-    page.wait_for_text("Two clients claim the lock").await;
+    page.wait_for_text("Time with two holders").await;
     page.wait_until("the stale write is rejected", |page| readout_value(page, "Stale writes rejected") == "1").await;
     assert!(!page.text().contains("Stale writes accepted"), "a counter at zero is hidden");
     page.press("4").await;

@@ -172,7 +172,7 @@ fn escape_intent(state: &AppState) -> Option<Intent> {
         Some(Intent::CloseWhy)
     } else if state.selection.is_some() {
         Some(Intent::Select(None))
-    } else if state.notice.is_some() {
+    } else if state.visible_notice().is_some() {
         Some(Intent::DismissNotice)
     } else if state.is_presenting {
         Some(Intent::TogglePresenting)

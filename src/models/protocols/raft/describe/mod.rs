@@ -1,20 +1,22 @@
 //! Views of the protocol for the page and the command line.
 
+mod availability;
 mod board;
 pub mod cluster;
 pub mod messages;
 pub mod nodes;
+pub mod state;
 
 use checker_types::ModelKind;
 use describe::board::Section;
-use describe::key_value_operation;
 use describe::{
-    AckedWrites, Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, Epoch,
-    EpochKind, FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup,
-    NodeView, Panels, Requirement, Translation, WaitsFor, deadlines, scenarios,
+    AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
+    Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    Translation, scenarios,
 };
+use describe::{Datum, key_value_operation};
 use sim::{NodeId, Settings, World};
-use text::{Text, text};
+use text::Text;
 
 pub use self::board::log_section;
 pub use self::cluster::quorum_leader;
@@ -36,6 +38,10 @@ impl ClusterView for Raft {
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         messages::message_view(body)
+    }
+
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        state::replica_data(world)
     }
 
     fn legend() -> Vec<LegendLine> {
@@ -77,34 +83,6 @@ impl Panels for Raft {
 
     fn response_text(response: &Self::Response) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Raft {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let mut waits = Vec::new();
-        for id in world.roster().ids() {
-            if let Some(Node::Client(client)) = world.node(id) {
-                let request = client.requests.first();
-                waits.extend(request.map(|request| {
-                    WaitsFor::new(
-                        id,
-                        text!("a response to `{call}`", call = Text::verbatim(&request.call)),
-                        [client.server],
-                    )
-                }));
-            }
-        }
-        waits.extend(cluster::server_waits(world));
-        waits
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, cluster::timer_purpose)
     }
 }
 
@@ -180,6 +158,8 @@ impl Controls for Raft {
         ),
         ("local", "A serializable read, served from one server's state without the leader; it may be stale"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] =
+        &["voters", "clients", "election_timeout", "pre_vote", "check_quorum"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {

@@ -1,6 +1,7 @@
 //! Views, scenarios, model checking hints and the consistency guarantee.
 
 mod actions;
+mod availability;
 mod board;
 mod messages;
 mod nodes;
@@ -11,9 +12,9 @@ use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
 use describe::{
-    Assumptions, Availability, CheckerOp, ClusterView, ConsistencyModel, Controls, Deadline, FailpointPreset,
-    FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup,
-    NodeView, Panels, TrackValue, Translation, WaitsFor, deadlines, scenarios,
+    Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, FailpointPreset, FuzzHints, Guarantee,
+    HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
+    TrackValue, Translation, scenarios,
 };
 use machines::bank::{Account, INITIAL_BALANCE, Transaction};
 use sim::{NodeId, NodeKind, World};
@@ -83,16 +84,6 @@ impl Panels for TwoPhaseCommit {
     }
 }
 
-impl Availability for TwoPhaseCommit {
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        waiting::waits(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, waiting::timer_purpose)
-    }
-}
-
 impl Controls for TwoPhaseCommit {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
@@ -142,6 +133,8 @@ impl Controls for TwoPhaseCommit {
         ("deadlock", "Transactions wait for each other's locks; here a timeout breaks the cycle"),
         ("forgotten", "Every participant has acknowledged the commit, so the coordinator can drop its record"),
     ];
+    const MAIN_OPTIONS: &'static [&'static str] =
+        &["participants", "clients", "termination", "vote_timeout", "work_timeout"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 
     /// Rewrites `T1` to `tx1`. Old scripts use `T1`, which sounded the same as the node name `t1`.
@@ -151,6 +144,10 @@ impl Controls for TwoPhaseCommit {
             _ => word.to_owned(),
         };
         label.split(' ').map(migrate).collect::<Vec<_>>().join(" ")
+    }
+
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        if world.roster().get(id).kind == NodeKind::Client { &["Commit", "Roll back", "Transfer", "Read"] } else { &[] }
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {

@@ -1,6 +1,8 @@
 //! The system's views, scenarios and glossary, for the page and the command line.
 
+mod availability;
 mod board;
+mod data;
 mod health;
 mod history;
 mod locks;
@@ -9,19 +11,18 @@ mod nodes;
 
 use describe::board::Section;
 use describe::{
-    AckedWrites, Availability, CheckerOp, ClusterView, Controls, Deadline, Epoch, FailpointPreset, Fill, FuzzHints,
-    HistoryChecking, LegendLine, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
-    Panels, Requirement, Shape, StoreMode, Table, TimeSeries, TimerPurpose, TrackValue, Translation, WaitsFor,
-    deadlines, lock_tracks, scenarios,
+    AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
+    LegendLine, LockUse, LockView, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
+    Panels, Shape, StoreMode, Table, TimeSeries, TrackValue, Translation, lock_tracks, scenarios,
 };
 use raft::describe::{cluster, has_enough_bandwidth, messages as raft_messages};
 use raft::embedding::{leader, replica_digests, servers};
 use sim::{NodeId, Settings, World, concat_slices};
-use text::{Text, text};
+use text::Text;
 
 use super::client::Client;
 use super::server::Server;
-use super::{Consul, Message, Node, Operation, Outcome, Timer};
+use super::{Consul, Message, Node, Operation, Outcome};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("agent", "The Consul process on each node; it owns the node's service registrations and health checks"),
@@ -84,11 +85,21 @@ impl ClusterView for Consul {
         messages::message_view(world, body)
     }
 
+    fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
+        raft::describe::state::replica_data(world)
+    }
+
+    fn locks(world: &World<Self>) -> Vec<LockView> {
+        locks::all_locks(world)
+    }
+
     fn legend() -> Vec<LegendLine> {
-        let mut lines = raft_messages::legend();
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: true }, "write, response"));
-        lines.push(LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "error response"));
-        lines
+        raft_messages::product_legend(&[
+            LegendLine::new(Shape::Proposal, Fill::Request, "request, log entries or suspicion"),
+            LegendLine::new(Shape::Proposal, Fill::Reply { positive: true }, "acknowledgement or refutation"),
+            LegendLine::new(Shape::Decision, Fill::Committed, "commit, response or dead member"),
+            LegendLine::new(Shape::Bulk, Fill::Request, "snapshot or member list"),
+        ])
     }
 
     fn may_be_leader(world: &World<Self>, id: NodeId) -> bool {
@@ -133,53 +144,6 @@ impl Panels for Consul {
 
     fn response_text(response: &Outcome) -> Text {
         response.text()
-    }
-}
-
-impl Availability for Consul {
-    const TTL_OPTION: &'static str = "session_ttl";
-
-    fn waits(world: &World<Self>) -> Vec<WaitsFor> {
-        let request = |(id, client): (NodeId, &Client)| {
-            let (rpc, server) = client.pending_request()?;
-            let request = Text::verbatim(rpc.method.to_string());
-            Some(WaitsFor::new(id, text!("a response to `{request}`"), [server]))
-        };
-        let mut waits: Vec<WaitsFor> = clients(world).filter_map(request).collect();
-        for (id, client) in clients(world) {
-            for lock in client.locks.iter().filter(|lock| !lock.is_held()) {
-                let holder = locks::blocker(world, &lock.key, id);
-                let description = text!("lock \"{name}\"", name = Text::verbatim(&lock.key));
-                waits.push(WaitsFor::new(id, description, holder).for_lock(&lock.key));
-            }
-        }
-        waits.extend(cluster::server_waits(world));
-        for id in world.config().raft.server_ids() {
-            let is_holding = matches!(world.node(id), Some(Node::Server(server)) if server.is_holding_requests());
-            if is_holding && waits.iter().all(|wait| wait.waiter.node != Some(id)) {
-                let others = world.config().servers(world.config().datacenter(id)).filter(|other| *other != id);
-                waits.push(WaitsFor::new(id, text!("a leader"), others).requiring(1));
-            }
-        }
-        waits
-    }
-
-    fn requirements(world: &World<Self>) -> Vec<Requirement> {
-        cluster::requirements(world)
-    }
-
-    fn deadlines(world: &World<Self>) -> Vec<Deadline> {
-        deadlines(world, |timer| match timer {
-            Timer::Raft(timer) => cluster::timer_purpose(timer),
-            Timer::Request(_) => Some(TimerPurpose::new("the request times out", "request_timeout")),
-            Timer::Lock(_) => Some(TimerPurpose::fixed("the lock is retried")),
-            Timer::Retry(_) => Some(TimerPurpose::fixed("the request is retried")),
-            Timer::KeepAlive(_) => Some(TimerPurpose::fixed("the connection is checked")),
-            Timer::Watch(_) => Some(TimerPurpose::fixed("the watch is retried")),
-            Timer::SessionExpiry(_) => Some(TimerPurpose::new("the session expires", "session_ttl")),
-            Timer::AntiEntropy => Some(TimerPurpose::new("the next anti-entropy sync starts", "sync_interval")),
-            _ => None,
-        })
     }
 }
 
@@ -237,6 +201,7 @@ impl Controls for Consul {
     const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "session_ttl", "lock_delay", "lifeguard"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[
         include_str!("../released.txt"),
         raft::Raft::LEGACY_SPELLINGS[0],
@@ -249,21 +214,18 @@ impl Controls for Consul {
         replica_digests(world)
     }
 
+    fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
+        if services::describe::node_actions(world, id).is_empty() {
+            &["Unlock", "Lock", "Deregister", "Register"]
+        } else {
+            &[]
+        }
+    }
+
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {
         let service_actions = services::describe::node_actions(world, id);
         match world.node(id) {
-            Some(Node::Client(_)) if service_actions.is_empty() => NodeAction::list(&[
-                ("Put", "put x 1"),
-                ("Get", "get x"),
-                ("Lock", "lock printer"),
-                ("Write", "write printer page"),
-                ("Unlock", "unlock printer"),
-                ("Register", "register web"),
-                ("Fail health check", "check web critical"),
-                ("Deregister", "deregister web"),
-                ("List healthy instances", "lookup web"),
-                ("Watch", "watch health web"),
-            ]),
+            Some(Node::Client(client)) if service_actions.is_empty() => client_actions(world, id, client),
             _ => service_actions,
         }
     }
@@ -313,4 +275,26 @@ fn newest_server(world: &World<Consul>) -> Option<&Server> {
         Some(Node::Server(server)) => Some(server),
         _ => None,
     }
+}
+
+fn client_actions(world: &World<Consul>, id: NodeId, client: &Client) -> Vec<NodeAction> {
+    let requests =
+        clients(world).flat_map(|(id, client)| client.locks.iter().map(move |lock| (id, &*lock.key, lock.is_held())));
+    let lock = LockUse::of(id, requests);
+    let is_registered =
+        client.local.services.iter().any(|local| &*local.registration.service == "web" && !local.is_deleted);
+    let for_service =
+        |label, input| NodeAction::new(label, input).disabled_if(!is_registered, "the service is not registered");
+    vec![
+        NodeAction::new("Put", "put x 1"),
+        NodeAction::new("Get", "get x"),
+        lock.lock(),
+        lock.write("Write", "page"),
+        lock.unlock(),
+        NodeAction::new("Register", "register web"),
+        for_service("Fail health check", "check web critical"),
+        for_service("Deregister", "deregister web"),
+        NodeAction::new("List healthy instances", "lookup web"),
+        NodeAction::new("Watch", "watch health web"),
+    ]
 }

@@ -109,7 +109,7 @@ pub fn App(props: &AppProps) -> Html {
             }
             <Overlay {strings} live={state.live.clone()} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()} view={view.clone()}
                 diagnostic={state.field_error.clone()} {time_controls} drawer={state.drawer} {is_narrow} on_intent={on_intent.clone()} />
-            { toast(strings, state.notice.as_ref(), state.worker_status, &on_intent) }
+            { toast(strings, state.visible_notice(), state.worker_status, &on_intent) }
             <Tooltip />
             <p class="drop-overlay" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ strings.drop_kinds }</span></p>
             <LiveRegion {strings} view={view.filter(|_| !shows_recording)} is_playing={state.is_playing} />

@@ -183,6 +183,12 @@ impl AppState {
         card.map(|card| Glossary::new(card.glossary.clone())).unwrap_or_default()
     }
 
+    /// Returns the notice to show. One that only confirms an action needs Details, since the caption says the same.
+    pub fn visible_notice(&self) -> Option<&Notice> {
+        let last_action = self.view.as_ref().and_then(|view| view.undo.as_deref());
+        self.notice.as_ref().filter(|notice| self.shows_details || Some(notice.text.as_str()) != last_action)
+    }
+
     /// Returns the tour hint that applies to the current frame.
     pub fn hint(&self) -> Option<Hint> {
         self.tour.hint(&self.view.as_ref()?.frame)
