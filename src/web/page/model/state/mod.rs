@@ -37,6 +37,8 @@ pub struct AppState {
     pub view: Option<SharedView>,
     /// Present if the run comes from a live cluster.
     pub live: Option<Rc<LiveState>>,
+    /// Whether the board, the side panel and the full timeline are shown.
+    pub shows_details: bool,
     pub is_playing: bool,
     pub speed: PlaybackSpeed,
     pub selection: Option<Selection>,
@@ -130,6 +132,7 @@ impl AppState {
             catalog: None,
             view: None,
             live: None,
+            shows_details: false,
             is_playing: false,
             speed: PlaybackSpeed::default(),
             selection: None,
@@ -178,6 +181,12 @@ impl AppState {
         let mut cards = self.catalog.iter().flat_map(|catalog| catalog.iter());
         let card = cards.find(|card| Some(card.name.as_str()) == system);
         card.map(|card| Glossary::new(card.glossary.clone())).unwrap_or_default()
+    }
+
+    /// Returns the notice to show. One that only confirms an action needs Details, since the caption says the same.
+    pub fn visible_notice(&self) -> Option<&Notice> {
+        let last_action = self.view.as_ref().and_then(|view| view.undo.as_deref());
+        self.notice.as_ref().filter(|notice| self.shows_details || Some(notice.text.as_str()) != last_action)
     }
 
     /// Returns the tour hint that applies to the current frame.
