@@ -24,6 +24,14 @@ pub const GLOSSARY: [(&str, &str); 5] = [
     ("slow start", "Traffic to a new instance is ramped up while it warms up"),
 ];
 
+/// See [`describe::Availability::HARMS`].
+pub const HARMS: &[(&str, &str)] = &[
+    ("no_requests_to_removed_instances", "a caller kept calling a removed instance"),
+    ("draining_completes_requests", "an instance dropped requests while shutting down"),
+    ("retries_within_budget", "callers retried more than their budget allows"),
+    ("slow_start_limits_traffic", "a new instance got full traffic before it had warmed up"),
+];
+
 /// The view of the node's application, if it has one, followed by the rows of the registry's client.
 pub fn node_view<P: ServiceSystem>(world: &World<P>, id: NodeId, client_view: NodeView) -> NodeView {
     let now = world.host(id).clock.monotonic(world.now());

@@ -152,7 +152,7 @@ pub fn legend() -> Vec<LegendLine> {
 /// The legend of a product that embeds Raft. Its own lines replace those with the same shape and fill.
 pub fn product_legend(own: &[LegendLine]) -> Vec<LegendLine> {
     let shared = [
-        LegendLine::new(Shape::Decision, POSITIVE_REPLY, "response or notification"),
+        LegendLine::new(Shape::Decision, POSITIVE_REPLY, "response or event"),
         LegendLine::new(Shape::Routine, Fill::Request, "background traffic"),
     ];
     let mut lines = legend();

@@ -9,7 +9,6 @@ use sim::{NodeId, World};
 use crate::Machine;
 use crate::embedding::{RaftSystem, leader, server, servers};
 use crate::log::{Command, Entry, Log};
-use crate::storage::Stable;
 
 /// The operations from index `first` on, each with the node that requested it.
 pub fn operations<M: Machine>(log: &Log<M>, first: u64) -> impl Iterator<Item = (NodeId, &M::Op)> {
@@ -41,28 +40,35 @@ pub fn replica_data<P: RaftSystem<Machine: VisibleData>>(world: &World<P>) -> Ve
     describe::replica_data(&replicas.collect::<Vec<_>>())
 }
 
-/// The newest committed state and its log: the leader's, or else that of the running or crashed server that is furthest.
+/// The newest committed state and its log: the leader's, or else that of a running or crashed server once it has applied
+/// the last committed entry.
 pub fn newest_state<P: RaftSystem>(world: &World<P>) -> Option<(Cow<'_, P::Machine>, &Log<P::Machine>)> {
     if let Some(leader) = leader(world) {
         return Some((Cow::Borrowed(&leader.machine), &leader.log));
     }
-    let running = servers(world).max_by_key(|server| server.applied);
-    let crashed = P::raft_config(world.config()).server_ids().filter(|id| server(world, *id).is_none());
-    let disks = crashed.filter(|id| P::raft_ghost(world.ghost()).is_in_cluster(*id));
-    let disk = disks.map(|id| P::raft_stable(world.host(id).disk.stable())).max_by_key(|disk| disk.hard_state.commit);
-    match disk.filter(|disk| running.is_none_or(|server| server.applied < disk.hard_state.commit)) {
-        Some(disk) => Some((Cow::Owned(replay(disk)), &disk.log)),
-        None => running.map(|server| (Cow::Borrowed(&server.machine), &server.log)),
+    let committed = P::raft_ghost(world.ghost()).committed.as_ref().map(|(entry, _)| *entry).unwrap_or_default();
+    let running = || servers(world).max_by_key(|server| (server.log.contains(committed), server.applied));
+    if let Some(server) = running().filter(|server| server.log.contains(committed) || server.applied > committed.index)
+    {
+        return Some((
+            apply(Cow::Borrowed(&server.machine), &server.log, server.applied, committed.index),
+            &server.log,
+        ));
     }
+    let mut disks = P::raft_config(world.config()).server_ids().map(|id| P::raft_stable(world.host(id).disk.stable()));
+    let Some(disk) = disks.find(|disk| disk.log.contains(committed)) else {
+        return running().map(|server| (Cow::Borrowed(&server.machine), &server.log));
+    };
+    let snapshot = disk.snapshot().map(|snapshot| (Cow::Borrowed(&snapshot.state), snapshot.last_included.index));
+    let (state, applied) = snapshot.unwrap_or_default();
+    Some((apply(state, &disk.log, applied, committed.index), &disk.log))
 }
 
-/// The state that a server would recover from its disk.
-fn replay<M: Machine>(disk: &Stable<M>) -> M {
-    let (mut state, applied) =
-        disk.snapshot().map(|snapshot| (snapshot.state.clone(), snapshot.last_included.index)).unwrap_or_default();
-    let committed = disk.log.iter_from(applied + 1).take_while(|(index, _)| *index <= disk.hard_state.commit);
-    for (_, op) in committed.filter_map(|(_, entry)| operation(entry)) {
-        state.apply(op);
+/// Applies the entries after index `applied`, up to index `last`.
+fn apply<'a, M: Machine>(mut state: Cow<'a, M>, log: &Log<M>, applied: u64, last: u64) -> Cow<'a, M> {
+    let entries = log.iter_from(applied + 1).take_while(|(index, _)| *index <= last);
+    for (_, op) in entries.filter_map(|(_, entry)| operation(entry)) {
+        state.to_mut().apply(op);
     }
     state
 }

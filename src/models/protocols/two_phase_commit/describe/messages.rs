@@ -85,7 +85,7 @@ pub fn legend() -> Vec<LegendLine> {
         LegendLine::new(Shape::Election, Fill::Reply { positive: true }, "yes or read-only vote"),
         LegendLine::new(Shape::Election, Fill::Reply { positive: false }, "no vote"),
         LegendLine::new(Shape::Decision, Fill::Committed, "commit"),
-        LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "abort or heuristic outcome"),
+        LegendLine::new(Shape::Decision, Fill::Reply { positive: false }, "abort or heuristic"),
         LegendLine::new(Shape::Routine, Fill::Request, "outcome inquiry"),
         LegendLine::new(Shape::Routine, Fill::Reply { positive: false }, "outcome not known"),
     ]

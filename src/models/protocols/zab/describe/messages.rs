@@ -138,11 +138,11 @@ fn rows<M: Machine>(body: &Message<M>) -> Vec<Row> {
 
 pub fn legend() -> Vec<LegendLine> {
     vec![
-        LegendLine::new(Shape::Election, Fill::Request, "vote or epoch negotiation"),
+        LegendLine::new(Shape::Election, Fill::Request, "vote or epoch handshake"),
         LegendLine::new(Shape::Election, POSITIVE_REPLY, "vote reply or ACKEPOCH"),
         LegendLine::new(Shape::Proposal, Fill::Request, "request or proposal"),
         LegendLine::new(Shape::Proposal, POSITIVE_REPLY, "ACK"),
-        LegendLine::new(Shape::Decision, Fill::Committed, "commit, catch-up or reply"),
+        LegendLine::new(Shape::Decision, Fill::Committed, "commit, sync or reply"),
         LegendLine::new(Shape::Decision, NEGATIVE_REPLY, "negative response"),
         LegendLine::new(Shape::Bulk, Fill::Request, "snapshot"),
         LegendLine::new(Shape::Routine, Fill::Request, "ping"),
@@ -153,7 +153,7 @@ pub fn legend() -> Vec<LegendLine> {
 pub fn product_legend() -> Vec<LegendLine> {
     let mut lines = legend();
     lines.retain(|line| line.shape != Shape::Routine);
-    lines.push(LegendLine::new(Shape::Decision, POSITIVE_REPLY, "response or notification"));
+    lines.push(LegendLine::new(Shape::Decision, POSITIVE_REPLY, "response or event"));
     lines.push(LegendLine::new(Shape::Routine, Fill::Request, "background traffic"));
     lines
 }

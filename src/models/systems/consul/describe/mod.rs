@@ -95,9 +95,9 @@ impl ClusterView for Consul {
 
     fn legend() -> Vec<LegendLine> {
         raft_messages::product_legend(&[
-            LegendLine::new(Shape::Proposal, Fill::Request, "request, log entries or suspicion"),
-            LegendLine::new(Shape::Proposal, Fill::Reply { positive: true }, "acknowledgement or refutation"),
-            LegendLine::new(Shape::Decision, Fill::Committed, "commit, response or dead member"),
+            LegendLine::new(Shape::Proposal, Fill::Request, "request, log, suspicion"),
+            LegendLine::new(Shape::Proposal, Fill::Reply { positive: true }, "ack or refutation"),
+            LegendLine::new(Shape::Decision, Fill::Committed, "commit, reply or death"),
             LegendLine::new(Shape::Bulk, Fill::Request, "snapshot or member list"),
         ])
     }

@@ -21,7 +21,8 @@ impl VisibleData for Store {
             return (!instances.is_empty()).then(|| Datum::list(instances));
         }
         let pair = self.get(&Bytes::parse(key).ok()?)?;
-        let is_internal = lock_name(&pair.key, pair.lease).is_some() || instance_address(&pair.key).is_some();
+        let is_internal =
+            lock_name(&pair.key, &pair.value, pair.lease).is_some() || instance_address(&pair.key).is_some();
         (!is_internal).then(|| pair.value.brief().to_string())
     }
 }

@@ -51,7 +51,7 @@ fn full_view(body: &Message) -> MessageView {
         Message::KeepAliveResp { lease, ttl: 0 } | Message::Renewed { lease, ttl: 0, .. } => {
             (format!("Expired {lease}"), Shape::Decision, no)
         }
-        Message::KeepAliveResp { lease, .. } => (format!("KeepAliveResp {lease}"), Shape::Routine, yes),
+        Message::KeepAliveResp { lease, .. } => (format!("Renewed {lease}"), Shape::Routine, yes),
         Message::Renewed { lease, .. } => (format!("Renewed {lease}"), Shape::Routine, yes),
         Message::OpenStream { kind, .. } => (format!("OpenStream {kind}"), Shape::Proposal, Fill::Request),
         Message::StreamRequest { request, .. } => match request {
@@ -67,7 +67,7 @@ fn full_view(body: &Message) -> MessageView {
             StreamResponse::Canceled { .. } => ("Canceled".to_owned(), Shape::Decision, yes),
             StreamResponse::Compacted { revision, .. } => (format!("Compacted {revision}"), Shape::Decision, no),
             StreamResponse::KeepAlive { lease, ttl: 0 } => (format!("Expired {lease}"), Shape::Decision, no),
-            StreamResponse::KeepAlive { lease, .. } => (format!("KeepAliveResp {lease}"), Shape::Routine, yes),
+            StreamResponse::KeepAlive { lease, .. } => (format!("Renewed {lease}"), Shape::Routine, yes),
         },
         Message::TimeToLive { lease, .. } => (format!("TimeToLive {lease}"), Shape::Proposal, Fill::Request),
         Message::TimeToLiveResp { .. } => ("TimeToLiveResp".to_owned(), Shape::Decision, yes),

@@ -3,12 +3,13 @@
 use machines::{Bytes, OpSummary};
 
 use super::{Put, Request};
+use crate::client::lock::LOCK_VALUE;
 use crate::client::registry::{PREFIX, instance_address};
 
-/// The lock that a key named `LOCK/LEASE` queues for. Real applications write the lease in hexadecimal.
-pub fn lock_name(key: &Bytes, lease: Option<u64>) -> Option<&str> {
+/// The lock that a key named `LOCK/LEASE` queues for. Real applications write the lease in hexadecimal, and no value.
+pub fn lock_name<'a>(key: &'a Bytes, value: &Bytes, lease: Option<u64>) -> Option<&'a str> {
     let (name, suffix) = key.as_str()?.rsplit_once('/')?;
-    let lease = lease?;
+    let lease = lease.filter(|_| value.is_empty() || **value == *LOCK_VALUE.as_bytes())?;
     (suffix.parse() == Ok(lease) || u64::from_str_radix(suffix, 16) == Ok(lease)).then_some(name)
 }
 
@@ -18,7 +19,7 @@ pub(super) fn summarize(request: &Request) -> OpSummary {
         Request::Put(Put { key, .. }) if instance_address(key).is_some() => {
             OpSummary::Register { service: PREFIX.to_owned() }
         }
-        Request::Put(Put { key, value, lease, .. }) => match lock_name(key, *lease) {
+        Request::Put(Put { key, value, lease, .. }) => match lock_name(key, value, *lease) {
             Some(name) => OpSummary::Lock { name: name.to_owned() },
             None => OpSummary::put(key.brief(), value.brief()),
         },

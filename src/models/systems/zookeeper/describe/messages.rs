@@ -4,9 +4,11 @@ use describe::{Fill, MessageView, Row, Shape};
 use sim::World;
 use text::Text;
 use zab::describe::messages as zab_messages;
+use zab::message::Reply;
 
 use super::shorten;
 use crate::client::recipe::hide_unique_prefixes;
+use crate::tree::Response;
 use crate::{Message, ZooKeeper};
 
 /// The requests and replies of real clients can be of any length.
@@ -20,6 +22,9 @@ pub fn message_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
         if plain != *row.value {
             row.value = Text::verbatim(plain);
         }
+    }
+    if let Message::Zab(zab::Message::Reply { reply: Reply::Done { response: Response::Created(_), .. }, .. }) = body {
+        view = view.with_short_label("created".to_owned());
     }
     if !world.config().external_clients.is_default() {
         view.label = shorten(view.label, MAX_LIVE_LABEL_CHARS);
