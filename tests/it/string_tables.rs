@@ -5,8 +5,8 @@ use proc_macro2::{TokenStream, TokenTree};
 use crate::sources::sources;
 
 /// Fields that are no text, terms that Chinese engineers write in English, and a fraction.
-const WITHOUT_CHINESE: [&str; 8] =
-    ["language_tag", "other_language", "option_switch_hint", "of", "observing", "leader_now", "epoch", "term"];
+const WITHOUT_CHINESE: [&str; 7] =
+    ["language_tag", "other_language", "option_switch_hint", "of", "leader_now", "epoch", "term"];
 
 /// The string literals among `tokens` and in their groups.
 fn literals(tokens: impl IntoIterator<Item = TokenTree>) -> Vec<String> {

@@ -123,12 +123,10 @@ pub fn partition_command(frame: &Frame, group: NodeSet) -> Option<String> {
 mod tests {
     use super::*;
     use crate::placement::geometry::point;
-    use crate::placement::layout::tests::layout_of;
+    use crate::placement::layout::tests::{five_servers, layout_of};
 
-    /// Five fully connected servers, and a client of the first.
     fn cluster() -> (Frame, Layout) {
-        let mut frame = Frame::cluster(5, 1);
-        frame.nodes[5].view.endpoint = Some(NodeId(0));
+        let frame = five_servers();
         let layout = layout_of(&frame);
         (frame, layout)
     }

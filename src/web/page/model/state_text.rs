@@ -1,8 +1,7 @@
 //! A node's state as plain text, for pasting into a question or a bug report.
 
 use describe::{CellState, Vote};
-use stage::descriptions::node_description;
-use stage::draw::label::role_text;
+use stage::descriptions::{node_description, role_text};
 use stage::selection::node_name;
 use ui_strings::{Strings, format};
 use worker_api::frame::{Frame, NodeFrame};

@@ -284,6 +284,14 @@ pub mod tests {
         Layout::for_roster(Screen::Desktop, &Roster::of(frame), 1_440.0, 660.0)
     }
 
+    /// Five servers with logs, and a client of the first.
+    pub fn five_servers() -> Frame {
+        let mut frame = Frame::cluster(5, 1);
+        frame.nodes[..5].iter_mut().for_each(|node| node.view.log = Some(Default::default()));
+        frame.nodes[5].view.endpoint = Some(NodeId(0));
+        frame
+    }
+
     /// Puts the nodes in `minority` on one side, and the others on a second.
     pub fn partitioned(mut frame: Frame, minority: &[u16]) -> Frame {
         let (one, other) = frame.nodes.iter().map(|node| node.id).partition(|id| minority.contains(&id.0));
@@ -320,8 +328,8 @@ pub mod tests {
     }
 
     #[test]
-    fn a_client_is_closest_to_its_server_and_moves_without_moving_the_servers() {
-        let mut frame = Frame::cluster(5, 1);
+    fn a_client_is_level_with_its_server_and_moves_without_moving_the_servers() {
+        let mut frame = five_servers();
         let servers = layout_of(&frame).placements[..5].to_vec();
         for server in &servers {
             frame.nodes[5].view.endpoint = Some(server.id);

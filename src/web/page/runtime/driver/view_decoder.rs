@@ -131,6 +131,7 @@ mod tests {
     use describe::Time;
     use wasm_bindgen_test::wasm_bindgen_test;
     use worker_api::encode;
+    use worker_api::frame::Frame;
 
     use super::*;
 

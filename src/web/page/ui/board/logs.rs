@@ -2,7 +2,7 @@
 
 use describe::board::ReplicaLog;
 use describe::{AckedWrite, LogView};
-use stage::draw::label::role_text;
+use stage::descriptions::role_text;
 use stage::tint::{epoch_label, tint_index};
 use ui_strings::fill;
 use yew::{Html, html};

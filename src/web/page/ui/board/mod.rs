@@ -11,7 +11,7 @@ mod table;
 
 use describe::board::{Section, SectionBody};
 use describe::{NodeId, RoleStyle};
-use stage::draw::label::role_text;
+use stage::descriptions::role_text;
 use stage::selection::Selection;
 use stage::tint::tint_index;
 use ui_strings::Strings;

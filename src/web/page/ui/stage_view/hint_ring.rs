@@ -1,5 +1,6 @@
 //! The ring around the node or link that a hint is about.
 
+use stage::links::drawn_links;
 use stage::placement::geometry::point;
 use stage::placement::hit_test::Hit;
 use stage::placement::layout::Layout;
@@ -17,7 +18,7 @@ pub fn hint_ring(view: &SharedView, layout: &Layout, target: Hit) -> Html {
             .map(|node| (node.at, point(node.half_size.x + NODE_MARGIN_PX, node.half_size.y + NODE_MARGIN_PX))),
         Hit::Link(a, b) => {
             // The scissors for a mouse, and the link's clearest point for touch.
-            let links = view.frame.links.iter().map(|link| (link.a, link.b));
+            let links = drawn_links(&view.frame, layout, None).into_iter().map(|drawn| (drawn.link.a, drawn.link.b));
             let at = if layout.is_compact { layout.clearest_point(a, b, links) } else { layout.scissors(a, b) };
             at.map(|at| (at, point(LINK_RADIUS_PX, LINK_RADIUS_PX)))
         }

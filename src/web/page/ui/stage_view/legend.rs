@@ -1,11 +1,10 @@
 //! The legend for the symbols on the stage. During playback, transient lines linger so that the legend does not flicker.
 
-use describe::{Admission, CallStream, Certainty, FollowerProgress, NodeKind, PeerStatus, RoleStyle, Shape, Vote};
+use describe::{Admission, CallStream, CellState, Certainty, NodeKind, RoleStyle, Shape};
 use litemap::LiteMap;
-use stage::draw::label::{has_positions, has_unsynced_entry};
-use stage::draw::tally::granted_votes;
+use stage::strings::StageStrings;
 use ui_strings::Strings;
-use worker_api::frame::{Frame, Health, NodeFrame, Outcome};
+use worker_api::frame::{Frame, Health, Outcome};
 use yew::{Html, Properties, component, html, use_mut_ref};
 
 use crate::model::shared_view::SharedView;
@@ -34,7 +33,7 @@ enum LegendLine {
 impl LegendLine {
     /// Whether the symbol comes and goes in normal operation.
     fn is_transient(self) -> bool {
-        matches!(self, LegendLine::Message(_) | LegendLine::Symbol("timer" | "unsynced"))
+        matches!(self, LegendLine::Message(_) | LegendLine::Symbol("timer" | "uncommitted"))
     }
 }
 
@@ -75,40 +74,23 @@ pub fn Legend(props: &LegendProps) -> Html {
 }
 
 /// The page's own symbols, the most important first.
-const SYMBOLS: [&str; 33] = [
+const SYMBOLS: [&str; 16] = [
     "cut",
     "unknown",
-    "unsynced",
+    "uncommitted",
     "accuses",
     "failing",
     "overload",
     "calls",
-    "key",
-    "key-hatched",
-    "key-dashed",
-    "turn",
     "refused",
     "let-in",
     "doubt",
     "settled",
     "undone",
     "open",
-    "paused",
-    "needle",
-    "inward",
-    "given",
-    "awaited",
-    "denied",
     "tally",
-    "wait",
-    "probe",
-    "snapshot",
     "old",
     "joining",
-    "observer",
-    "disk",
-    "positions",
-    "stream",
 ];
 
 /// Returns all lines by priority: faults and decisions first, routine messages and timers last.
@@ -119,7 +101,7 @@ fn lines_by_priority(frame: &Frame) -> Vec<LegendLine> {
     };
     let symbols = SYMBOLS.into_iter().map(LegendLine::Symbol);
     let (urgent, rest): (Vec<LegendLine>, Vec<LegendLine>) =
-        symbols.partition(|line| matches!(line, LegendLine::Symbol("cut" | "unknown" | "unsynced")));
+        symbols.partition(|line| matches!(line, LegendLine::Symbol("cut" | "unknown" | "uncommitted")));
     urgent
         .into_iter()
         .chain(lines(false).take(3))
@@ -145,40 +127,15 @@ fn is_on_stage(frame: &Frame, line: LegendLine) -> bool {
         LegendLine::Symbol("unknown") => {
             frame.operations.iter().any(|operation| operation.outcome == Outcome::Indeterminate)
         }
-        LegendLine::Symbol("needle") => {
-            frame.nodes.iter().any(|node| node.view.vote_for.is_some_and(|other| other != node.id))
-        }
-        LegendLine::Symbol("inward") => frame.nodes.iter().any(|node| node.view.vote_for == Some(node.id)),
-        LegendLine::Symbol("given") => has_peer_status(frame, PeerStatus::Vote(Vote::Granted)),
-        LegendLine::Symbol("awaited") => has_peer_status(frame, PeerStatus::Vote(Vote::Pending)),
-        LegendLine::Symbol("denied") => has_peer_status(frame, PeerStatus::Vote(Vote::Rejected)),
-        LegendLine::Symbol("probe") => has_peer_status(frame, PeerStatus::Progress(FollowerProgress::Probe)),
-        LegendLine::Symbol("stream") => has_peer_status(frame, PeerStatus::Progress(FollowerProgress::Replicate)),
-        LegendLine::Symbol("snapshot") => has_peer_status(frame, PeerStatus::Progress(FollowerProgress::Snapshot)),
-        LegendLine::Symbol("tally") => {
-            views().any(|view| view.is_voting() && view.tallies.first().is_some_and(|tally| granted_votes(tally) > 1))
-        }
-        LegendLine::Symbol("wait") => views().any(|view| view.vote_for.is_some() && !view.gauges.is_empty()),
+        LegendLine::Symbol("tally") => views().any(|view| view.is_voting() && !view.tallies.is_empty()),
         // A client that is connecting has the same outline, but is not electing anything.
         LegendLine::Symbol("looking") => frame.nodes.iter().any(|node| {
             node.kind == NodeKind::Server && node.health == Health::Up && node.view.role_style == RoleStyle::Looking
         }),
         LegendLine::Symbol("old") => has_role(RoleStyle::UnconfirmedLeader),
         LegendLine::Symbol("joining") => views().any(|view| matches!(view.role_style, RoleStyle::Joining(_))),
-        LegendLine::Symbol("observer") => has_role(RoleStyle::Observer),
-        LegendLine::Symbol("disk") => {
-            let down = |health: Health| health.is_down();
-            frame.nodes.iter().any(|node| down(node.health) && node.view.log.is_some())
-        }
-        LegendLine::Symbol("positions") => views().any(has_positions),
-        LegendLine::Symbol("unsynced") => {
-            frame.nodes.iter().any(|node| has_positions(&node.view) && has_unsynced_entry(node))
-        }
-        LegendLine::Symbol("key") => has_key(frame, Certainty::Settled),
-        LegendLine::Symbol("key-hatched") => has_key(frame, Certainty::Uncertain),
-        LegendLine::Symbol("key-dashed") => has_key(frame, Certainty::Waiting),
-        LegendLine::Symbol("turn") => {
-            views().flat_map(|view| &view.queues).any(|queue| !queue.waiters.is_empty() && queue.next_token.is_some())
+        LegendLine::Symbol("uncommitted") => {
+            views().filter_map(|view| view.log.as_ref()?.cells.last()).any(|cell| cell.state < CellState::Committed)
         }
         LegendLine::Symbol("refused") => has_resource_write(frame, Admission::Rejected),
         LegendLine::Symbol("let-in") => has_resource_write(frame, Admission::Violation),
@@ -190,25 +147,11 @@ fn is_on_stage(frame: &Frame, line: LegendLine) -> bool {
         LegendLine::Symbol("calls") => streams().any(|stream| !stream.is_suspicion()),
         LegendLine::Symbol("accuses") => streams().any(CallStream::is_suspicion),
         LegendLine::Symbol("failing") => streams().any(|stream| stream.failing > 0),
-        LegendLine::Symbol("paused") => frame.nodes.iter().any(|node| node.health == Health::Paused),
-        LegendLine::Symbol(_) => views().any(|view| view.vote_for.is_none() && !view.gauges.is_empty()),
+        LegendLine::Symbol(_) => frame.nodes.iter().any(|node| {
+            let has_timer = node.view.role_style != RoleStyle::Leader && !node.view.gauges.is_empty();
+            node.kind == NodeKind::Server && node.health == Health::Up && has_timer
+        }),
     }
-}
-
-/// Whether a key icon with this certainty is on the stage.
-fn has_key(frame: &Frame, certainty: Certainty) -> bool {
-    // In the service layout only clients show keys.
-    let is_service = frame.nodes.iter().any(|node| node.kind == NodeKind::Instance);
-    let shown = |node: &&NodeFrame| !is_service || node.kind == NodeKind::Client;
-    let views = || frame.nodes.iter().filter(shown).map(|node| &node.view);
-    let beliefs = views().flat_map(|view| &view.beliefs).map(|belief| belief.certainty);
-    let holders = views().flat_map(|view| &view.queues).flat_map(|queue| &queue.holders);
-    let with_tokens = holders.filter(|holder| holder.token.is_some()).map(|holder| holder.certainty);
-    beliefs.chain(with_tokens).any(|other| other == certainty)
-}
-
-fn has_peer_status(frame: &Frame, status: PeerStatus) -> bool {
-    frame.nodes.iter().flat_map(|node| &node.view.peers).any(|(_, other)| *other == status)
 }
 
 fn has_resource_write(frame: &Frame, admission: Admission) -> bool {
@@ -224,27 +167,11 @@ fn symbol_label(name: &str, strings: &Strings) -> &'static str {
     match name {
         "cut" => strings.link_cut,
         "unknown" => strings.outcome_indeterminate,
-        "needle" => strings.votes_for,
-        "inward" => strings.votes_itself,
-        "given" => strings.vote_granted,
-        "awaited" => strings.vote_requested,
-        "denied" => strings.vote_rejected,
-        "probe" => strings.probing,
-        "stream" => strings.replicating,
-        "snapshot" => strings.sending_snapshot,
         "tally" => strings.tally,
-        "wait" => strings.final_wait,
         "looking" => strings.electing,
         "old" => strings.unconfirmed_leader,
         "joining" => strings.catching_up,
-        "observer" => strings.observing,
-        "disk" => strings.log_on_disk,
-        "positions" => strings.log_positions,
-        "unsynced" => strings.unsynced_entry,
-        "key" => strings.holds,
-        "key-hatched" => strings.believes,
-        "key-dashed" => strings.grant_pending,
-        "turn" => strings.queue_position,
+        "uncommitted" => StageStrings::of(strings).stored,
         "refused" => strings.write_rejected,
         "let-in" => strings.stale_write_accepted,
         "doubt" => strings.in_doubt,
@@ -255,7 +182,6 @@ fn symbol_label(name: &str, strings: &Strings) -> &'static str {
         "calls" => strings.request_traffic,
         "accuses" => strings.suspects,
         "failing" => strings.failing_requests,
-        "paused" => strings.paused,
         _ => strings.timer,
     }
 }

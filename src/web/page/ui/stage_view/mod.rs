@@ -14,6 +14,7 @@ use std::rc::Rc;
 use gloo::events::EventListener;
 use js_sys::Reflect;
 use stage::gesture::Tool;
+use stage::links::drawn_links;
 use stage::placement::arrangement::Arrangement;
 use stage::placement::hit_test::Hit;
 use stage::placement::layout::{Layout, Roster, Screen, magnification};
@@ -22,7 +23,6 @@ use ui_strings::Strings;
 use ui_strings::glossary::Glossary;
 use wasm_bindgen::JsCast;
 use web_sys::{EventTarget, HtmlCanvasElement};
-use worker_api::frame::Frame;
 use yew::{
     AttrValue, Callback, Html, NodeRef, Properties, classes, component, hook, html, use_context, use_effect_with,
     use_memo, use_node_ref, use_state_eq,
@@ -86,15 +86,19 @@ pub fn Stage(props: &StageProps) -> Html {
     let glossary = use_context::<Glossary>().unwrap_or_default();
     let hover = use_state_eq(|| None::<Hit>);
     let screen = use_screen(size, *is_narrow, *projected);
-    let canvas_ref = use_canvas(driver, size, screen, &glossary, *hover);
+    let canvas_ref = use_canvas(driver, size, screen, *hover);
     let zoom = magnification(screen, size.0);
-    let layout = view.as_ref().map(|view| layout_of(&view.frame, size, screen, arrangement)).unwrap_or_default();
-    // Keep an equal layout from an earlier render, since it has cached routes.
-    let layout = (*use_memo(layout, Layout::clone)).clone();
-    // Memoized: with fifty nodes this dominates the render time, and messages do not affect it.
+    // Memoized, since a layout caches its routes, and messages do not affect it.
+    let roster = view.as_ref().map(|view| Roster::of(&view.frame)).unwrap_or_default();
+    let layout =
+        use_memo((roster, size, screen, arrangement.clone()), |(roster, (width, height), screen, arrangement)| {
+            Layout::for_roster(*screen, roster, width / zoom, height / zoom).arranged(arrangement)
+        });
+    let layout = (*layout).clone();
+    let links = view.as_ref().map(|view| drawn_links(&view.frame, &layout, *selection)).unwrap_or_default();
     let handles = {
-        let links = view.iter().flat_map(|view| &view.frame.links).map(|link| (link.a, link.b)).collect::<Vec<_>>();
-        use_memo((layout.clone(), links), |(layout, links)| layout.handles(links.iter().copied()))
+        let pairs = links.iter().map(|drawn| (drawn.link.a, drawn.link.b)).collect::<Vec<_>>();
+        use_memo((layout.clone(), pairs), |(layout, pairs)| layout.handles(pairs.iter().copied()))
     };
     let on_hover = {
         let hover = hover.setter();
@@ -127,7 +131,7 @@ pub fn Stage(props: &StageProps) -> Html {
             }
             if let Some(view) = view {
                 <div class="stage-overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
-                    { HitTargets { view, layout: &layout, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
+                    { HitTargets { view, layout: &layout, links: &links, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
                     { hint.and_then(Hint::target).map(|target| hint_ring::hint_ring(view, &layout, target)) }
                     if !*is_narrow || *projected {
                         <ActionMenu view={view.clone()} layout={layout.clone()} selection={*selection} {strings} on_intent={on_intent.clone()} />
@@ -155,13 +159,7 @@ fn use_screen(size: (f64, f64), is_narrow: bool, is_projected: bool) -> Screen {
 
 /// Returns the reference for the canvas element. Attaches the driver to it, and keeps its size and options current.
 #[hook]
-fn use_canvas(
-    driver: &Rc<Driver>,
-    size: (f64, f64),
-    screen: Screen,
-    glossary: &Glossary,
-    hover: Option<Hit>,
-) -> NodeRef {
+fn use_canvas(driver: &Rc<Driver>, size: (f64, f64), screen: Screen, hover: Option<Hit>) -> NodeRef {
     let canvas_ref = use_node_ref();
     {
         let driver = driver.clone();
@@ -188,18 +186,7 @@ fn use_canvas(
     }
     {
         let driver = driver.clone();
-        use_effect_with(glossary.clone(), move |glossary| {
-            driver.update_options(|options| options.glossary = glossary.clone())
-        });
-    }
-    {
-        let driver = driver.clone();
         use_effect_with(hover, move |&hover| driver.update_options(|options| options.hover = hover));
     }
     canvas_ref
-}
-
-fn layout_of(frame: &Frame, (width, height): (f64, f64), screen: Screen, arrangement: &Arrangement) -> Layout {
-    let zoom = magnification(screen, width);
-    Layout::for_roster(screen, &Roster::of(frame), width / zoom, height / zoom).arranged(arrangement)
 }

@@ -39,18 +39,9 @@ pub fn message_glyph(shape: Shape, fill: Fill) -> Html {
 /// The named symbol of anything other than a message. An unknown name gives the timer's symbol.
 pub fn legend_glyph(name: &str) -> Html {
     let body = match name {
-        "cut" => {
-            html! { <><path class="bar" d="M11 4.5v11" /><path class="thin" d="M1 10h10" /><path class="ring-track" d="M14 10h5" /></> }
-        }
-        "key" | "key-hatched" | "key-dashed" => {
-            let class = format!("key {name}");
-            html! { <><path {class} d="M7.1 8.6H19.4V14H17V11.4H15.4V13H13.2V11.4H7.1A4.2 4.2 0 1 1 7.1 8.6Z" /><circle class="hole" cx="3.8" cy="10" r="1.5" /></> }
-        }
-        "turn" => {
-            html! { <><rect class="fill-background" x="3" y="3" width="14" height="14" rx="2.5" /><text x="10" y="14">{ "1" }</text></> }
-        }
+        "cut" => html! { <path class="fault" d="M1 10h5M14 10h5M9 4.5 6.5 15.5M13.5 4.5 11 15.5" /> },
         "refused" => {
-            html! { <><rect class="fill-background" x="2" y="5" width="14" height="11" rx="1.5" /><path class="heavy" d="M13.5 2.5l5 5M18.5 2.5l-5 5" /></> }
+            html! { <><rect class="fill-background" x="2" y="4.5" width="16" height="11" rx="1.5" /><path class="thin" d="M4 10h12" /></> }
         }
         "let-in" => html! { <rect class="fill-violation" x="3" y="4.5" width="14" height="11" rx="1.5" /> },
         "doubt" => {
@@ -63,24 +54,11 @@ pub fn legend_glyph(name: &str) -> Html {
             html! { <><path class="fill-background" d="M10 1.5 18.5 10 10 18.5 1.5 10z" /><path class="symbol" d="M7.4 7.4l5.2 5.2M12.6 7.4l-5.2 5.2" /></> }
         }
         "open" => html! { <path class="fill-background" d="M10 1.5 18.5 10 10 18.5 1.5 10z" /> },
-        "paused" => html! { <path class="fill" d="M5.5 3.5h3v13h-3zM11.5 3.5h3v13h-3z" /> },
-        "unknown" => html! { <><circle class="dashed" cx="10" cy="10" r="7.4" /><text x="10" y="14">{ "?" }</text></> },
-        "needle" => html! { <path class="fill-strong" d="M1 5.4 19 10 1 14.6Q3.6 10 1 5.4z" /> },
-        "inward" => {
-            html! { <><path class="fill-strong" d="M19 5.4 5 10 19 14.6Q16.4 10 19 5.4z" /><path class="thin" d="M1 3.5q3.4 6.5 0 13" /></> }
-        }
-        "given" => html! { <path class="fill-strong" d="M1 10Q10 1.5 19 10Q10 18.5 1 10z" /> },
-        "awaited" => html! { <path class="thin" d="M1 10Q10 1.5 19 10Q10 18.5 1 10z" /> },
-        "denied" => {
-            html! { <><path class="thin" d="M1 10Q10 1.5 19 10Q10 18.5 1 10z" /><path class="thin" d="M7.6 7.6l4.8 4.8M12.4 7.6l-4.8 4.8" /></> }
-        }
-        "probe" => html! { <circle class="thin" cx="10" cy="10" r="4" /> },
-        "stream" => html! { <path class="thin" d="M4 5.5 9 10 4 14.5M10.5 5.5 15.5 10 10.5 14.5" /> },
-        "snapshot" => html! { <rect class="fill-strong" x="3" y="7" width="14" height="6" rx="1" /> },
+        "unknown" => html! { <text x="10" y="14">{ "?" }</text> },
         "calls" => html! { <path class="traffic" d="M1 10h18" /> },
         "accuses" => html! { <path class="thin suspected" d="M1 10h4.5M8 10h11M15 6.5l4 3.5l-4 3.5" /> },
         "failing" => html! { <path class="thin failing" d="M1 10h4.5M8 10h4.5M15 10h4" /> },
-        "overload" => html! { <path class="fill" d="M2 3h16v9H2zM2 15h3v3H2zM7 15h3v3H7zM12 15h3v3h-3z" /> },
+        "overload" => html! { <path class="fill" d="M1 7h8v6H1zM11 7h5v6h-5z" /> },
         "tally" => {
             html! { <><circle class="fill-strong" cx="4.4" cy="10" r="3.6" /><path class="bar" d="M10 3.5v13" /><circle class="thin" cx="15.6" cy="10" r="3.6" /></> }
         }
@@ -89,16 +67,7 @@ pub fn legend_glyph(name: &str) -> Html {
         "joining" => {
             html! { <><circle class="ring-track" cx="10" cy="10" r="7" /><path class="partial-arc" d="M10 3a7 7 0 0 1 4.1 12.7" /></> }
         }
-        "observer" => {
-            html! { <><path class="thin" d="M2 10q8-8.4 16 0q-8 8.4-16 0z" /><circle class="fill-strong" cx="10" cy="10" r="2.2" /></> }
-        }
-        "positions" => {
-            html! { <><rect class="fill-background" x="1" y="6" width="8" height="8" rx="1.2" /><rect class="fill-strong" x="11" y="6" width="8" height="8" rx="1.2" /></> }
-        }
-        "unsynced" => html! { <rect class="dashed" x="5" y="5" width="10" height="10" rx="1.2" /> },
-        "disk" => {
-            html! { <path class="thin" d="M3.5 5.5v9c0 3 13 3 13 0v-9c0 3-13 3-13 0c0-3 13-3 13 0" /> }
-        }
+        "uncommitted" => html! { <rect class="fill-background" x="2" y="5" width="16" height="10" rx="2" /> },
         _ => {
             html! { <><circle class="ring-track" cx="10" cy="10" r="6.6" /><path class="arc" d="M10 3.4a6.6 6.6 0 1 1-6.6 6.6" /></> }
         }

@@ -1,7 +1,7 @@
 //! The Logs view: every node's log, with equal positions aligned in columns.
 
 use describe::{AckedWrite, LogView};
-use stage::draw::label::role_text;
+use stage::descriptions::role_text;
 use stage::selection::Selection;
 use stage::tint::{epoch_label, tint_index};
 use ui_strings::{Strings, fill};

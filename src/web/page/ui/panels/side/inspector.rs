@@ -2,8 +2,9 @@
 
 use describe::{BelievedLock, Certainty, Gauge, LockView, RoleStyle, Row, Span, Tally, Time, Vote};
 use itertools::Itertools;
-use stage::draw::label::{clock_skew_text, role_text};
+use stage::descriptions::{clock_skew_text, role_text};
 use stage::draw::tally::vote_order;
+use stage::links::link_between;
 use stage::node_set::NodeSet;
 use stage::selection::{Selection, node_name, node_names};
 use stage::tint::{epoch_label, tint_index};
@@ -40,9 +41,7 @@ pub fn inspector(
         Selection::Node(id) => {
             frame.nodes.get(usize::from(id.0)).map(|node| node_body(frame, node, strings, on_intent))
         }
-        Selection::Link(a, b) => {
-            frame.links.iter().find(|link| (link.a, link.b) == (a, b)).map(|link| link_body(frame, link, strings))
-        }
+        Selection::Link(a, b) => Some(link_body(frame, &link_between(frame, a, b), strings)),
         Selection::Group(group) => Some(group_body(frame, group, strings)),
         Selection::Zone(index) => {
             frame.zones.get(usize::from(index)).map(|zone| definition_list(zone_rows(frame, zone, strings).into_iter()))

@@ -1,7 +1,6 @@
 //! The readout: time without a leader, operations per side of a partition, replicas per write, and current waits.
 
 use describe::{AckedWrite, Span, Time, WaitsFor};
-use stage::draw::partition::size_text;
 use stage::selection::{node_name, node_names};
 use stage::tint::{epoch_label, tint_index};
 use ui_strings::{Strings, fill, format};
@@ -144,7 +143,7 @@ fn side_name(view: &SharedView, side: &PartitionSide, strings: &Strings) -> Stri
 /// Returns a side's share of the voters, such as `3 of 5`.
 fn voter_share(view: &SharedView, side: &PartitionSide, strings: &Strings) -> Option<String> {
     let group = view.frame.node_groups.iter().find(|group| group.members.iter().all(|id| side.members.contains(id)));
-    group.and_then(|group| size_text(group, strings))
+    group?.share.map(|(here, all)| fill(strings.of, &[&here, &all]))
 }
 
 /// A table row with a side's name, its share of the voters, and its operations by outcome.
