@@ -97,6 +97,14 @@ impl<R> Roster<R> {
         self.ids().filter(move |&id| self.get(id).kind == kind)
     }
 
+    /// Returns the nodes with this role, in order.
+    pub fn with_role(&self, role: &R) -> Vec<NodeId>
+    where
+        R: PartialEq,
+    {
+        self.ids().filter(|id| self.get(*id).role == *role).collect()
+    }
+
     #[inline]
     pub fn get(&self, id: NodeId) -> &Member<R> {
         &self.members[id.0 as usize]

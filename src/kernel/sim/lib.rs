@@ -22,6 +22,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod action;
+pub mod background;
 mod change_count;
 pub mod chunked_log;
 pub mod clock;

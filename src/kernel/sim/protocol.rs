@@ -5,6 +5,7 @@ use std::hash::Hash;
 
 use text::{Inspect, Text, text};
 
+use super::background::BackgroundWorkload;
 use super::context::Context;
 use super::id::{NodeId, Roster};
 use super::settings::{InvalidSetting, OptionSpec, SeededBug, Settings};
@@ -53,6 +54,10 @@ pub trait ProtocolTypes: StateValue {
     }
     /// Whether this is background traffic, such as a ping or a renewal. Playback neither slows down nor waits for it.
     fn is_routine(_message: &Self::Message) -> bool {
+        false
+    }
+    /// Whether a routine message carries a request piggybacked, as gossip does. Free play slows down for it.
+    fn carries_request(_message: &Self::Message) -> bool {
         false
     }
     /// Whether messages of this kind are so frequent that only their flow is drawn. Playback stays uniform meanwhile.
@@ -155,6 +160,11 @@ pub trait Protocol: ProtocolTypes {
     }
     /// The name and description of each workload.
     const WORKLOADS: &'static [(&'static str, &'static str)] = &[];
+    /// The workload of `workload on`.
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = None;
+    /// The milestones that end the wait for a timeout after a fault, other than a change of leader. Free play
+    /// fast-forwards to them.
+    const RECOVERY_MILESTONES: &'static [&'static str] = &[];
 
     /// Whether an output is addressed to a real client, on whose behalf the node relays requests. A live run passes such
     /// outputs on; every other run treats them like any output. See [`EXTERNAL_CLIENTS`](crate::EXTERNAL_CLIENTS).

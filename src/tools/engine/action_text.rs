@@ -143,6 +143,8 @@ fn describe_command(command: &Command, topology: &Topology) -> Option<Text> {
         Command::SetFailpoint { node, before, nth, .. } => {
             text!("{node} is set to crash before {step}", node = node_text(node), step = numbered_name(before, *nth))
         }
+        Command::BackgroundWorkload { is_on: true } => text!("the workload starts"),
+        Command::BackgroundWorkload { is_on: false } => text!("the workload stops"),
         Command::Input { .. } | Command::Workload { .. } | Command::StopWorkload { .. } | Command::Say(_) => {
             return None;
         }

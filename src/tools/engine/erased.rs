@@ -55,6 +55,7 @@ pub enum ErasedEvent<'a> {
 pub trait ErasedMessage: Inspect {
     fn kind(&self) -> u8;
     fn is_routine(&self) -> bool;
+    fn carries_request(&self) -> bool;
     fn is_bulk_traffic(&self) -> bool;
     /// Bytes on the wire.
     fn size(&self) -> u32;
@@ -78,6 +79,10 @@ impl<P: Protocol> ErasedMessage for MessageRef<'_, P> {
 
     fn is_routine(&self) -> bool {
         P::is_routine(self.message)
+    }
+
+    fn carries_request(&self) -> bool {
+        P::carries_request(self.message)
     }
 
     fn is_bulk_traffic(&self) -> bool {

@@ -118,6 +118,10 @@ pub trait Viewing {
     fn narration(&self, newest: usize) -> Vec<Sentence>;
     fn pacing(&self) -> &Pacing;
     fn median_latency(&self) -> Span;
+    /// Whether any workload is on; `None` if there is none, and `workload on` would send nothing.
+    fn is_workload_on(&self) -> Option<bool>;
+    /// Whether the node with this name waits for the response to a request.
+    fn is_blocked(&self, node: &str) -> bool;
     /// The wait-for graph.
     fn waits(&self) -> Vec<WaitsFor>;
     /// The conditions for serving clients that do not hold now.
@@ -139,6 +143,8 @@ pub trait Viewing {
     /// The protocol's commands in a node's menu, enabled or not, as a script spells them after the node's name.
     fn node_inputs(&self, id: sim::NodeId) -> Vec<String>;
     fn leader(&self) -> Option<sim::NodeId>;
+    /// Whether the system has leaders, and none at present. Unlike the frame, it includes one that is not needed yet.
+    fn lacks_leader(&self) -> bool;
     fn acked_writes(&self) -> describe::AckedWrites;
     fn client_history(&self) -> &ClientHistory;
 }

@@ -16,6 +16,7 @@ use crate::timeline::Timeline;
 const BASED_ON: &str = "Based on “";
 
 pub const NEW_CLUSTER_TITLE: &str = "New cluster";
+pub const UNTITLED: &str = "Untitled run";
 
 pub struct Branch {
     pub id: u32,
@@ -134,7 +135,7 @@ impl Branch {
         self.settings = settings;
         self.source_script = None;
         // The title describes the original configuration.
-        if !self.title.is_empty() && self.title != NEW_CLUSTER_TITLE && !self.title.starts_with(BASED_ON) {
+        if !["", NEW_CLUSTER_TITLE, UNTITLED].contains(&self.title.as_str()) && !self.title.starts_with(BASED_ON) {
             self.title = format!("{BASED_ON}{}”", self.title);
         }
         (self.visited_until, self.computed_until) = (Position::default(), Position::default());
@@ -178,10 +179,8 @@ impl Branch {
     /// Exports a script in which every command has an explicit time.
     pub fn to_timed_script(&self, system: &dyn System) -> String {
         let mut text = String::new();
-        let title = [&self.name, &self.title]
-            .into_iter()
-            .find(|title| !title.is_empty())
-            .map_or("Untitled run", String::as_str);
+        let title =
+            [&self.name, &self.title].into_iter().find(|title| !title.is_empty()).map_or(UNTITLED, String::as_str);
         let _infallible = write!(text, "# {title}\n\nsystem {}\n", system.name());
         for spec in system.options().iter().chain(NETWORK_OPTIONS) {
             let value = self.settings.text(spec.name);

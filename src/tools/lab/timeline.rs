@@ -376,6 +376,11 @@ impl Replay {
         self.snapshot.engine.as_mut()
     }
 
+    /// The number of events and entries executed.
+    pub fn steps(&self) -> u64 {
+        self.snapshot.steps
+    }
+
     /// Executes all steps up to `until`, and returns the run as of that time.
     pub fn run_to(&mut self, until: Time) -> Box<dyn Engine> {
         while self.step(until).is_some() {}

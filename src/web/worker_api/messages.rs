@@ -126,6 +126,11 @@ pub enum RunSource {
     Live {
         header: String,
     },
+    /// Like `Scenario`, but an opening or a new cluster goes on with its background workload after its script.
+    FreePlay {
+        system: String,
+        name: String,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

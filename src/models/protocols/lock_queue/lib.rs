@@ -46,6 +46,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 mod acquisition;
+pub mod background;
 mod broker;
 pub mod client;
 pub mod config;
@@ -69,6 +70,7 @@ mod tests;
 
 use machines::key_value::Word;
 use machines::lock_table::RequestId;
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -242,6 +244,8 @@ impl Protocol for LockQueue {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] = &[config::LEASE_EXPIRED, config::OFFER_EXPIRED];
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

@@ -66,6 +66,7 @@
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
+mod background;
 mod config;
 mod describe;
 mod ghost;
@@ -81,6 +82,7 @@ mod remote;
 mod tests;
 mod thread;
 
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -208,6 +210,8 @@ impl Protocol for Mutex {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] = &[config::PRESUMED_DEAD, config::CONNECTION_LOST];
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

@@ -32,6 +32,7 @@
 
 mod apply;
 pub mod assessment;
+mod background;
 pub mod client;
 pub mod config;
 pub mod describe;
@@ -65,6 +66,7 @@ mod transfer;
 use std::fmt;
 use std::marker::PhantomData;
 
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
     ProtocolTypes, Roster, Route, SeededBug, Settings,
@@ -266,6 +268,7 @@ impl Protocol for Raft {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
 
     fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.observe(&seen);

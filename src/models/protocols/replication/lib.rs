@@ -107,6 +107,7 @@
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
+mod background;
 mod backup;
 mod client;
 mod config;
@@ -127,6 +128,7 @@ mod snapshot;
 mod tests;
 
 use machines::key_value::{Op, Response};
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -271,6 +273,9 @@ impl Protocol for Replication {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] =
+        &[config::SUSPECTED, config::BACKUP_JOINED, config::SEMI_SYNC_OFF];
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

@@ -35,6 +35,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 mod agent;
+mod background;
 pub mod config;
 pub mod describe;
 pub mod formulas;
@@ -51,6 +52,7 @@ mod state;
 #[cfg(test)]
 mod tests;
 
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -115,6 +117,10 @@ impl ProtocolTypes for Swim {
     /// Only joins and suspect and dead messages are not routine.
     fn is_routine(message: &Message) -> bool {
         !message.body.is_join_request() && !message.rumours.iter().any(message::Rumour::is_failure)
+    }
+
+    fn carries_request(message: &Message) -> bool {
+        message.rumours.iter().any(|rumour| matches!(rumour, message::Rumour::Event(_)))
     }
 
     fn timer_name(timer: &Timer) -> String {
@@ -186,6 +192,8 @@ impl Protocol for Swim {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] = &["declares dead", "refutes"];
 
     fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.observe(&seen);

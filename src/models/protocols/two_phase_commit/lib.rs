@@ -52,6 +52,7 @@
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
+mod background;
 mod client;
 mod config;
 mod coordinator;
@@ -73,6 +74,7 @@ mod termination;
 mod tests;
 
 use machines::bank::Transaction;
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -202,6 +204,8 @@ impl Protocol for TwoPhaseCommit {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] = &[config::DECIDED_ABORT, config::RESOLVED_BY_PEER];
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

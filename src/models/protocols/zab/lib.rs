@@ -49,6 +49,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod assessment;
+mod background;
 mod broadcast;
 pub mod change;
 mod client;
@@ -78,6 +79,7 @@ mod zxid;
 use std::fmt;
 use std::marker::PhantomData;
 
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
     ProtocolTypes, Roster, Route, SeededBug, Settings,
@@ -294,6 +296,8 @@ impl Protocol for Zab {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] = &[config::ABDICATED, config::LEARNER_LOST, config::SYNCED];
 
     fn observe(ghost: &mut Ghost, seen: Observation<'_, Self>) {
         ghost.observe(&seen);

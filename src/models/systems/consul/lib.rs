@@ -25,6 +25,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod assessment;
+mod background;
 mod client;
 mod config;
 mod describe;
@@ -47,6 +48,7 @@ use std::fmt;
 use machines::key_value::Word;
 use raft::{Call, Raft};
 use services::Services;
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes, Roster,
     Route, SeededBug, Settings,
@@ -293,6 +295,9 @@ impl Protocol for Consul {
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] =
+        &[config::SERF_CRITICAL, config::SERF_PASSING, config::SESSION_EXPIRED, config::LOCK_ACQUIRED];
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)

@@ -22,6 +22,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod assessment;
+mod background;
 pub mod client;
 mod config;
 mod describe;
@@ -45,6 +46,7 @@ use machines::Bytes;
 use machines::key_value::Word;
 use raft::{Call, Raft};
 use services::Services;
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
     ProtocolTypes, Roster, Route, SeededBug, Settings,
@@ -295,6 +297,8 @@ impl Protocol for Etcd {
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] = &[config::LEASE_EXPIRED, services::config::INSTANCE_DELISTED];
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         config::validate(settings)

@@ -42,6 +42,7 @@ use std::fmt;
 
 use lock_queue::{self, LockQueue};
 use machines::lock_table::LockTable;
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -316,6 +317,8 @@ impl Protocol for LockService {
     }
 
     const WORKLOADS: &'static [(&'static str, &'static str)] = LockQueue::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(lock_queue::background::workload());
+    const RECOVERY_MILESTONES: &'static [&'static str] = LockQueue::RECOVERY_MILESTONES;
 
     fn observe(ghost: &mut Ghost, observation: Observation<'_, Self>) {
         ghost.observe(&observation);

@@ -22,6 +22,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod assessment;
+mod background;
 pub mod client;
 mod config;
 mod describe;
@@ -44,6 +45,7 @@ use std::fmt;
 use distro::Distro;
 use raft::{Call, Raft};
 use services::Services;
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol, ProtocolTypes,
     Roster, Route, SeededBug, Settings,
@@ -315,6 +317,14 @@ impl Protocol for Nacos {
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] = &[
+        config::INSTANCE_UNHEALTHY,
+        config::INSTANCE_REMOVED,
+        config::SERVER_SWITCHED,
+        config::LOCK_EXPIRED,
+        distro::config::DOWN,
+    ];
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)

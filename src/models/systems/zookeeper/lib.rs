@@ -27,6 +27,7 @@
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
 pub mod assessment;
+mod background;
 pub mod client;
 mod config;
 mod describe;
@@ -49,6 +50,7 @@ use std::fmt;
 
 use machines::key_value::Word;
 use services::Services;
+use sim::background::BackgroundWorkload;
 use sim::{
     BootInfo, Context, Event, InvalidSetting, Milestone, NodeId, NodeKind, Observation, OptionSpec, Property, Protocol,
     ProtocolTypes, Roster, Route, SeededBug, Settings,
@@ -302,6 +304,9 @@ impl Protocol for ZooKeeper {
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
+    const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
+    const RECOVERY_MILESTONES: &'static [&'static str] =
+        &[config::SESSION_TIMED_OUT, services::config::INSTANCE_DELISTED];
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         Config::new(settings).zab.validate()

@@ -91,6 +91,7 @@ impl fmt::Display for Command {
                 until.map_or(Ok(()), |time| write!(f, " until {}", Span(time.0)))
             }
             Command::StopWorkload { node } => write!(f, "workload {node} off"),
+            Command::BackgroundWorkload { is_on } => write!(f, "workload {}", if *is_on { "on" } else { "off" }),
             Command::Say(text) => write!(f, "say \"{text}\""),
         }
     }

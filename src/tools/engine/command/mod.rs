@@ -153,6 +153,10 @@ pub enum Command {
     StopWorkload {
         node: NodeSelector,
     },
+    /// `workload on` starts the system's background workload. `workload off` stops it, and every other workload.
+    BackgroundWorkload {
+        is_on: bool,
+    },
     Say(String),
 }
 
@@ -184,7 +188,7 @@ pub const VERBS: &[(&str, &str)] = &[
     ("slow-disk", "slow-disk n2 200ms"),
     ("disk-error", "disk-error n2, or disk-error n2 off"),
     ("wipe", "wipe n2, or wipe n2 log"),
-    ("workload", "workload c1 KIND every 2s [until 30s], or workload c1 off"),
+    ("workload", "workload c1 KIND every 2s [until 30s], or workload c1 off, or workload on, or workload off"),
     ("say", "say \"a sentence\""),
 ];
 
@@ -221,7 +225,11 @@ impl Command {
     pub fn is_fault(&self) -> bool {
         !matches!(
             self,
-            Command::Input { .. } | Command::Workload { .. } | Command::StopWorkload { .. } | Command::Say(_)
+            Command::Input { .. }
+                | Command::Workload { .. }
+                | Command::StopWorkload { .. }
+                | Command::BackgroundWorkload { .. }
+                | Command::Say(_)
         )
     }
 
@@ -280,7 +288,11 @@ impl Command {
             Command::Drop(message) | Command::Duplicate(message) | Command::Deliver(message) => {
                 vec![&mut message.from, &mut message.to]
             }
-            Command::Hold(None) | Command::Release(None) | Command::HealAll | Command::Say(_) => Vec::new(),
+            Command::Hold(None)
+            | Command::Release(None)
+            | Command::HealAll
+            | Command::BackgroundWorkload { .. }
+            | Command::Say(_) => Vec::new(),
         }
     }
 }

@@ -64,6 +64,9 @@ impl Command {
                 let file = if line.is_at_end() { None } else { Some(line.word("a file name")?.text.to_owned()) };
                 Command::Wipe { node, file }
             }
+            "workload" if arguments.eq_ignore_ascii_case("on") || arguments.eq_ignore_ascii_case("off") => {
+                Command::BackgroundWorkload { is_on: line.word("")?.text.eq_ignore_ascii_case("on") }
+            }
             "workload" => parse_workload(line)?,
             "rest" => Command::StopWorkload { node: parse_node(line)? },
             "say" => Command::Say(line.quoted()?),

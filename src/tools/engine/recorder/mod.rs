@@ -46,6 +46,7 @@ pub struct Recorder {
     names: Arc<NameTable>,
     /// Whether the protocol's own notes report the results of operations.
     narrates_operations: bool,
+    recovery_milestones: &'static [&'static str],
     /// False in a headless run, which skips the data that only a viewer needs.
     pub has_viewer: bool,
     pub has_external_clients: bool,
@@ -128,6 +129,7 @@ impl Recorder {
         Recorder {
             names: Arc::new(NameTable::of::<P>(roster)),
             narrates_operations: P::NOTES_COVER_OPERATIONS,
+            recovery_milestones: P::RECOVERY_MILESTONES,
             has_viewer: !options.headless,
             has_external_clients: false,
             seq: 0,

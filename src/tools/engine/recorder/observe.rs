@@ -10,6 +10,7 @@ use worker_api::frame::{OperationFrame, Outcome, Position, Violation};
 use super::{Recorder, StoredMark};
 use crate::client_history::{OperationKey, TracePoint};
 use crate::erased::{ErasedEntry, ErasedEvent, ErasedMessage};
+use crate::pacing::Consequence;
 use crate::quoting::requote;
 use crate::recorder::properties::ASSERTIONS_PROPERTY;
 use crate::trace_text::{operation_line, request_text};
@@ -52,6 +53,9 @@ impl Recorder {
                 if self.skips_trace() {
                     return;
                 }
+                if self.recovery_milestones.contains(milestone) {
+                    self.timeline.pacing.record_consequence(time, Consequence::Milestone(milestone));
+                }
                 let (template, args) = sentence.unwrap_or((milestone, &[]));
                 let mark = StoredMark::Milestone { at, node, template, args: args.into() };
                 self.transcribe(time, |this| this.render_mark(&mark).text.as_str().to_owned());
@@ -79,6 +83,7 @@ impl Recorder {
             }
             ErasedEvent::Crashed { .. } => self.record_crash(time, node),
             ErasedEvent::Paused => {
+                self.timeline.pacing.record_fault(time);
                 self.timeline.faults.record_pause(time, self.names.node(node));
                 if self.active_command.is_none() {
                     self.add_note(time, "{0} pauses at the chosen step", vec![NoteArg::Node(node)]);
@@ -97,7 +102,9 @@ impl Recorder {
         if self.has_viewer && self.names.roster.get(from).kind == NodeKind::Client {
             self.operations.record_sent(from, to);
         }
-        if self.has_viewer && !body.is_routine() && !self.background.is_current {
+        let is_watched =
+            || !body.is_routine() || self.timeline.pacing.free_play_start().is_some() && body.carries_request();
+        if self.has_viewer && is_watched() && !self.background.is_current {
             self.changes.new_messages.push((packet_id, body.kind()));
         }
         if self.transcribes_messages() && !body.is_routine() {
@@ -137,6 +144,7 @@ impl Recorder {
 
     fn record_crash(&mut self, time: Time, node: NodeId) {
         self.client_history.record_crash(node);
+        self.timeline.pacing.record_fault(time);
         self.timeline.faults.record_crash(time, self.names.node(node), self.active_command.as_ref());
         let was_stopping = self.stopping.contains(&node);
         self.stopping.retain(|other| *other != node);
@@ -196,6 +204,8 @@ impl Recorder {
         self.transcribe(time, |this| {
             requote(operation_line(this.node_name(operation.client), &frame).as_str().to_owned())
         });
+        let consequence = if outcome == Outcome::Ok { Consequence::Success } else { Consequence::Failure };
+        self.timeline.pacing.record_consequence(time, consequence);
         match outcome {
             Outcome::Ok => {
                 self.operations.ok_times.push(time);
@@ -209,17 +219,31 @@ impl Recorder {
                 }
             }
             Outcome::Failed => self.timeline.pacing.reset_repeats(time),
-            Outcome::Indeterminate if !self.narrates_operations => {
-                let args = vec![NoteArg::Node(operation.client), Text::verbatim(&frame.request).into()];
-                self.add_note(time, "{0}: `{1}` may or may not have been applied", args);
-            }
+
             Outcome::Indeterminate | Outcome::Pending => {}
         }
+        self.narrate_error(time, &frame);
         self.operations.record_completed(operation.client, frame);
+    }
+
+    /// Narrates why an operation did not succeed, unless a note of the protocol has just done so.
+    fn narrate_error(&mut self, time: Time, frame: &OperationFrame) {
+        let template = match frame.outcome {
+            Outcome::Failed => "{0}: `{1}` failed: {2}",
+            Outcome::Indeterminate => "{0}: `{1}` may or may not have been applied: {2}",
+            Outcome::Ok | Outcome::Pending => return,
+        };
+        if self.skips_trace() || self.narrates_operations && self.notes.newest_time() == Some(time) {
+            return;
+        }
+        let reason = frame.result.clone().unwrap_or_default();
+        let args = vec![NoteArg::Node(frame.id.client), Text::verbatim(&frame.request).into(), reason.into()];
+        self.add_note(time, template, args);
     }
 
     fn record_fault(&mut self, time: Time, fault: &Fault) {
         self.timeline.pacing.reset_repeats(time);
+        self.timeline.pacing.record_fault(time);
         self.changes.has_new_fault = true;
         if let Fault::Stop { node } = fault {
             self.stopping.push(*node);

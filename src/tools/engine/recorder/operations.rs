@@ -81,6 +81,11 @@ impl OperationLog {
         completed.filter(is_newer).or(pending)
     }
 
+    /// Whether a client waits for a response. One with several processes never does, since another can go on.
+    pub fn is_blocked(&self, client: NodeId) -> bool {
+        self.pending.iter().any(|frame| frame.id.client == client && frame.process.is_none())
+    }
+
     pub fn pending_count(&self) -> usize {
         self.pending.len()
     }

@@ -247,7 +247,7 @@ impl<P: Describe> Run<P> {
             Command::Input { node, text } => {
                 let node = self.resolve_node(node)?;
                 let input = Self::parse_input(text).map_err(NoEffect)?;
-                self.apply(Action::Input { node, input })
+                self.submit_user_input(node, input, text)
             }
             Command::Workload { node, kind, every, until } => {
                 for id in self.resolve_clients(node)? {
@@ -256,6 +256,7 @@ impl<P: Describe> Run<P> {
                 Ok(())
             }
             Command::StopWorkload { node } => self.on_each(self.resolve_clients(node)?, &Self::stop_workload),
+            Command::BackgroundWorkload { is_on } => self.switch_background_workload(*is_on),
             Command::Say(text) => {
                 let now = self.world.now();
                 self.recorder.add_mark(now, Text::key(text), MarkKind::Caption);

@@ -1,5 +1,6 @@
 //! A run of one protocol: its world, recorder and workloads. Each submodule implements one job of the [`Engine`] trait.
 
+mod background_workload;
 mod commands;
 mod conditions;
 mod inputs;
@@ -18,6 +19,7 @@ use describe::Describe;
 use sim::{Action, NoEffect, NodeKind, Settings, Time, World};
 use worker_api::frame::Position;
 
+use self::background_workload::BackgroundState;
 use self::inputs::InputTracker;
 use self::workload::Workload;
 use crate::client_history::HistoryMonitor;
@@ -39,6 +41,7 @@ pub struct Run<P: Describe> {
     inputs: InputTracker<P>,
     audits_inputs: bool,
     workloads: Arc<Vec<Workload>>,
+    background: BackgroundState,
     history_monitor: RefCell<HistoryMonitor>,
     checkers: CheckerLookup,
     legacy: LegacySpellings,
@@ -63,6 +66,7 @@ impl<P: Describe> Run<P> {
             inputs: InputTracker::new(roster.len()),
             audits_inputs: settings.audits_inputs,
             workloads: Arc::default(),
+            background: BackgroundState::default(),
             history_monitor: RefCell::default(),
             checkers,
             legacy: LegacySpellings::new(P::LEGACY_SPELLINGS),
@@ -75,15 +79,15 @@ impl<P: Describe> Run<P> {
     /// Executes the next event if it is due by `limit`. Returns whether there was one.
     fn step_until(&mut self, limit: Time) -> bool {
         let due = self.world.next_event_time();
-        let tick = self.next_workload_tick().filter(|(at, ..)| due.is_none_or(|due| *at < due));
-        let Some(next) = tick.map(|(at, ..)| at).or(due).filter(|next| *next <= limit) else { return false };
+        let tick = self.next_workload_tick().filter(|(at, _)| due.is_none_or(|due| *at < due));
+        let Some(next) = tick.map(|(at, _)| at).or(due).filter(|next| *next <= limit) else { return false };
         if next > self.world.now() {
             self.recorder.seq = 0;
         }
         self.recorder.seq += 1;
-        if let Some((_, index, tick)) = tick {
+        if let Some((_, tick)) = tick {
             self.world.advance_to(next);
-            self.submit_workload_input(index, tick);
+            self.run_workload_tick(tick);
         } else if let Some(action) = self.world.pop_event() {
             // A queued event need not have an effect, so ignore the result.
             let _stale = self.apply(action);
@@ -135,7 +139,7 @@ impl<P: Describe> Stepping for Run<P> {
 
     fn next_event_time(&self) -> Option<Time> {
         let due = self.world.next_event_time();
-        self.next_workload_tick().map_or(due, |(tick, ..)| Some(due.map_or(tick, |due| due.min(tick))))
+        self.next_workload_tick().map_or(due, |(tick, _)| Some(due.map_or(tick, |due| due.min(tick))))
     }
 
     fn step(&mut self) -> bool {

@@ -8,7 +8,7 @@ use worker_api::{ResourceArrival, Sentence};
 
 use super::{Run, is_server};
 use crate::outage::{is_outage_active, outages};
-use crate::pacing::Pacing;
+use crate::pacing::{Consequence, Pacing};
 use crate::recorder::{OutcomeCounts, Recorder};
 use crate::{PropertyChecking, TimelineData, Viewing, frame};
 
@@ -68,6 +68,14 @@ impl<P: Describe> Viewing for Run<P> {
         self.world.network_config().latency.median()
     }
 
+    fn is_workload_on(&self) -> Option<bool> {
+        self.workload_switch()
+    }
+
+    fn is_blocked(&self, node: &str) -> bool {
+        self.world.roster().find(node).is_some_and(|id| self.recorder.operations.is_blocked(id))
+    }
+
     fn waits(&self) -> Vec<WaitsFor> {
         P::waits(&self.world)
     }
@@ -114,6 +122,10 @@ impl<P: Describe> Viewing for Run<P> {
         P::leader(&self.world).map(|(id, _)| id)
     }
 
+    fn lacks_leader(&self) -> bool {
+        P::HAS_LEADER && P::leader(&self.world).is_none()
+    }
+
     fn acked_writes(&self) -> describe::AckedWrites {
         P::acked_writes(&self.world)
     }
@@ -134,6 +146,9 @@ impl<P: Describe> Run<P> {
             let leader = P::leader(&self.world);
             if self.recorder.timeline.leaders.update(now, leader) {
                 self.recorder.timeline.pacing.reset_repeats(now);
+                if leader.is_some() && !self.recorder.background.is_enabled {
+                    self.recorder.timeline.pacing.record_consequence(now, Consequence::NewLeader);
+                }
             }
             let unconfirmed = self.unconfirmed_leaders(leader.map(|(id, _)| id));
             self.recorder.timeline.leaders.update_unconfirmed(now, unconfirmed);

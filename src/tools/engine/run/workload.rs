@@ -31,10 +31,19 @@ impl Workload {
     }
 }
 
-fn earliest_tick(workloads: &[Workload], now: Time) -> Option<(Time, usize, u64)> {
+/// A due step of a workload.
+#[derive(Clone, Copy)]
+pub(super) enum Tick {
+    /// The index of a client's workload, and the tick's number.
+    Client(usize, u64),
+    Background,
+}
+
+fn earliest_tick(workloads: &[Workload], now: Time) -> Option<(Time, Tick)> {
     let ticks = workloads.iter().enumerate();
-    let ticks = ticks.filter_map(|(index, workload)| workload.next(now).map(|(at, tick)| (at, index, tick)));
-    ticks.min_by_key(|(at, ..)| *at)
+    let ticks =
+        ticks.filter_map(|(index, workload)| workload.next(now).map(|(at, tick)| (at, Tick::Client(index, tick))));
+    ticks.min_by_key(|(at, _)| *at)
 }
 
 impl<P: Describe> Run<P> {
@@ -54,16 +63,33 @@ impl<P: Describe> Run<P> {
         if workloads.len() < before { Ok(()) } else { Err(NoEffect(text!("the node has no workload"))) }
     }
 
-    /// The earliest workload tick, as (time, workload index, tick number).
-    #[inline]
-    pub(super) fn next_workload_tick(&self) -> Option<(Time, usize, u64)> {
-        if self.workloads.is_empty() || self.world.is_held() {
-            return None;
-        }
-        earliest_tick(&self.workloads, self.world.now())
+    /// Whether a client's workload has ticks left.
+    pub(super) fn has_client_workload(&self) -> bool {
+        earliest_tick(&self.workloads, self.world.now()).is_some()
     }
 
-    pub(super) fn submit_workload_input(&mut self, index: usize, tick: u64) {
+    pub(super) fn has_own_workload(&self, node: NodeId) -> bool {
+        self.workloads.iter().any(|workload| workload.node == node && workload.next(self.world.now()).is_some())
+    }
+
+    /// The earliest tick of any workload, with its time.
+    #[inline]
+    pub(super) fn next_workload_tick(&self) -> Option<(Time, Tick)> {
+        if self.workloads.is_empty() && !self.background.has_turns() || self.world.is_held() {
+            return None;
+        }
+        let background = self.next_background_turn().map(|at| (at, Tick::Background));
+        earliest_tick(&self.workloads, self.world.now()).into_iter().chain(background).min_by_key(|(at, _)| *at)
+    }
+
+    pub(super) fn run_workload_tick(&mut self, tick: Tick) {
+        match tick {
+            Tick::Client(index, number) => self.submit_workload_input(index, number),
+            Tick::Background => self.take_background_turn(),
+        }
+    }
+
+    fn submit_workload_input(&mut self, index: usize, tick: u64) {
         let seed = self.world.network_config().seed;
         let workload = &mut Arc::make_mut(&mut self.workloads)[index];
         let node = workload.node;

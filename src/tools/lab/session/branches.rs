@@ -7,7 +7,7 @@ use text::{Text, text};
 use worker_api::frame::Position;
 use worker_api::{Diagnostic, MAX_BRANCH_NAME_CHARS};
 
-use super::OpenRun;
+use super::{OpenRun, REPLAY_BUDGET};
 use crate::branch::Branch;
 use crate::timeline::Timeline;
 
@@ -62,7 +62,12 @@ impl OpenRun {
             branch.schedule = undo.schedule;
             branch.invalidate_after(undo.at);
         }
-        self.reopen(undo.branch, undo.at);
+        if undo.branch == self.current {
+            // The edit was at or after that position, so the checkpoints before it are valid.
+            self.replace_timeline(self.timeline.branch(self.branch().schedule.clone(), undo.at), undo.at);
+        } else {
+            self.reopen(undo.branch, undo.at);
+        }
         self.notice = Some(text!("Undone"));
         Ok(())
     }
@@ -70,9 +75,15 @@ impl OpenRun {
     /// Switches to a branch, and replays it from the start: only the current branch has checkpoints.
     pub(super) fn reopen(&mut self, branch: u32, at: Position) {
         self.current = branch;
+        self.replace_timeline(Timeline::new(self.start(self.branch(), false), self.branch().schedule.clone()), at);
+    }
+
+    fn replace_timeline(&mut self, timeline: Timeline, at: Position) {
         self.revision += 1;
         self.unchanged_until = Position::default();
-        self.timeline = Timeline::new(self.start(self.branch(), false), self.branch().schedule.clone());
+        self.timeline = timeline;
+        self.last_request = None;
+        self.timeline.seek(at, REPLAY_BUDGET);
         self.seek(at);
     }
 

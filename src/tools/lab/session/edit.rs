@@ -20,8 +20,11 @@ impl OpenRun {
     /// Executes commands at the position that the user saw. Several lines are one undoable action.
     pub(super) fn execute(&mut self, at: Position, lines: &str) -> Result<(), Diagnostic> {
         let commands = lines.split('\n').map(|line| self.parse_command(line)).collect::<Result<Vec<_>, _>>()?;
-        let mut schedule = self.timeline.schedule().clone();
         let is_note = commands.iter().all(|command| matches!(command, Command::Say(_)));
+        let is_request = commands.iter().all(|command| matches!(command, Command::Input { .. }));
+        let (seen, at) = (at, if is_request { self.request_position(at, &commands) } else { at });
+        let mut schedule =
+            if is_note { self.timeline.schedule().clone() } else { self.schedule_for_action(at, &commands) };
         // They follow the entries that are already at that position.
         let indexes: Vec<u32> =
             commands.into_iter().map(|command| schedule.insert(ScheduleEntry { at, command })).collect();
@@ -29,10 +32,13 @@ impl OpenRun {
             self.annotate(schedule, at);
             return Ok(());
         }
-        let live = at >= self.branch().visited_until || self.recent_positions.contains(&at);
-        let in_place = live && !self.timeline.schedule().has_entries_after(at);
+        let live = seen >= self.branch().visited_until || self.recent_positions.contains(&seen);
+        let in_place = live && !schedule.has_entries_after(at);
         let label = describe_lines(lines, &self.branch().settings.topology);
-        self.adopt_schedule(schedule, at, at, in_place, label.clone());
+        self.adopt_schedule(schedule, at, seen, in_place, label.clone());
+        if is_request {
+            self.record_request();
+        }
         let reason: Option<Vec<&Text>> = indexes.iter().map(|&index| self.timeline.ineffective(index)).collect();
         let reason = reason.and_then(|reason| reason.first().map(|reason| text!("No effect: {reason}")));
         let notice = if in_place { label } else { on_new_branch(&label) };

@@ -6,7 +6,7 @@ use sim::fingerprint::hash_of;
 use text::text;
 use worker_api::frame::Position;
 
-use super::{OpenRun, SEEK_BUDGET};
+use super::{OpenRun, REPLAY_BUDGET};
 use crate::timeline::Timeline;
 
 impl OpenRun {
@@ -22,7 +22,7 @@ impl OpenRun {
                 .iter()
                 .map(|digest| format!("{:04x}", digest.behaviour))
                 .collect();
-            self.timeline.seek(here, SEEK_BUDGET);
+            self.timeline.seek(here, REPLAY_BUDGET);
             text.push_str(&format!("digest {}\n", words.join(" ")));
         }
         text
@@ -69,7 +69,7 @@ fn digests(timeline: &mut Timeline, playhead: Position, count: usize) -> Vec<Dig
     let step = playhead.time.0 / count as u64;
     (0..count as u64)
         .map(|index| {
-            timeline.seek(Position { time: Time(step * index), seq: u32::MAX }, SEEK_BUDGET);
+            timeline.seek(Position { time: Time(step * index), seq: u32::MAX }, REPLAY_BUDGET);
             let engine = timeline.engine();
             Digest {
                 behaviour: hash_of(&(engine.event_count(), engine.ok_count(), engine.last_activity().0)) as u16,

@@ -4,6 +4,7 @@
 
 mod branches;
 mod edit;
+mod free_play;
 mod link;
 mod live;
 mod navigation;
@@ -23,6 +24,7 @@ use worker_api::frame::Position;
 use worker_api::{Diagnostic, Lesson, Pace, Reply, Request, RunSource};
 
 use self::branches::UndoEntry;
+use self::free_play::{Forecast, LastRequest};
 use self::live::LiveRun;
 use self::navigation::ConditionSearch;
 use crate::branch::Branch;
@@ -33,6 +35,8 @@ use crate::trace_reader::TraceReader;
 
 /// The steps that one request may execute while seeking.
 const SEEK_BUDGET: u64 = 200_000;
+/// The same when a run is replayed from its start to a position that it has had, which must be reached.
+const REPLAY_BUDGET: u64 = 2 * engine::play::MAX_EVENTS;
 const NEW_BRANCH_NOTICE: &str = "Opened as a new branch; the previous one is kept";
 const BEFORE_VIOLATION_NOTICE: &str = "Paused just before the violation: play or step to see it";
 
@@ -70,6 +74,10 @@ struct OpenRun {
     /// Valid for one revision and one number of executed schedule entries; `None` if disabled.
     look_ahead: Option<((u32, usize), LookAhead)>,
     live: Option<LiveRun>,
+    /// Whether this is a system's first scenario, opened for free play.
+    is_opening: bool,
+    forecast: Option<Forecast>,
+    last_request: Option<LastRequest>,
 }
 
 impl Session {

@@ -19,8 +19,8 @@ const RUN_UNTIL_BUDGET: u32 = 3_000;
 const RUN_UNTIL_HORIZON: Span = Span::seconds(600);
 /// How far to simulate in search of the next mark.
 const MARK_SEARCH_HORIZON: Span = Span::seconds(60);
-/// An idle gap may consist of several segments.
-const MAX_SEGMENTS_PER_STEP: u32 = 12;
+/// An idle gap may consist of several segments, which in free play are two seconds long.
+const MAX_SEGMENTS_PER_STEP: u32 = 30;
 /// The page has one request outstanding and one queued, so it acts on one of the last three replies.
 const MAX_RECENT_POSITIONS: usize = 3;
 
@@ -99,10 +99,15 @@ impl OpenRun {
         self.reset_playback();
     }
 
-    pub(super) fn pace_here(&self) -> Pace {
+    pub(super) fn pace_here(&mut self) -> Pace {
+        let free_play_start = self.free_play_start();
+        if self.timeline.position().time >= free_play_start {
+            return self.free_play_pace();
+        }
         let branch = self.branch();
         let known = Time(branch.computed_until.time.0.saturating_sub(1));
-        pace::pace(&self.timeline, &branch.timeline_data.pacing, known)
+        let pace = pace::pace(&self.timeline, &branch.timeline_data.pacing, known);
+        Pace { until: pace.until.min(free_play_start), ..pace }
     }
 
     /// Runs until a condition holds. The condition `violation` waits for one more property to be violated.

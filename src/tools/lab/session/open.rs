@@ -12,8 +12,9 @@ use text::{Text, text};
 use worker_api::frame::Position;
 use worker_api::{Diagnostic, NEW_CLUSTER, RunSource, share};
 
-use super::{OpenRun, SEEK_BUDGET};
-use crate::branch::{Branch, NEW_CLUSTER_TITLE, SourceScript};
+use super::free_play::start_workload;
+use super::{OpenRun, REPLAY_BUDGET, SEEK_BUDGET};
+use crate::branch::{Branch, NEW_CLUSTER_TITLE, SourceScript, UNTITLED};
 use crate::lesson::lesson;
 use crate::timeline::Timeline;
 
@@ -23,12 +24,13 @@ const MAX_START_UP: Span = Span::seconds(30);
 impl OpenRun {
     pub(super) fn new(systems: Systems, source: RunSource, revision: u32) -> Result<OpenRun, Diagnostic> {
         let is_live = matches!(source, RunSource::Live { .. });
+        let is_free_play = matches!(source, RunSource::FreePlay { .. });
         let (text, scenario, resume) = match source {
-            RunSource::Scenario { system, name } if name == NEW_CLUSTER => {
+            RunSource::Scenario { system, name } | RunSource::FreePlay { system, name } if name == NEW_CLUSTER => {
                 let system = system::find(systems, &system)?.name();
                 (format!("# {NEW_CLUSTER_TITLE}\n\nsystem {system}\n"), name, None)
             }
-            RunSource::Scenario { system, name } => {
+            RunSource::Scenario { system, name } | RunSource::FreePlay { system, name } => {
                 (system::scenario(system::find(systems, &system)?, &name)?.to_owned(), name, None)
             }
             RunSource::Script { text } | RunSource::Counterexample { text, .. } | RunSource::Live { header: text } => {
@@ -43,16 +45,19 @@ impl OpenRun {
         let start = playback.system.start(&playback.settings, RecordOptions::default());
         let timeline_data = playback.engine.timeline_data();
         let has_lesson = !scenario.is_empty() && scenario != NEW_CLUSTER;
-        let lesson =
-            has_lesson.then(|| (lesson(&scenario, &text, &playback, &timeline_data.pacing), playback.schedule.clone()));
-        let mut branch =
-            Branch::root(script.title.clone(), playback.settings, playback.schedule.clone(), playback.end.time);
+        let is_opening = is_free_play && playback.system.scenarios().first().is_some_and(|(name, _)| *name == scenario);
+        let mut schedule = playback.schedule.clone();
+        if is_opening && timeline_data.pacing.free_play_start().is_none() {
+            schedule.insert(start_workload(playback.end));
+        }
+        let lesson = has_lesson.then(|| (lesson(&scenario, &text, &playback, &timeline_data.pacing), schedule.clone()));
+        let mut branch = Branch::root(script.title.clone(), playback.settings, schedule.clone(), playback.end.time);
         branch.liveness_violations = playback.liveness_violations;
         branch.source_script = source_script(&script, &playback.schedule, playback.end);
         branch.set_timeline_data(timeline_data, playback.end);
         let mut open = OpenRun {
             system: playback.system,
-            timeline: Timeline::new(start, playback.schedule),
+            timeline: Timeline::new(start, schedule),
             branches: vec![branch],
             current: 0,
             undo: Vec::new(),
@@ -67,6 +72,9 @@ impl OpenRun {
             lesson,
             look_ahead: None,
             live: None,
+            is_opening,
+            forecast: None,
+            last_request: None,
             scenario,
             script,
         };
@@ -74,21 +82,35 @@ impl OpenRun {
             open.start_live();
         } else if let Some(at) = resume.or(open.script.playhead) {
             open.compare_digest(at);
-            open.timeline.seek(at, SEEK_BUDGET);
+            open.timeline.seek(at, REPLAY_BUDGET);
         } else if open.scenario == NEW_CLUSTER {
             open.skip_start_up();
+            if is_free_play {
+                open.start_workload_at_cursor();
+            }
         }
         Ok(open)
     }
 
     /// Runs until the system can serve clients and has nothing else in flight.
     fn skip_start_up(&mut self) {
-        let is_ready = |engine: &dyn Engine| engine.is_quiescent() && engine.frame().stats.unavailable.is_none();
+        let is_ready = |engine: &dyn Engine| {
+            engine.is_quiescent() && !engine.lacks_leader() && engine.frame().stats.unavailable.is_none()
+        };
         let mut time = Time::ZERO;
         while time < Time::ZERO + MAX_START_UP && (time == Time::ZERO || !is_ready(self.timeline.engine())) {
             time += START_UP_POLL_INTERVAL;
             self.timeline.seek(Position::at(time), SEEK_BUDGET);
         }
+    }
+
+    /// Makes the workload part of the original run, so that it is no edit.
+    fn start_workload_at_cursor(&mut self) {
+        let (at, mut schedule) = (self.timeline.position(), self.timeline.schedule().clone());
+        schedule.insert(start_workload(at));
+        self.timeline = self.timeline.branch(schedule.clone(), at);
+        self.timeline.seek(at, SEEK_BUDGET);
+        self.branch_mut().schedule = schedule;
     }
 
     /// Opens a script of the same system as a new branch, at its playhead or else at `fallback`.
@@ -107,7 +129,7 @@ impl OpenRun {
         let id = self.branches.len() as u32;
         let source_script = source_script(&script, &playback.schedule, playback.end);
         let mut branch = Branch {
-            title: script.title,
+            title: if script.title.is_empty() { UNTITLED.to_owned() } else { script.title },
             source_script,
             settings: playback.settings,
             end: playback.end.time,

@@ -61,7 +61,7 @@ impl OpenRun {
             is_seeking_condition: self.search.is_some(),
             undo: self.undo.last().map(|undo| undo.label.clone()),
             live: self.live.as_ref().map(|live| live.progress(self.branch().computed_until.time)),
-            workload: None,
+            workload: self.workload_switch(),
         }
     }
 
@@ -85,12 +85,17 @@ impl OpenRun {
 
     /// Returns `None` on a branch that runs another script than the scenario.
     fn lesson(&self) -> Option<Lesson> {
-        let (lesson, schedule) = self.lesson.as_ref()?;
+        let (lesson, _) = self.lesson.as_ref()?;
         let (branch, original) = (self.branch(), &self.branches[0]);
-        let is_no_caption = |entry: &&ScheduleEntry| !matches!(entry.command, Command::Say(_));
-        let is_unchanged = branch.settings == original.settings
-            && branch.schedule.iter().filter(is_no_caption).eq(schedule.iter().filter(is_no_caption));
+        let is_unchanged = branch.settings == original.settings && self.has_scenario_schedule();
         (branch.original_title() == original.original_title()).then(|| Lesson { is_unchanged, ..lesson.clone() })
+    }
+
+    /// Whether the current branch has the commands of the scenario, apart from captions.
+    pub(super) fn has_scenario_schedule(&self) -> bool {
+        let is_no_caption = |entry: &&ScheduleEntry| !matches!(entry.command, Command::Say(_));
+        let commands = self.branch().schedule.iter().filter(is_no_caption);
+        self.lesson.as_ref().is_some_and(|(_, schedule)| commands.eq(schedule.iter().filter(is_no_caption)))
     }
 
     fn run_info(&self) -> RunInfo {
@@ -109,7 +114,7 @@ impl OpenRun {
             },
             range: spec.range.description(),
             is_size: index < sizes,
-            is_main: index < 5,
+            is_main: system.main_options().contains(&spec.name),
         };
         RunInfo {
             system: system.name().to_owned(),
@@ -181,7 +186,7 @@ impl OpenRun {
             branch: self.current,
             violations: data.violations.clone(),
             history_len: data.client_history.event_count(),
-            pacing: merge_short_segments(data.pacing.segments(branch.computed_until.time)),
+            pacing: merge_short_segments(self.pace_segments()),
             revision: self.revision,
             unchanged_until: self.unchanged_until,
         }

@@ -86,18 +86,26 @@ impl RunInputs {
     pub(super) fn default_switches(&self, nodes: &[NodeFrame]) -> Vec<Cause> {
         let as_cause = |spec: &OptionSpec| {
             let OptionRange::Choice(["on", "off"] | ["off", "on"]) = spec.range else { return None };
-            let (name, value) = (Text::verbatim(spec.name), Text::verbatim(spec.default));
-            let flipped = if spec.default == "on" { "off" } else { "on" };
-            Some(Cause {
-                description: text!("`{name}` is {value} (the default)"),
-                line: format!("option {} {}", spec.name, spec.default),
-                kind: CauseKind::Default,
-                at: None,
-                undo: Removal::Setting(format!("option {} {flipped}", spec.name)),
-            })
+            Some(default_cause(spec, if spec.default == "on" { "off" } else { "on" }))
         };
-        let unchanged = self.system.options().iter().filter(|spec| self.settings.text(spec.name) == spec.default);
-        unchanged.filter_map(as_cause).filter(|cause| self.is_comparable_without(cause, nodes)).collect()
+        self.unchanged_options().filter_map(as_cause).filter(|cause| self.is_comparable_without(cause, nodes)).collect()
+    }
+
+    /// Those of the named durations that are at their defaults, as causes whose removal shortens them.
+    pub(super) fn default_timeouts(&self, names: &[String]) -> Vec<Cause> {
+        let as_cause = |spec: &OptionSpec| {
+            let OptionRange::Span { from, .. } = spec.range else { return None };
+            // A fifth, in whole seconds.
+            let shorter = from.max(Span::seconds(self.settings.span(spec.name).0 / Span::seconds(5).0));
+            Some(default_cause(spec, &shorter.to_string()))
+        };
+        let is_named = |spec: &&OptionSpec| names.iter().any(|name| name == spec.name);
+        let causes = self.unchanged_options().filter(is_named).filter_map(as_cause);
+        causes.filter(|cause| self.is_valid_without(&[cause])).collect()
+    }
+
+    fn unchanged_options(&self) -> impl Iterator<Item = &OptionSpec> {
+        self.system.options().iter().filter(|spec| self.settings.text(spec.name) == spec.default)
     }
 
     /// Whether removing a setting leaves a valid configuration with the same nodes.
@@ -132,7 +140,19 @@ impl RunInputs {
     }
 }
 
-/// A command's kind and description as a cause; `None` for a caption.
+/// An option at its default, as a cause whose removal sets it to `other`.
+fn default_cause(spec: &OptionSpec, other: &str) -> Cause {
+    let (name, value) = (Text::verbatim(spec.name), Text::verbatim(spec.default));
+    Cause {
+        description: text!("`{name}` is {value} (the default)"),
+        line: format!("option {} {}", spec.name, spec.default),
+        kind: CauseKind::Default,
+        at: None,
+        undo: Removal::Setting(format!("option {} {other}", spec.name)),
+    }
+}
+
+/// A command's kind and description as a cause; `None` for a caption, and for the background workload.
 fn classify(
     command: &Command,
     line: &str,
@@ -140,7 +160,7 @@ fn classify(
     topology: &Topology,
 ) -> Option<(CauseKind, Text)> {
     Some(match command {
-        Command::Say(_) => return None,
+        Command::Say(_) | Command::BackgroundWorkload { .. } => return None,
         Command::Input { node, text } if is_client(&node.0) => {
             (CauseKind::Request, text!("{node} sends `{request}`", node = node.0, request = Text::verbatim(text)))
         }

@@ -30,7 +30,7 @@ pub fn worker_url(name: &str) -> String {
 pub fn opening_scenario() -> RunSource {
     let name_in_site = attribute("data-opening").unwrap_or_default();
     let (system, name) = name_in_site.split_once('/').unwrap_or_default();
-    RunSource::Scenario { system: system.to_owned(), name: name.to_owned() }
+    RunSource::FreePlay { system: system.to_owned(), name: name.to_owned() }
 }
 
 /// Returns the suggested comparisons, each as `SYSTEM/SCENARIO~SYSTEM/SCENARIO`, separated by spaces.
@@ -44,7 +44,9 @@ pub fn pairs() -> String {
 /// The system is unknown, or the link cannot be decoded.
 pub fn system_for(source: &RunSource) -> Result<Option<String>, Diagnostic> {
     let named = match source {
-        RunSource::Scenario { system, .. } => Some((system.clone(), Diagnostic::default())),
+        RunSource::Scenario { system, .. } | RunSource::FreePlay { system, .. } => {
+            Some((system.clone(), Diagnostic::default()))
+        }
         RunSource::Link { fragment } => find_system_line(&share::unpack(fragment)?),
         RunSource::Script { text }
         | RunSource::Counterexample { text, .. }

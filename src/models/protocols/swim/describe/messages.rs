@@ -9,6 +9,7 @@ use crate::message::{Body, MESSAGES, Message, Rumour};
 const SUSPECT: (Shape, Fill) = (Shape::Proposal, Fill::Request);
 const DEAD: (Shape, Fill) = (Shape::Decision, Fill::Committed);
 const REFUTES: (Shape, Fill) = (Shape::Proposal, Fill::Reply { positive: true });
+const USER_EVENT: (Shape, Fill) = (Shape::Proposal, Fill::Committed);
 
 /// The label of a gossip message, in any system that embeds SWIM.
 pub fn message_view<P: Protocol>(world: &World<P>, message: &Message) -> MessageView {
@@ -48,6 +49,17 @@ pub fn message_view<P: Protocol>(world: &World<P>, message: &Message) -> Message
             .map(|rumour| Row::new("broadcast", Text::verbatim(label(rumour))))
             .collect(),
     }
+}
+
+/// Makes a dot that carries a user event stand out. Systems that embed SWIM use such events only internally.
+pub(super) fn with_user_event(view: MessageView, message: &Message) -> MessageView {
+    let has_event = message.rumours.iter().any(|rumour| matches!(rumour, Rumour::Event(_)));
+    let (shape, fill) = if has_event && view.shape == Shape::Routine { USER_EVENT } else { (view.shape, view.fill) };
+    MessageView { shape, fill, ..view }
+}
+
+pub(super) fn user_event_legend() -> LegendLine {
+    LegendLine { shape: USER_EVENT.0, fill: USER_EVENT.1, label: "user event".into() }
 }
 
 pub fn legend() -> Vec<LegendLine> {

@@ -52,7 +52,10 @@ pub fn initial_route() -> Route {
         return Route::Runs([resume(&text, at), resume(&text, at)]);
     }
     examples().first().and_then(|example| parse_route(example)).unwrap_or_else(|| {
-        let opening = site::opening_scenario();
+        let opening = match site::opening_scenario() {
+            RunSource::FreePlay { system, name } => RunSource::Scenario { system, name },
+            other => other,
+        };
         Route::Runs([opening.clone(), opening])
     })
 }

@@ -144,7 +144,9 @@ impl Driver {
             (Request::EndLive, _) => self.set_playing(false),
             (Request::Open { source: RunSource::Live { .. } }, Some(_)) => {}
             (Request::Open { source: RunSource::Live { .. } }, None)
-            | (Request::Open { source: RunSource::Scenario { .. } }, Some(_)) => self.leave_live(),
+            | (Request::Open { source: RunSource::Scenario { .. } | RunSource::FreePlay { .. } }, Some(_)) => {
+                self.leave_live()
+            }
             (Request::Open { .. }, Some(_)) if self.live_status().is_some_and(|status| !status.is_over()) => {
                 self.live.is_following.set(false);
                 self.close_stream(LiveStatus::Copied);

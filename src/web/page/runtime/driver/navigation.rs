@@ -46,7 +46,9 @@ impl Driver {
     /// Opens a run as a new history entry. A script for the current system becomes a branch instead.
     pub fn navigate_to(&self, source: RunSource) {
         let url = match &source {
-            RunSource::Scenario { system, name } => Some(format!("#{system}/{name}")),
+            RunSource::Scenario { system, name } | RunSource::FreePlay { system, name } => {
+                Some(format!("#{system}/{name}"))
+            }
             RunSource::Link { fragment } => Some(format!("#{fragment}")),
             RunSource::Resume { .. } => Some(fragment::path()),
             RunSource::Live { .. } => None,
@@ -120,7 +122,7 @@ impl Driver {
         }
         match fragment::parse_scenario(&fragment) {
             Some((system, name)) => {
-                self.open(RunSource::Scenario { system, name });
+                self.open(RunSource::FreePlay { system, name });
                 self.play_as_lesson();
                 self.set_playing(true);
             }

@@ -16,7 +16,7 @@ impl Handler<'_> {
         self.update(StateAction::SetTourStep(TourStep::Inactive));
         self.update(StateAction::SetPanel(None));
         self.update(StateAction::Select(None));
-        self.driver.navigate_to(RunSource::Scenario { system, name });
+        self.driver.navigate_to(RunSource::FreePlay { system, name });
         self.driver.play_as_lesson();
         self.driver.set_playing(!self.is_stepping());
     }
@@ -50,7 +50,7 @@ impl Handler<'_> {
         self.update(StateAction::SetArrangement(Arrangement::default()));
         match &self.state.view {
             Some(view) if !view.run.scenario.is_empty() => {
-                let source = RunSource::Scenario { system: view.run.system.clone(), name: view.run.scenario.clone() };
+                let source = RunSource::FreePlay { system: view.run.system.clone(), name: view.run.scenario.clone() };
                 // Navigate if the run was edited, so that Back returns to the edits.
                 if view.undo.is_some() {
                     driver.navigate_to(source)

@@ -1,11 +1,17 @@
 //! Divides a run into bursts of activity and the idle gaps between them, to set the automatic playback speed.
 //!
-//! The division depends only on the run, so playing, seeking and opening a link all agree.
+//! The division depends only on the run, so playing, seeking and opening a link all agree. A script plays as described
+//! here, with its idle gaps compressed; `free_play` sets the speed after it.
+
+mod free_play;
 
 use sim::ChunkedLog;
 use sim::{Span, Time};
 use worker_api::pace::{bulk_traffic_ms, flight_ms, idle_ms};
 use worker_api::{Pace, PaceSegment};
+
+pub use self::free_play::Consequence;
+use self::free_play::FaultLog;
 
 /// A maximal sequence of overlapping non-routine messages, disk syncs and thread steps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,6 +38,9 @@ pub struct Pacing {
     initial_repeats: u8,
     /// The intervals with bulk traffic.
     bulk_traffic: Vec<(Time, Time)>,
+    /// The time of the first `workload on` or `workload off`.
+    free_play_start: Option<Time>,
+    faults: FaultLog,
 }
 
 #[derive(Clone, Debug)]
@@ -208,14 +217,7 @@ impl Pacing {
     /// The pace at `now`, given that the run is recorded up to `known`. Returns `None` if that does not determine it
     /// yet.
     pub fn pace_at(&self, now: Time, known: Time) -> Option<Pace> {
-        // Binary search for the last burst that started by `now`.
-        let (mut low, mut high) = (0, self.bursts.len());
-        let first = self.bursts.first_index();
-        while low < high {
-            let middle = (low + high) / 2;
-            let has_started = self.bursts.get(first + middle).is_some_and(|burst| burst.from <= now);
-            if has_started { low = middle + 1 } else { high = middle }
-        }
+        let (first, low) = (self.bursts.first_index(), partition_point(&self.bursts, |burst| burst.from <= now));
         let closed = low.checked_sub(1).and_then(|index| self.bursts.get(first + index).copied());
         let open = self.current_burst().filter(|burst| low == self.bursts.len() && burst.from <= now);
         if let Some(burst) = open.or(closed).filter(|burst| now < burst.to) {
@@ -250,6 +252,16 @@ impl Pacing {
         }
         None
     }
+}
+
+/// The number of entries at the start of a sorted log for which `is_before` holds.
+fn partition_point<T: Clone>(log: &ChunkedLog<T>, is_before: impl Fn(&T) -> bool) -> u64 {
+    let (mut low, mut high) = (0, log.len());
+    while low < high {
+        let middle = (low + high) / 2;
+        if log.get(log.first_index() + middle).is_some_and(&is_before) { low = middle + 1 } else { high = middle }
+    }
+    low
 }
 
 fn pace(from: Time, segment: PaceSegment) -> Pace {
