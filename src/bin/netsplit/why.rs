@@ -82,7 +82,7 @@ fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
     Ok(match (&args.invariant, args.event) {
         (Some(name), _) => Question::Property(name.clone()),
         (None, Some(number)) => Question::Event(number),
-        (None, None) => Question::MostNotable,
+        (None, None) => Question::Outcome,
     })
 }
 

@@ -89,6 +89,8 @@ pub struct Quorum<'a> {
     pub follows: &'a dyn Fn(NodeId, NodeId) -> bool,
     /// Whether the servers that a predicate selects are a quorum.
     pub is_quorum: &'a dyn Fn(&Selection<'_>) -> bool,
+    /// Like `is_quorum`, by the configuration that one server has.
+    pub is_quorum_for: &'a dyn Fn(NodeId, &Selection<'_>) -> bool,
 }
 
 /// A set of nodes, as a predicate.
@@ -107,13 +109,29 @@ impl ServiceState {
 
     /// A service in which the leader and its followers serve, while they are a quorum.
     pub fn elected<P: Protocol>(world: &World<P>, quorum: Quorum<'_>) -> ServiceState {
-        let Quorum { members, leader, claims_to_lead, follows, is_quorum } = quorum;
-        let select = |matches: &Selection<'_>| members.iter().copied().filter(|id| matches(*id)).collect::<Vec<_>>();
-        let serves =
-            |id| leader.is_some_and(|leader| can_talk(world, id, leader) && (id == leader || follows(id, leader)));
+        let Quorum { members, leader, claims_to_lead, follows, is_quorum, is_quorum_for } = quorum;
+        let all_servers = || world.roster().of_kind(NodeKind::Server);
+        let select = |matches: &Selection<'_>| {
+            all_servers().filter(|id| members.contains(id) && matches(*id)).collect::<Vec<_>>()
+        };
+        let works_for = |id, leader| can_talk(world, id, leader) && (id == leader || follows(id, leader));
+        let serves = |id| leader.is_some_and(|leader| works_for(id, leader));
         let serving = if is_quorum(&serves) { select(&serves) } else { Vec::new() };
         let electable = select(&|id| is_quorum(&|other| can_talk(world, id, other)));
-        let deposed = select(&|id| Some(id) != leader && claims_to_lead(id));
+        let claimants = all_servers().filter(|id| Some(*id) != leader && claims_to_lead(*id));
+        // Two leaders can both have a quorum only if their configurations differ.
+        let (rivals, deposed): (Vec<NodeId>, Vec<NodeId>) =
+            claimants.partition(|id| is_quorum_for(*id, &|other| works_for(other, *id)));
+        let split_brain = leader.zip(rivals.first().copied()).filter(|_| !serving.is_empty()).map(|(a, b)| {
+            Problem::harmful(text!(
+                "two leaders accept writes: {names}",
+                names = server_list(world, &[a.min(b), a.max(b)])
+            ))
+        });
+        let independent: Vec<NodeId> =
+            all_servers().filter(|id| rivals.iter().any(|rival| works_for(*id, *rival))).collect();
+        let servers: Vec<NodeId> =
+            all_servers().filter(|id| members.contains(id) || independent.contains(id)).collect();
         let waiting = electable.iter().filter(|_| serving.is_empty()).map(|id| (*id, text!("awaiting a leader")));
         ServiceState {
             side_labels: waiting.collect(),
@@ -123,8 +141,10 @@ impl ServiceState {
                 has_quorum: !electable.is_empty(),
                 outage: text!("writes must wait"),
             }),
-            spares: world.roster().of_kind(NodeKind::Server).filter(|id| !members.contains(id)).collect(),
-            servers: members,
+            spares: all_servers().filter(|id| !servers.contains(id)).collect(),
+            servers,
+            independent,
+            problem: split_brain,
             serving,
             lock_expiry: Some(LockExpiry::Lease),
             ..ServiceState::default()

@@ -18,7 +18,7 @@ pub struct WhyRequest {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Question {
-    /// Selects the question automatically: a failed `expect`, the most serious failure, or the result of the faults.
+    /// Explains a failed `expect`, or else what the status sentence reports. If that is nothing, like [`Question::Outcome`].
     MostNotable,
     /// Why this node is the leader, or why there is none.
     Service,
@@ -32,6 +32,8 @@ pub enum Question {
     Property(String),
     /// Why the trace entry with this number occurred.
     Event(u32),
+    /// Explains the run as a whole: a failed `expect`, the most serious failure, or the result of the faults.
+    Outcome,
 }
 
 /// The causes of a fact, as tested by re-running the same seed without each candidate.

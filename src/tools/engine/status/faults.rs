@@ -1,6 +1,6 @@
 //! The clause that names the active faults.
 
-use sim::NodeId;
+use sim::{NodeId, NodeKind};
 use text::{Text, text};
 use worker_api::frame::{Health, LinkDirection, LinkFrame};
 use worker_api::status::{StatusLevel, StatusTopic};
@@ -93,7 +93,7 @@ impl<'a> Faults<'a> {
 
     /// Whether a fault concerns more than the clients and the resources.
     pub fn affects_servers(&self) -> bool {
-        let is_server = |id| self.cluster.is_server(id);
+        let is_server = |id| self.cluster.is_server(id) || self.cluster.node(id).kind == NodeKind::Server;
         self.nodes.iter().any(|(id, _)| is_server(*id))
             || self.cut_links.iter().any(|link| is_server(link.a) && is_server(link.b))
             || self.minor.is_some()

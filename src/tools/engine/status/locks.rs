@@ -19,7 +19,13 @@ pub(super) fn clause(cluster: &Cluster<'_>, faults: &mut Faults<'_>) -> Option<C
         .or_else(|| locks.iter().find_map(|lock| silent_holder(cluster, faults, lock, expiry)))
         .or_else(|| {
             let busiest = locks.iter().rev().max_by_key(|lock| (!lock.holders.is_empty(), !lock.waiters.is_empty()))?;
-            Some(Clause::normal(ownership(cluster, busiest)))
+            let text = match (busiest.holders.is_empty(), busiest.waiters.is_empty()) {
+                // The problem may be that nobody can take it.
+                (true, _) if cluster.service.problem.is_some() => return None,
+                (true, true) if locks.len() > 1 => text!("all locks are free"),
+                _ => ownership(cluster, busiest),
+            };
+            Some(Clause::normal(text))
         })
 }
 

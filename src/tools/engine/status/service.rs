@@ -56,7 +56,10 @@ pub(super) fn summary(cluster: &Cluster<'_>, is_affected: bool, has_details: boo
     let leader = cluster.name(id);
     let followers: Vec<NodeId> = service.serving.iter().copied().filter(|other| *other != id).collect();
     if is_affected && (cluster.has_failed_over || !election.deposed.is_empty()) && !followers.is_empty() {
-        let text = text!("{leader} now leads {followers}", followers = cluster.names(&followers));
+        let text = match followers.as_slice() {
+            [one] => text!("{leader} now leads, and {follower} follows", follower = cluster.name(*one)),
+            many => text!("{leader} now leads {followers}", followers = cluster.names(many)),
+        };
         return Some(Clause { topic: StatusTopic::Leader, ..Clause::normal(text) });
     }
     Some(Clause::normal(match (is_affected, has_details) {
@@ -84,7 +87,7 @@ fn outage(cluster: &Cluster<'_>, election: &Election, is_affected: bool) -> Clau
     let (effect, level) = (&election.outage, level(cluster));
     let text = match election.leader {
         Some(id) => {
-            return Clause::problem(level, text!("{leader} still leads, but {effect}", leader = cluster.name(id)));
+            return Clause::problem(level, text!("{leader} is the leader, but {effect}", leader = cluster.name(id)));
         }
         None if !election.has_quorum => text!("no quorum: {effect}"),
         None if !is_affected && cluster.frame.stats.first_election.is_none() => {

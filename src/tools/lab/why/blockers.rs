@@ -16,7 +16,7 @@ const STEPS_PER_SAMPLE: u64 = 32;
 pub fn blockers(run: &OriginalRun, experiment: &Experiment) -> Vec<Blocker> {
     let (engine, frame) = (run.engine.as_ref(), &run.frame);
     let node = match &experiment.fact {
-        Fact::Node(id) | Fact::Operation { client: id, .. } => Some(*id),
+        Fact::Node(id) | Fact::Operation { client: id, .. } | Fact::Handover { client: id, .. } => Some(*id),
         // Calls between services do not need a leader.
         Fact::FailedCalls { .. } | Fact::StaleListing { .. } => return Vec::new(),
         _ => None,

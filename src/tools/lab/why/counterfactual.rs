@@ -7,6 +7,8 @@ use sim::{CrashKind, Span, Topology};
 use text::{Text, text};
 use worker_api::why::{Cause, CauseKind, Removal};
 
+use super::fact::rounded;
+
 /// Combines the causes that a re-run left out with its outcome, a clause in the conditional.
 pub fn describe_counterfactual(causes: &[&Cause], outcome: &Text, topology: &Topology) -> Text {
     let conditions = Text::join("{first} and {next}", causes.iter().map(|cause| condition(cause, topology)));
@@ -24,7 +26,7 @@ fn condition(cause: &Cause, topology: &Topology) -> Text {
         .and_then(|command| negated(command, topology))
         .unwrap_or_else(|| text!("the script had not run `{line}`"));
     match cause.at {
-        Some(at) => text!("{condition} at {time}", time = Span(at.0)),
+        Some(at) => text!("{condition} at {time}", time = rounded(Span(at.0))),
         None => condition,
     }
 }

@@ -74,7 +74,8 @@ impl Experiment {
     pub fn new(run: &OriginalRun, fact: Fact) -> Experiment {
         // A headless run neither records leaders, nor checks the client history before a guarantee ends.
         let ends_checking = run.frame.properties.iter().any(|property| property.unchecked_reason.is_some());
-        let is_headless = !(fact == Fact::LeaderLosses || ends_checking && matches!(fact, Fact::Property(_)));
+        let is_headless =
+            !(matches!(fact, Fact::LeaderLosses | Fact::Status) || ends_checking && matches!(fact, Fact::Property(_)));
         let mut timeline = run.inputs.timeline(is_headless);
         timeline.seek(run.at, MAX_STEPS);
         let mut experiment = Experiment {

@@ -1,10 +1,12 @@
 //! The facts that "Why?" explains. A fact can be observed again in another run, and the observations compared.
 
+use describe::RoleStyle;
 use engine::play::UnmetCondition;
 use engine::{Engine, MilestoneCounts, PropertyReport, PropertyStatus};
 use sim::{Expectation, NodeId, NodeKind, Span, Time};
 use text::{Text, text};
 use worker_api::history::OperationView;
+use worker_api::status::{ClusterStatus, StatusTopic};
 use worker_api::{LeaderBar, TraceKind, TraceLine};
 
 use super::services;
@@ -13,12 +15,21 @@ use super::services;
 pub enum Fact {
     /// The identity of the leader or, in a system without leaders, whether any node is blocked.
     Service,
+    /// The most notable clause of the status sentence.
+    Status,
     Node(NodeId),
     /// The `nth` time (from 0) that a client sent this request.
     Operation {
         client: NodeId,
         request: String,
         nth: usize,
+    },
+    /// Like `Operation`, for a lock request that waited for the timeouts with these option names.
+    Handover {
+        client: NodeId,
+        request: String,
+        nth: usize,
+        timeouts: Vec<String>,
     },
     Property(String),
     /// Whether an acknowledged write is lost.
@@ -78,6 +89,8 @@ pub struct Observation {
     pub key: String,
     /// The latency, if the fact is an operation.
     pub duration: Option<Span>,
+    /// Whether `duration` is a sum of timeouts, so that a quarter more or less is a difference.
+    pub is_sum_of_timeouts: bool,
     /// The number or share of failures, if the fact counts them.
     pub count: Option<u64>,
     /// Whether this is a violation of a liveness property, which may still end.
@@ -126,7 +139,8 @@ impl Observation {
         }
         let differ_noticeably = |one: Span, other: Span| {
             let (short, long) = (one.min(other), one.max(other));
-            long.0 > 2 * short.0 && long.0 - short.0 > MIN_LATENCY_DIFFERENCE.0
+            let is_large = if original.is_sum_of_timeouts { 3 * long.0 > 4 * short.0 } else { long.0 > 2 * short.0 };
+            is_large && long.0 - short.0 > MIN_LATENCY_DIFFERENCE.0
         };
         self.key != original.key
             || self.duration.zip(original.duration).is_some_and(|(one, other)| differ_noticeably(one, other))
@@ -134,11 +148,21 @@ impl Observation {
 }
 
 impl Fact {
+    /// The client, the request and its ordinal, if the fact is an operation.
+    pub fn operation(&self) -> Option<(NodeId, &str, usize)> {
+        match self {
+            Fact::Operation { client, request, nth } | Fact::Handover { client, request, nth, .. } => {
+                Some((*client, request, *nth))
+            }
+            _ => None,
+        }
+    }
+
     /// Whether a re-run with this different observation may still arrive at the original one.
     pub fn can_be_postponed(&self, observation: &Observation) -> bool {
         match self {
             // These are tied to one instant.
-            Fact::Operation { .. } | Fact::Event { .. } | Fact::Unmet(_) => false,
+            Fact::Operation { .. } | Fact::Handover { .. } | Fact::Event { .. } | Fact::Unmet(_) => false,
             // Failures that occur at a lower rate also add up to the original number.
             _ => observation.count.is_none_or(|count| count == 0),
         }
@@ -149,9 +173,13 @@ impl Fact {
         match self {
             Fact::Service => observe_service(engine, earlier_leader),
             Fact::Node(id) => observe_node(engine, *id),
-            Fact::Operation { client, request, nth } => find_operation(engine, *client, request, *nth)
-                .as_ref()
-                .map_or_else(|| not_invoked(request), observe_operation),
+            Fact::Status => observe_status(engine),
+            Fact::Operation { client, request, nth } | Fact::Handover { client, request, nth, .. } => {
+                let observation = find_operation(engine, *client, request, *nth)
+                    .as_ref()
+                    .map_or_else(|| not_invoked(request), observe_operation);
+                Observation { is_sum_of_timeouts: matches!(self, Fact::Handover { .. }), ..observation }
+            }
             Fact::Property(name) => observe_property(engine, name),
             Fact::LostWrite if engine.frame().stats.lost_writes > 0 => Observation::new(
                 "lost",
@@ -245,7 +273,7 @@ fn observe_node(engine: &dyn Engine, id: NodeId) -> Observation {
         let conditional = text!("{name} would be waiting for {missing}", missing = wait.description);
         return Observation::new(&*wait.description, waiting_for(name, &wait.description), conditional);
     }
-    let state = &node.view.label;
+    let state = node.view.full_label();
     let conditional = text!("the state of {name} would be “{state}”");
     Observation { subject: name.clone(), ..Observation::new(&**state, state.clone(), conditional) }
 }
@@ -257,6 +285,14 @@ pub fn waiting_for(waiter: &str, missing: &Text) -> Text {
 fn observe_service(engine: &dyn Engine, earlier_leader: Option<&LeaderBar>) -> Observation {
     let frame = engine.frame();
     match (frame.stats.leader, frame.outages.first(), frame.stats.leaderless) {
+        // A single lock server is reported as the leader while it works, although nothing elects it.
+        (Some(id), ..)
+            if frame.stats.leaderless.is_some()
+                && frame.nodes[usize::from(id.0)].view.role_style != RoleStyle::Leader =>
+        {
+            let name = engine.node_name(id);
+            Observation::new(&name, text!("{name} is serving"), text!("{name} would be serving"))
+        }
         (Some(id), ..) => {
             let name = engine.node_name(id);
             let epoch = frame.nodes.get(usize::from(id.0)).and_then(|node| node.view.epoch);
@@ -276,6 +312,19 @@ fn observe_service(engine: &dyn Engine, earlier_leader: Option<&LeaderBar>) -> O
     }
 }
 
+/// Two runs have the same status if they report the same faults, or else the same kind of problem.
+fn observe_status(engine: &dyn Engine) -> Observation {
+    let ClusterStatus { level, topic, finding, sentence, .. } = engine.frame().status;
+    let key = if topic == StatusTopic::Problem { format!("{level:?}") } else { format!("{topic:?} {finding}") };
+    Observation::new(key, finding, text!("the status would be “{sentence}”"))
+}
+
+/// Rounds to milliseconds, and below a second to a tenth of one.
+pub fn rounded(span: Span) -> Span {
+    let unit = if span < Span::seconds(1) { 100 } else { 1_000 };
+    Span((span.0 + unit / 2) / unit * unit)
+}
+
 fn not_invoked(request: &str) -> Observation {
     let request = Text::verbatim(request);
     Observation::new(
@@ -290,23 +339,26 @@ fn observe_operation(view: &OperationView) -> Observation {
     let OperationView { request, response, outcome, invoked_at, completed_at, .. } = view;
     let duration = completed_at.map(|completed_at| completed_at.time.since(invoked_at.time));
     let request = Text::verbatim(request);
-    let (description, conditional) = match (outcome, duration.filter(|duration| *duration >= MIN_LATENCY_DIFFERENCE)) {
-        (Outcome::Pending, _) => (text!("`{request}` has no response yet"), text!("`{request}` would get no response")),
-        (Outcome::Ok, Some(duration)) => (
-            text!("`{request}` returned “{response}” after {duration}"),
-            text!("`{request}` would return “{response}” after {duration}"),
-        ),
-        (Outcome::Ok, None) => {
-            (text!("`{request}` returned “{response}”"), text!("`{request}` would return “{response}”"))
-        }
-        (Outcome::Failed, _) => {
-            (text!("`{request}` failed ({response})"), text!("`{request}` would fail ({response})"))
-        }
-        (Outcome::Indeterminate, _) => (
-            text!("`{request}` is indeterminate ({response})"),
-            text!("`{request}` would be indeterminate ({response})"),
-        ),
-    };
+    let (description, conditional) =
+        match (outcome, duration.filter(|duration| *duration >= MIN_LATENCY_DIFFERENCE).map(rounded)) {
+            (Outcome::Pending, _) => {
+                (text!("`{request}` has no response yet"), text!("`{request}` would get no response"))
+            }
+            (Outcome::Ok, Some(duration)) => (
+                text!("`{request}` returned “{response}” after {duration}"),
+                text!("`{request}` would return “{response}” after {duration}"),
+            ),
+            (Outcome::Ok, None) => {
+                (text!("`{request}` returned “{response}”"), text!("`{request}` would return “{response}”"))
+            }
+            (Outcome::Failed, _) => {
+                (text!("`{request}` failed ({response})"), text!("`{request}` would fail ({response})"))
+            }
+            (Outcome::Indeterminate, _) => (
+                text!("`{request}` is indeterminate ({response})"),
+                text!("`{request}` would be indeterminate ({response})"),
+            ),
+        };
     Observation {
         key: format!("{outcome:?} {}", without_numbers(response)),
         duration,

@@ -9,6 +9,7 @@ mod candidates;
 mod counterfactual;
 mod experiment;
 mod fact;
+mod handover;
 mod narrative;
 mod question;
 mod related;
@@ -51,7 +52,8 @@ pub fn explain(
 ) -> Result<Explanation, Diagnostic> {
     let at = at.unwrap_or(playback.end);
     let unmet = playback.first_unmet.take();
-    let unmet = unmet.filter(|unmet| *question == Question::MostNotable && unmet.at.min(playback.end) <= at);
+    let is_open_question = matches!(question, Question::MostNotable | Question::Outcome);
+    let unmet = unmet.filter(|unmet| is_open_question && unmet.at.min(playback.end) <= at);
     let liveness: Vec<String> = playback.liveness_violations.drain(..).map(|(name, _)| name).collect();
     let (run, fact) = match unmet {
         Some(unmet) => {
@@ -154,6 +156,11 @@ impl<'a> Analysis<'a> {
         if self.decisive().flatten().any(|cause| cause.kind == CauseKind::SeededBug) {
             return Ok(());
         }
+        if let Fact::Handover { timeouts, .. } = &self.experiment.fact {
+            for timeout in self.run.inputs.default_timeouts(timeouts) {
+                self.test(&[&timeout])?;
+            }
+        }
         self.flip_switches()
     }
 
@@ -163,10 +170,10 @@ impl<'a> Analysis<'a> {
         if !self.experiment.depends_on_chance() {
             candidates.retain(|cause| cause.kind != CauseKind::Scheduling || cause.at != Some(Time::ZERO));
         }
-        if let Fact::Operation { client, request, nth } = &self.experiment.fact {
+        if let Some((client, request, nth)) = self.experiment.fact.operation() {
             let engine = self.run.engine.as_ref();
-            let called = find_operation(engine, *client, request, *nth).map(|view| view.invoked_at.time);
-            let own = format!("{} ", engine.node_name(*client));
+            let called = find_operation(engine, client, request, nth).map(|view| view.invoked_at.time);
+            let own = format!("{} ", engine.node_name(client));
             candidates.retain(|cause| cause.at != called || !cause.line.starts_with(&own));
         }
         candidates
@@ -261,7 +268,11 @@ impl<'a> Analysis<'a> {
         let decisive: Vec<&[Cause]> = self.decisive().collect();
         // The description of a cluster-wide outage already includes its reason.
         let is_self_explanatory = self.experiment.fact == Fact::Service && self.run.frame.cluster_outage().is_some();
-        let causes = if is_self_explanatory { Vec::new() } else { main_causes(&decisive) };
+        let mut causes = if is_self_explanatory { Vec::new() } else { main_causes(&decisive) };
+        if matches!(self.experiment.fact, Fact::Handover { .. }) {
+            causes.retain(|cause| cause.kind != CauseKind::Default);
+            causes.extend(decisive.iter().copied().flatten().filter(|cause| cause.kind == CauseKind::Default).cloned());
+        }
         let decisive: Vec<&Cause> = decisive.into_iter().flatten().collect();
         let related_scenario = related::related_scenario(self.run.inputs.system, &self.experiment, &decisive);
         let narrative = narrative::narrative(&self.run, &self.experiment, &decisive);

@@ -70,7 +70,7 @@ fn causal_notes(run: &OriginalRun, experiment: &Experiment, start: Time) -> Opti
     };
     let now = run.at.time;
     let (trace, anchor) = match &experiment.fact {
-        Fact::Operation { client, request, nth } => {
+        Fact::Operation { client, request, nth } | Fact::Handover { client, request, nth, .. } => {
             let view = find_operation(engine, *client, request, *nth)?;
             (trace_until(view.completed_at.unwrap_or(view.invoked_at).time), view.entry)
         }
@@ -94,7 +94,9 @@ fn causal_notes(run: &OriginalRun, experiment: &Experiment, start: Time) -> Opti
             let change = bars.iter().rfind(|bar| !bar.is_unconfirmed).map(|bar| bar.to.unwrap_or(bar.from));
             last_until(change.unwrap_or(now), &|line| matches!(line.kind, TraceKind::Note | TraceKind::Mark))
         }
-        Fact::Unmet(_) | Fact::FailedCalls { .. } | Fact::StaleListing { .. } | Fact::LeaderLosses => return None,
+        Fact::Status | Fact::Unmet(_) | Fact::FailedCalls { .. } | Fact::StaleListing { .. } | Fact::LeaderLosses => {
+            return None;
+        }
     };
     let ancestors = causal_ancestors(&trace, anchor);
     let notes = trace.into_iter().filter(|line| {

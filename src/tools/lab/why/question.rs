@@ -6,10 +6,11 @@ use engine::script::Condition;
 use sim::{NodeId, Span, Time};
 use text::{Diagnostic, Text, text};
 use worker_api::frame::{OperationFrame, Outcome};
+use worker_api::status::{StatusLevel, StatusTopic};
 use worker_api::why::{Cause, CauseKind, Question};
 
 use super::fact::{Event, Fact, client_operations, leader_losses, violation_message};
-use super::{OriginalRun, services};
+use super::{OriginalRun, handover, services};
 
 /// A shorter wait is normal.
 const MIN_NOTABLE_WAIT: Span = Span::seconds(1);
@@ -20,7 +21,8 @@ const MIN_FLAPS: u64 = 3;
 pub fn fact_of(run: &OriginalRun, question: &Question, liveness: &[String]) -> Result<Fact, Diagnostic> {
     let (engine, system) = (run.engine.as_ref(), run.inputs.system);
     Ok(match question {
-        Question::MostNotable => failure(run, liveness).or_else(|| consequence(run)).unwrap_or(Fact::Service),
+        Question::MostNotable => reported_fact(run, liveness),
+        Question::Outcome => outcome(run, liveness).unwrap_or(Fact::Service),
         Question::Service => Fact::Service,
         Question::Node(id) => services::notable_fact(&run.frame, Some(*id)).unwrap_or(Fact::Node(*id)),
         Question::Operation(id) => operation_fact(engine, id.client, Some(id.number)).ok_or_else(no_such_operation)?,
@@ -49,6 +51,33 @@ pub fn fact_of(run: &OriginalRun, question: &Question, liveness: &[String]) -> R
     })
 }
 
+/// The fact that the status sentence reports.
+fn reported_fact(run: &OriginalRun, liveness: &[String]) -> Fact {
+    let calls = || services::notable_fact(&run.frame, None);
+    let fact = match &run.frame.status.topic {
+        StatusTopic::LostWrite => Some(Fact::LostWrite),
+        StatusTopic::Violation(name) => Some(Fact::Property(name.clone())),
+        StatusTopic::Leader => Some(flapping_leader(run).unwrap_or(Fact::Service)),
+        StatusTopic::Problem => run
+            .frame
+            .cluster_outage()
+            .map(|_| Fact::Service)
+            .filter(|_| run.frame.stats.leader.is_none() && run.frame.status.level == StatusLevel::Unavailable),
+        StatusTopic::Calls => calls(),
+        StatusTopic::Fault => {
+            expected_violation(run, liveness).or_else(calls).or_else(|| handover::delayed_by_fault(run))
+        }
+        StatusTopic::Normal => {
+            handover::delayed_by_fault(run).or_else(|| outcome(run, liveness)).or(Some(Fact::Service))
+        }
+    };
+    fact.unwrap_or(Fact::Status)
+}
+
+fn outcome(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
+    failure(run, liveness).or_else(|| consequence(run))
+}
+
 /// The fact behind a failed `expect` or `until`: a violation if it expected the property to hold, or else the condition.
 pub fn unmet_fact(run: &OriginalRun, unmet: UnmetCondition) -> Fact {
     let engine = run.engine.as_ref();
@@ -68,7 +97,7 @@ fn no_such_operation() -> Diagnostic {
 }
 
 /// The client's operation with this number, or its latest.
-fn operation_fact(engine: &dyn Engine, client: NodeId, number: Option<u64>) -> Option<Fact> {
+pub fn operation_fact(engine: &dyn Engine, client: NodeId, number: Option<u64>) -> Option<Fact> {
     let operations = client_operations(engine, client);
     let index = number.map_or(operations.len(), |number| number as usize).checked_sub(1)?;
     let request = operations.get(index)?.request.clone();
@@ -84,14 +113,13 @@ fn latest_operation(run: &OriginalRun, matches: impl Fn(&OperationFrame) -> bool
 
 /// The most serious failure of the run, if it has one.
 fn failure(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
-    let (engine, frame) = (run.engine.as_ref(), &run.frame);
+    let frame = &run.frame;
     let violated = frame.properties.iter().filter_map(|property| Some((property.violation.as_ref()?.at, property)));
     if let Some((_, property)) = violated.min_by_key(|(at, _)| *at) {
         return Some(Fact::Property(property.name.clone()));
     }
-    // A liveness property counts only if the script expects its violation, since it need not hold before the end.
-    if let Some(name) = liveness.iter().find(|name| violation_message(engine, &engine.properties(), name).is_some()) {
-        return Some(Fact::Property(name.clone()));
+    if let Some(fact) = expected_violation(run, liveness) {
+        return Some(fact);
     }
     if frame.stats.lost_writes > 0 {
         return Some(Fact::LostWrite);
@@ -103,13 +131,10 @@ fn failure(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
     if frame.cluster_outage().is_some() || frame.stats.leader.is_none() && !frame.outages.is_empty() {
         return Some(Fact::Service);
     }
-    let losses = relevant_leader_losses(run);
-    if losses >= MIN_FLAPS
-        && losses > run.candidates.iter().filter(|cause| cause.kind == CauseKind::Action).count() as u64
-    {
-        return Some(Fact::LeaderLosses);
+    if let Some(fact) = flapping_leader(run) {
+        return Some(fact);
     }
-    if losses > 0 && frame.stats.leader.is_none() {
+    if relevant_leader_losses(run) > 0 && frame.stats.leader.is_none() {
         return Some(Fact::Service);
     }
     latest_operation(run, |operation| match operation.outcome {
@@ -120,9 +145,23 @@ fn failure(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
     })
 }
 
-/// Zero if nothing in the run depends on the leader.
+/// A liveness property counts only if the script expects its violation, since it need not hold before the end.
+fn expected_violation(run: &OriginalRun, liveness: &[String]) -> Option<Fact> {
+    let engine = run.engine.as_ref();
+    let name = liveness.iter().find(|name| violation_message(engine, &engine.properties(), name).is_some())?;
+    Some(Fact::Property(name.clone()))
+}
+
+fn flapping_leader(run: &OriginalRun) -> Option<Fact> {
+    let losses = relevant_leader_losses(run);
+    let faults = run.candidates.iter().filter(|cause| cause.kind == CauseKind::Action).count() as u64;
+    (losses >= MIN_FLAPS && losses > faults).then_some(Fact::LeaderLosses)
+}
+
+/// Zero if nothing in the run depends on the leader, or the system has no way to choose one.
 fn relevant_leader_losses(run: &OriginalRun) -> u64 {
-    run.frame.stats.leaderless.map_or(0, |_| leader_losses(run.engine.as_ref()))
+    let is_relevant = run.frame.stats.leaderless.is_some() && !run.inputs.system.election_rule().is_empty();
+    if is_relevant { leader_losses(run.engine.as_ref()) } else { 0 }
 }
 
 /// In a run without a failure: its calls, a change of leader, another consequence of its faults, or its latest result.

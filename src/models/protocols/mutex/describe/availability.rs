@@ -20,6 +20,7 @@ impl Availability for Mutex {
         ("no_wakeup_is_lost", "a waiting thread was not woken"),
         ("no_grant_after_cancellation", "a thread that had given up got the lock"),
         ("first_come_first_served", "a waiting thread was overtaken"),
+        ("no_deadlock", "the program hung"),
     ];
 
     fn service(world: &World<Self>) -> ServiceState {
@@ -81,7 +82,7 @@ fn blocked_reason(world: &World<Mutex>, machine: &Machine, name: LockName, waite
     stuck_reason(world, machine, name, waiter)
 }
 
-/// Describes a thread that is blocked for good outside a cycle of several, or else the threads that were killed.
+/// Describes a thread that is blocked for good outside a cycle of several, a lock that cannot be used, or else the threads that were killed.
 fn stuck_threads(world: &World<Mutex>) -> Option<Text> {
     let stuck = locks(world).find_map(|(machine, name, lock)| {
         let waiter = *lock.waiters.front()?;
@@ -93,7 +94,9 @@ fn stuck_threads(world: &World<Mutex>) -> Option<Text> {
     let dead: Vec<Text> =
         threads.filter(|(_, thread)| thread.state == ThreadState::Dead).map(|(id, _)| id.text()).collect();
     let names = name_list(&dead, |count| text!("{count} threads"));
-    stuck.or(match dead.len() {
+    let unusable =
+        locks(world).find(|(.., lock)| lock.is_unrecoverable).map(|(_, name, _)| text!("lock {name} is unrecoverable"));
+    stuck.or(unusable).or(match dead.len() {
         0 => None,
         1 => Some(text!("{thread} was killed", thread = names)),
         _ => Some(text!("{threads} were killed", threads = names)),

@@ -14,6 +14,8 @@ impl Availability for Raft {
         ("one_leader_per_term", "two leaders were elected at once"),
         ("leader_completeness", "a leader lacked a committed write"),
         ("committed_on_a_quorum", "a committed write was left on too few disks"),
+        ("one_vote_per_term", "a server voted twice in one election"),
+        ("log_matching", "the servers' logs diverged"),
     ];
 
     fn service(world: &World<Self>) -> ServiceState {

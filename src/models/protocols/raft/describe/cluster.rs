@@ -62,14 +62,16 @@ pub fn service<P: RaftSystem>(world: &World<P>) -> ServiceState {
     let newest = leader.and_then(|id| server(world, id)).or_else(|| servers(world).max_by_key(|server| server.applied));
     let initial = Members::from_voters(current_voters(world).into_iter());
     let members = newest.map_or(&initial, |server| &server.members);
-    let mut ids = members.all_members();
-    ids.sort();
+    let config = P::raft_config(world.config());
     let quorum = Quorum {
-        members: ids,
+        members: members.all_members(),
         leader,
-        claims_to_lead: &|id| server(world, id).is_some_and(Server::is_leader),
+        claims_to_lead: &|id| !config.is_in_second_cluster(id) && server(world, id).is_some_and(Server::is_leader),
         follows: &|id, leader| server(world, id).is_some_and(|server| server.lead == Some(leader)),
         is_quorum: &|is_included| members.has_quorum(is_included),
+        is_quorum_for: &|id, is_included| {
+            server(world, id).is_some_and(|server| server.members.has_quorum(is_included))
+        },
     };
     ServiceState::elected(world, quorum)
 }

@@ -11,6 +11,13 @@ use crate::peer::{Health, Peer, Status};
 use crate::properties::running_members;
 
 impl Availability for Swim {
+    const HARMS: &'static [(&'static str, &'static str)] = &[
+        ("one_bad_link_causes_no_suspicion", "one bad link made a healthy member suspect"),
+        ("member_state_is_monotonic", "old gossip overwrote newer gossip"),
+        ("retransmits_are_limited", "gossip was repeated too often"),
+        ("minimum_suspicion_timeout", "a member was declared dead too early"),
+    ];
+
     fn service(world: &World<Self>) -> ServiceState {
         let members: Vec<&Agent> = running_members(world).collect();
         let has_left = |id: &NodeId| match world.node(*id) {
@@ -55,10 +62,15 @@ fn accusations(world: &World<Swim>, members: &[&Agent]) -> Option<Text> {
     // While the verdict spreads, the others still suspect the same member.
     let suspected =
         suspected.filter(|(_, about)| failed.as_ref().is_none_or(|(_, failed)| !failed.contains(&about[0])));
+    let is_reachable = |by: &[NodeId], about: NodeId| {
+        members.iter().any(|agent| agent.me == about) && by.iter().all(|id| world.network().is_connected(*id, about))
+    };
+    let is_mistaken = failed.as_ref().is_some_and(|(by, about)| matches!(about[..], [one] if is_reachable(by, one)));
     let failed = failed.map(|(by, about)| match (by.len(), names(&by), names(&about)) {
         (1, member, others) => text!("{member} lists {others} as failed"),
         (_, members, others) => text!("{members} list {others} as failed"),
     });
+    let failed = failed.map(|verdict| if is_mistaken { text!("{verdict}, although it is running") } else { verdict });
     let suspected = suspected.map(|(by, about)| match (by.len(), names(&by), names(&about)) {
         (1, member, others) => text!("{member} suspects {others}"),
         (_, members, others) => text!("{members} suspect {others}"),

@@ -13,6 +13,7 @@ impl Availability for Zab {
         ("prefix_consistency", "servers applied different writes"),
         ("one_established_leader_per_epoch", "two leaders were elected at once"),
         ("committed_on_a_quorum", "a committed write was left on too few disks"),
+        ("elected_leader_is_up_to_date", "a server with an outdated log was elected"),
     ];
 
     fn service(world: &World<Self>) -> ServiceState {

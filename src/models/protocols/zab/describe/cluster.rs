@@ -85,10 +85,18 @@ pub fn service<'a, P: ZabSystem, M: Machine>(
         members: world.roster().of_kind(NodeKind::Server).filter(is_member).collect(),
         leader,
         claims_to_lead: &|id| serving(id).is_some_and(|server| matches!(server.phase, Phase::Leading(_))),
-        follows: &|id, leader| serving(id).is_some_and(|server| server.follows(leader)),
+        follows: &|id, leader| replica(id).is_some_and(|server| server.follows(leader) && is_synchronized(server)),
         is_quorum: &|is_included| members.has_quorum(is_included),
+        is_quorum_for: &|id, is_included| {
+            replica(id).is_some_and(|server| server.journal.quorum_configs().has_quorum(is_included))
+        },
     };
     ServiceState::elected(world, quorum)
+}
+
+fn is_synchronized<M: Machine>(server: &Server<M>) -> bool {
+    let Phase::Learning(learner) = &server.phase else { return false };
+    matches!(learner.stage, LearnerStage::AckedNewLeader | LearnerStage::Serving)
 }
 
 /// The server on whose side a client is drawn: its own, or else any reachable one.

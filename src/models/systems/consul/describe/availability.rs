@@ -11,15 +11,20 @@ use super::{clients, locks};
 use crate::client::Client;
 use crate::{Consul, Node, Timer};
 
+const OWN_HARMS: &[(&str, &str)] = &[
+    ("stale_writes_are_rejected", "the resource accepted a write from a former lock holder"),
+    ("one_session_per_key", "two clients held one lock"),
+    ("watches_miss_no_result", "a watch missed a change"),
+    ("healthy_clients_keep_sessions", "a healthy client lost its session"),
+    ("lock_delay_is_enforced", "a lock was taken before its lock-delay had passed"),
+    ("only_stale_writes_are_rejected", "the resource rejected the rightful holder's write"),
+];
+
 impl Availability for Consul {
     const TTL_OPTION: &'static str = "session_ttl";
     const LOCK_DELAY_OPTION: &'static str = "lock_delay";
-    const HARMS: &'static [(&'static str, &'static str)] = &[
-        ("stale_writes_are_rejected", "the resource accepted a write from a former lock holder"),
-        ("one_session_per_key", "two clients held one lock"),
-        ("watches_miss_no_result", "a watch missed a change"),
-        ("healthy_clients_keep_sessions", "a healthy client lost its session"),
-    ];
+    const HARMS: &'static [(&'static str, &'static str)] =
+        sim::concat_slices![OWN_HARMS, <raft::Raft as Availability>::HARMS, services::describe::HARMS];
 
     fn service(world: &World<Self>) -> ServiceState {
         let config = world.config();
@@ -28,7 +33,7 @@ impl Availability for Consul {
         service.spares.retain(|id| config.is_spare(*id));
         let remote = || world.roster().of_kind(NodeKind::Server).filter(|id| config.raft.is_in_second_cluster(*id));
         service.servers.extend(remote().filter(|id| !service.servers.contains(id)).collect::<Vec<_>>());
-        service.independent = remote().filter(|id| has_working_leader(world, *id)).collect();
+        service.independent.extend(remote().filter(|id| has_working_leader(world, *id)));
         let route = |(id, _)| ClientRoute {
             client: id,
             servers: config.servers(config.datacenter(id)).collect(),

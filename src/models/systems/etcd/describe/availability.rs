@@ -12,15 +12,18 @@ use crate::client::Client;
 use crate::client::lock::Phase;
 use crate::{Etcd, Node, Operation, Timer, relay};
 
+const OWN_HARMS: &[(&str, &str)] = &[
+    ("accepted_revisions_never_decrease", "the resource accepted a write from a former lock holder"),
+    ("holders_have_their_key", "a client took a lock that was not its own"),
+    ("watches_miss_no_event", "a watch missed an event"),
+    ("watches_start_at_creation", "a watch missed an event"),
+    ("healthy_clients_keep_leases", "a healthy client lost its lease"),
+];
+
 impl Availability for Etcd {
     const TTL_OPTION: &'static str = "ttl";
-    const HARMS: &'static [(&'static str, &'static str)] = &[
-        ("accepted_revisions_never_decrease", "the resource accepted a write from a former lock holder"),
-        ("holders_have_their_key", "a client took a lock that was not its own"),
-        ("watches_miss_no_event", "a watch missed an event"),
-        ("watches_start_at_creation", "a watch missed an event"),
-        ("healthy_clients_keep_leases", "a healthy client lost its lease"),
-    ];
+    const HARMS: &'static [(&'static str, &'static str)] =
+        sim::concat_slices![OWN_HARMS, <raft::Raft as Availability>::HARMS, services::describe::HARMS];
 
     fn service(world: &World<Self>) -> ServiceState {
         let route = |(id, client): (_, &Client)| ClientRoute {

@@ -10,12 +10,16 @@ use crate::client::rpc::Status;
 use crate::node::{clients, servers};
 use crate::{Nacos, Timer};
 
+const OWN_HARMS: &[(&str, &str)] = &[
+    ("only_the_holder_releases", "a client released another's lock"),
+    ("reachable_clients_keep_instances", "a healthy instance was deregistered"),
+    ("servers_stay_available", "a running server turned requests away"),
+];
+
 impl Availability for Nacos {
     const TTL_OPTION: &'static str = "lock_ttl";
-    const HARMS: &'static [(&'static str, &'static str)] = &[
-        ("only_the_holder_releases", "a client released another's lock"),
-        ("reachable_clients_keep_instances", "a healthy instance was deregistered"),
-    ];
+    const HARMS: &'static [(&'static str, &'static str)] =
+        sim::concat_slices![OWN_HARMS, <raft::Raft as Availability>::HARMS, services::describe::HARMS];
 
     /// Ephemeral instances need no leader, so every running server handles them.
     fn service(world: &World<Self>) -> ServiceState {

@@ -11,13 +11,21 @@ use crate::client::recipe::{Phase, RecipeKind, hide_unique_prefixes};
 use crate::properties::{clients, relays};
 use crate::{Timer, ZooKeeper};
 
+const OWN_HARMS: &[(&str, &str)] = &[
+    ("accepted_zxids_never_decrease", "the resource accepted a write from a former lock holder"),
+    ("multi_is_atomic", "a transaction was applied only in part"),
+    ("healthy_clients_keep_their_session", "a healthy client lost its session"),
+    ("ephemerals_have_a_session", "an ephemeral znode outlived its session"),
+    ("sequence_numbers_are_unique", "a sequence number was issued twice"),
+    ("disconnected_requests_fail", "a request hung without an error"),
+    ("no_client_waits_for_itself", "a client waited for its own lock"),
+    ("replies_in_order", "replies arrived out of order"),
+];
+
 impl Availability for ZooKeeper {
     const TTL_OPTION: &'static str = "session_timeout";
-    const HARMS: &'static [(&'static str, &'static str)] = &[
-        ("accepted_zxids_never_decrease", "the resource accepted a write from a former lock holder"),
-        ("multi_is_atomic", "a transaction was applied only in part"),
-        ("healthy_clients_keep_their_session", "a healthy client lost its session"),
-    ];
+    const HARMS: &'static [(&'static str, &'static str)] =
+        sim::concat_slices![OWN_HARMS, <zab::Zab as Availability>::HARMS, services::describe::HARMS];
 
     fn service(world: &World<Self>) -> ServiceState {
         let leader = Self::leader(world).map(|(id, _)| id);
