@@ -27,7 +27,7 @@ use worker_api::{Reply, Request, RunSource};
 use crate::sources::sources;
 
 /// The tables that the page loads for these systems.
-fn catalog(systems: &[&str]) -> Catalog {
+pub fn catalog(systems: &[&str]) -> Catalog {
     let table = |name: &&str| worker::files::read(&format!("chinese/{name}.txt")).expect("a table");
     let tables: Vec<Vec<u8>> = ["common"].iter().chain(systems).map(table).collect();
     Catalog::parse(&String::from_utf8(tables.join(&b'\n')).expect("tables are UTF-8"))

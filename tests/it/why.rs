@@ -27,7 +27,7 @@ fn explain(args: &[&str], audit: &mut Audit) -> Explanation {
     let playback = play(args[0], script);
     let nodes = playback.engine.frame().nodes;
     let node = |name: &str| nodes.iter().find(|node| node.name == name).expect("a node").id;
-    let (mut at, mut question) = (None, Question::MostNotable);
+    let (mut at, mut question) = (None, Question::Outcome);
     for flag in args[1..].chunks(2) {
         match (flag[0], flag[1], flag[1].split_once('@')) {
             ("--at", time, _) => {
@@ -190,4 +190,43 @@ fn zones_and_their_distance_can_be_causes() {
     assert_starts_with(&outage["proofs"][0]["says"], "If zone b had not lost power at ");
     let latency = report("distance", &format!("{cluster}c1 put x 1\nrun 5s\n"), &["--operation", "c1"]);
     assert_eq!(reruns_where(&latency, "decides"), ["rtt a b 300ms"]);
+}
+
+#[test]
+fn without_a_selection_the_page_explains_its_status_sentence() {
+    let cases = [
+        "etcd/opening; workload on; run 3s; isolate n3; run 5s",
+        "raft/opening; workload on; crash n4; run 8s",
+        "replication/opening; crash n1; run 1s",
+        "replication; option mode asynchronous; run 1s; workload on; partition n1 c1 | n2 n3 c2; run 8s; n2 promote; run 1s",
+        "bully/opening; isolate n1; run 10s",
+        "two_phase_commit; c1 transfer a b 30; until all voted yes; crash t1; run 3s",
+        "lock_queue; c1 lock printer; run 1s; cut c1 b1; run 4s",
+        "lock_queue/crashes_and_pauses",
+        "lock_queue; run 1s; crash b1; restart b1; run 5s",
+        "consul/released_late",
+    ];
+    let answer = |case: &&str| {
+        let script = crate::status::script(case);
+        let playback = play(case, &script);
+        let mut audit = Audit::new(&[playback.system.name()]);
+        let explanation = lab::why::explain(playback, None, &Question::MostNotable, &mut |_| true).expect("an answer");
+        audit.check(&explanation, case, &script_words(&script));
+        assert_eq!(audit.findings(), [""; 0]);
+        let mut candidates = explanation.counterfactuals.iter().flat_map(|rerun| &rerun.without);
+        assert!(candidates.all(|cause| cause.line != "workload on"), "{case}");
+        explanation.summary() + "\n"
+    };
+    expect_test::expect![[r#"
+        n3 is cut off, because n3 is isolated.
+        n1 is the leader, because n4 crashes.
+        No primary: n1 is down.
+        An acknowledged write is lost, because the network is partitioned: n1 c1 | n2 n3 c2, and n2 runs `promote`, and `mode` is set to asynchronous.
+        Two leaders: n1 and n5, because n1 is isolated.
+        n1 and n2 voted yes and are blocked until they learn the decision, because t1 crashes.
+        c1 is cut off but still holds the lock; its lease ends in 6 s, because the link between c1 and b1 is cut.
+        A release from a former holder is rejected, because n1 crashes, and b1 crashes, and `lease` is set to 2s.
+        n1 is serving, because b1 restarts.
+        `lock printer` returned “#13” after 21.671s, because c1 loses power, and `lock_delay` is 15s (the default).
+    "#]].assert_eq(&cases.iter().map(answer).collect::<String>());
 }
