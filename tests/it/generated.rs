@@ -2,15 +2,17 @@
 //! `UPDATE_EXPECT=1 cargo test --test it generated` rewrites them.
 
 use catalogue::{OPENING, SIDE_BY_SIDE, SYSTEMS};
-use engine::script::Script;
-use engine::system::{self, RecordOptions};
+use engine::system;
 use expect_test::expect_file;
+use lab::session::Session;
 use stage::placement::layout::Screen;
 use stage::svg::render_svg;
+use worker_api::frame::Position;
+use worker_api::{Reply, Request, RunSource};
 
 /// Stage sizes that fit most screens, by their CSS class.
 const STAGES: [(&str, Screen, (f64, f64)); 2] =
-    [("wide", Screen::Desktop, (1_000.0, 620.0)), ("narrow", Screen::Phone, (390.0, 400.0))];
+    [("wide", Screen::Desktop, (1_440.0, 660.0)), ("narrow", Screen::Phone, (390.0, 470.0))];
 
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;")
@@ -29,11 +31,16 @@ fn the_site_element_lists_the_catalogue() {
 }
 
 #[test]
-fn the_first_picture_is_the_first_frame_of_the_opening_scenario() {
+fn the_first_picture_is_the_opening_scenario_at_its_first_successful_request() {
     let (system, scenario) = OPENING;
     let text = system::scenario(catalogue::find(system).expect("a system"), scenario).expect("a scenario");
-    let (system, settings) = catalogue::settings(&Script::parse(text).expect("a script")).expect("valid settings");
-    let frame = system.start(&settings, RecordOptions::default()).frame();
+    let mut session = Session::new(SYSTEMS);
+    let mut view = |request| match session.handle(request) {
+        Reply::View(view) => view,
+        other => panic!("{other:?}"),
+    };
+    let opened = view(Request::Open { source: RunSource::Script { text: text.to_owned() } });
+    let frame = view(Request::Seek { to: Position::at(opened.timeline.writes[0]) }).frame;
     let pictures = STAGES
         .map(|(name, screen, size)| format!("<div class=\"{name}\">{}</div>\n", render_svg(&frame, screen, size)));
     let (title, caption) = (escaped(&system::title(text, scenario)), escaped(&system::caption(text)));

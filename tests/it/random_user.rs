@@ -12,6 +12,9 @@ use lab::session::Session;
 use lab::timeline::Timeline;
 use sim::rng::Rng;
 use sim::{NodeId, NodeKind, Span};
+use stage::cut_gesture::cut_commands;
+use stage::links::drawn_links;
+use stage::placement::layout::{Layout, Roster, Screen};
 use worker_api::frame::{Frame, Health, NodeFrame, Outcome, Position, PropertyKind};
 use worker_api::status::StatusLevel;
 use worker_api::{NEW_CLUSTER, Reply, Request, RunSource, View};
@@ -31,9 +34,22 @@ fn ensure(holds: bool, failure: &str) -> Check {
     if holds { Ok(()) } else { Err(failure.to_owned()) }
 }
 
-/// The links that a user can cut.
+/// The stage at the default level of a desktop window.
+fn layout(frame: &Frame) -> Layout {
+    Layout::for_roster(Screen::Desktop, &Roster::of(frame), 1_440.0, 660.0)
+}
+
+/// The links that the stage draws.
 fn cuttable_links(frame: &Frame) -> Vec<(NodeId, NodeId)> {
-    frame.links.iter().map(|link| (link.a, link.b)).collect()
+    drawn_links(frame, &layout(frame), None).iter().map(|drawn| (drawn.link.a, drawn.link.b)).collect()
+}
+
+/// The commands of a short stroke across a link.
+fn stroke_across(frame: &Frame, a: NodeId, b: NodeId) -> Option<String> {
+    let layout = layout(frame);
+    let path = layout.link_path(a, b)?;
+    let (at, direction) = path.locate(path.length() * 0.47);
+    cut_commands(frame, &layout, &[-3.0, 3.0].map(|by| at.plus(direction.right(), by)))
 }
 
 fn node(frame: &Frame, id: NodeId) -> &NodeFrame {
@@ -166,6 +182,13 @@ impl User {
             check_faults(&self.view.frame)?;
             self.execute(format!("heal {ends}"));
             ensure(!is_cut(&self.view.frame, a, b), &format!("`heal {ends}` heals nothing"))?;
+            // A link that was drawn only for its fault is gone now.
+            if cuttable_links(&self.view.frame).contains(&(a, b)) {
+                self.execute(stroke_across(&self.view.frame, a, b).ok_or(format!("a stroke misses {ends}"))?);
+                ensure(is_cut(&self.view.frame, a, b), &format!("a stroke across {ends} does not cut it"))?;
+                self.request(Request::Undo);
+                ensure(!is_cut(&self.view.frame, a, b), &format!("Undo does not heal a stroke across {ends}"))?;
+            }
         }
         Ok(())
     }
