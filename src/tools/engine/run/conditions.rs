@@ -58,8 +58,7 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             Condition::Unchecked { name } => matches!(self.property_status(name), Some(PropertyStatus::Unchecked(_))),
             Condition::State { node, label: words, expected } => {
                 let words = P::migrate_label(words);
-                let is_described = |id| self.legacy.matches(&self.label(id), |label| affirms(label, &words));
-                let holds = |id| (is_described(id) || *P::node_view(&self.world, id).label == *words) == *expected;
+                let holds = |id| self.legacy.matches(&self.label(id), |label| affirms(label, &words)) == *expected;
                 self.resolve_nodes(node).is_ok_and(|ids| ids.into_iter().all(holds))
             }
             Condition::Counter { node, name, at_least, expected } => {
