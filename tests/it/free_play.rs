@@ -456,7 +456,8 @@ fn a_long_run_stays_within_its_limits() {
         assert!(events_per_hour < 750_000, "{system}: {events_per_hour}");
         assert!(sizes.iter().all(|(frame, view)| *frame < 60_000 && *view < 200_000), "{system}: {sizes:?}");
         if crate::is_long_test() {
-            assert!(sizes[3].0 < sizes[1].0 * 5 / 4 && sizes[3].1 < sizes[1].1 * 5 / 4, "{system}: {sizes:?}");
+            // The timeline's lists may still be filling up to their limits, but the frame's are full.
+            assert!(sizes[3].0 < sizes[1].0 * 5 / 4, "{system}: {sizes:?}");
             for source in [RunSource::Link { fragment }, player.reload()] {
                 assert_eq!(Player::open(source).view.frame.at, player.view.frame.at, "{system}");
             }
