@@ -389,7 +389,7 @@ impl Page {
 fn a_message_drawn_in_flight_is_not_yet_delivered() {
     let (mut page, _) = Page::open_scenario("zab", "opening");
     let decides =
-        |flight: &&InFlightMessage| flight.view.fill == Fill::Committed && flight.view.label.starts_with("COMMIT");
+        |flight: &&InFlightMessage| flight.view.fill == Fill::Committed && flight.script_name.starts_with("COMMIT");
     let decision = |view: &View| view.frame.in_flight.iter().find(decides).cloned();
     let flight = loop {
         let view = page.view(Request::Step { events: 1 });
