@@ -62,7 +62,7 @@ mod tests {
         }
         let marks =
             |frame: &Frame| [0, 1, 2].map(|id| has_diverged(frame, &frame.nodes[id], &frame.nodes[id].view.data[0]));
-        assert_eq!(marks(&frame), [false; 3], "replication takes time");
+        assert_eq!(marks(&frame), [false; 3], "a write takes time to spread");
         frame = partitioned(frame, &[0]);
         frame.status.sides[1].can_serve = true;
         assert_eq!(marks(&frame), [true, false, false]);
