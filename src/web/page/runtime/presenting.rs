@@ -83,7 +83,10 @@ fn edit_presentation(dispatch: &Dispatch, state: &AppState, edit: impl FnOnce(&m
 /// Refers to an unmodified scenario by name, and stores any other run as a script.
 fn scene_run(view: &SharedView, script: &str) -> SceneRun {
     let run = &view.run;
-    if run.scenario.is_empty() || view.undo.is_some() {
+    // The workload that follows an opening is not part of its scenario.
+    let is_past_the_end = run.lesson.as_ref().is_none_or(|lesson| view.frame.at > lesson.end);
+    let is_free_play = is_past_the_end && view.workload.as_ref().is_some_and(|switch| switch.is_on);
+    if run.scenario.is_empty() || view.undo.is_some() || is_free_play {
         return SceneRun::Script(script.to_owned());
     }
     SceneRun::Scenario { system: run.system.clone(), name: run.scenario.clone() }
