@@ -1,4 +1,5 @@
-//! The strip at the bottom of a card: the end of a log, the latest writes to a resource, or an instance's load.
+//! The strip at the bottom of a card: the end of a log, the votes on a transaction, the latest writes to a resource, or
+//! an instance's load.
 
 use describe::{Admission, CellState, Load, LogCell, NodeId, ResourceWrite};
 use ui_strings::fill;
@@ -17,7 +18,10 @@ pub fn draw_strip(scene: Scene, node: &NodeFrame, sections: &Sections) {
     let strip = Area { y: strip.y + gap, h: strip.h - gap, ..strip };
     let w = (strip.w + gap) / CELLS as f64 - gap;
     let cells = (0..CELLS).map(|index| Area { x: strip.x + (w + gap) * index as f64, w, ..strip });
-    if let Some(load) = &node.view.load {
+    if let Some(badge) = node.view.badge.as_ref().filter(|badge| !badge.detail.is_empty()) {
+        let (palette, line) = (scene.brush.palette, Area { x: strip.x + gap, w: strip.w - gap, ..strip });
+        scene.brush.text_in(&badge.detail, line, palette.sans(600, size * 1.1), &palette.text_secondary, Align::Left);
+    } else if let Some(load) = &node.view.load {
         draw_load(scene, node.id, load, strip, size);
     } else if let Some(log) = &node.view.resource_log {
         newest(&log.writes).iter().zip(cells).for_each(|(write, area)| draw_write(scene.brush, write, area, size));

@@ -96,6 +96,9 @@ impl Driver {
 
     fn show_view(&self, request: &Request, mut view: View) {
         reveal_used_resources(&mut view);
+        if let Some(before) = self.view().filter(|_| !matches!(request, Request::Open { .. })) {
+            keep_places_of_crashed_clients(&mut view, &before);
+        }
         let view = Rc::new(view);
         self.connection.decoder.borrow_mut().keep(&view);
         let before = self.current_view.replace(Some(view.clone()));
@@ -175,6 +178,15 @@ impl Driver {
 pub fn reveal_used_resources(view: &mut View) {
     for node in view.frame.nodes.iter_mut().filter(|node| node.view.is_idle) {
         node.view.is_idle = view.timeline.arrivals.iter().all(|arrival| arrival.node != node.id);
+    }
+}
+
+/// Leaves a client that has crashed beside the server that it used, although it no longer has one.
+fn keep_places_of_crashed_clients(view: &mut View, before: &View) {
+    for (node, earlier) in view.frame.nodes.iter_mut().zip(&before.frame.nodes) {
+        if node.health.is_down() && node.name == earlier.name {
+            node.view.endpoint = node.view.endpoint.or(earlier.view.endpoint);
+        }
     }
 }
 
