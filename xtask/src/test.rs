@@ -104,7 +104,9 @@ pub fn cargo_test() -> Command {
 /// Leaves out each system's `scenarios` binary, whose tests `it` includes.
 pub fn native_tests(long_fuzzing: bool) -> Command {
     let mut tests = cargo_test();
-    tests.args(["--lib", "--test=it", "--test=e2e"]).envs(long_fuzzing.then_some((LONG_FUZZING, "1")));
+    tests
+        .args(["--lib", "--test=it", "--test=e2e", "--no-fail-fast"])
+        .envs(long_fuzzing.then_some((LONG_FUZZING, "1")));
     tests
 }
 

@@ -40,9 +40,12 @@ pub fn replica_data<P: RaftSystem<Machine: VisibleData>>(world: &World<P>) -> Ve
     describe::replica_data(&replicas.collect::<Vec<_>>())
 }
 
+/// A state machine, and the log from which it was built.
+pub type StateAndLog<'a, M> = (Cow<'a, M>, &'a Log<M>);
+
 /// The newest committed state and its log: the leader's, or else that of a running or crashed server once it has applied
 /// the last committed entry.
-pub fn newest_state<P: RaftSystem>(world: &World<P>) -> Option<(Cow<'_, P::Machine>, &Log<P::Machine>)> {
+pub fn newest_state<P: RaftSystem>(world: &World<P>) -> Option<StateAndLog<'_, P::Machine>> {
     if let Some(leader) = leader(world) {
         return Some((Cow::Borrowed(&leader.machine), &leader.log));
     }
