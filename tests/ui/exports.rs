@@ -35,6 +35,8 @@ async fn a_presentation_is_shared_as_a_link_and_stepped_through() {
     page.run_js("localStorage.clear()");
     page.open_in_new_tab(&format!("#{fragment}")).await;
     page.find("button", "Exit").await;
+    // Details show the exact time.
+    page.press("d").await;
     page.press("PageDown").await;
     page.press("PageDown").await;
     page.wait_until("the first slide", |page| page.clock() == first && page.has("button", "Play")).await;

@@ -38,7 +38,7 @@ async fn first_failing_seed(system: &str, bug: &str) -> u64 {
 async fn a_counterexample_is_found_replayed_and_shared() {
     let page = Page::open_at("#lock_queue/contention").await;
     page.pause().await;
-    assert!(!page.text().contains("invariants violated"), "{}", page.text());
+    assert!(!page.has("image", "Harmed"), "{}", page.text());
     page.press("9").await;
     page.find("button", "Find a bug").await;
     assert!(page.find("radio", "This cluster…").await.matches(":checked"), "the scenario sets an option");
@@ -52,7 +52,7 @@ async fn a_counterexample_is_found_replayed_and_shared() {
     page.click("button", "Replay").await;
     page.wait_for_text(&format!("counterexample from seed {seed}")).await;
     assert!(page.has("button", "Play"), "the run is paused");
-    assert!(!page.text().contains("invariants violated"), "the playhead is before the violation:\n{}", page.text());
+    assert!(!page.has("image", "Harmed"), "the playhead is before the violation:\n{}", page.text());
     page.click("button", "Share").await;
     page.wait_until("the link is in the address", |page| page.fragment().contains("#v1.")).await;
     page.wait_for_replies().await;
@@ -62,10 +62,12 @@ async fn a_counterexample_is_found_replayed_and_shared() {
     page.wait_for_run().await;
     assert!(page.has("button", "r1, …"));
     assert_eq!(page.clock(), shared_at);
-    assert!(!page.text().contains("invariants violated") && !page.text().contains("expects"), "{}", page.text());
+    assert!(!page.has("image", "Harmed") && !page.text().contains("expects"), "{}", page.text());
     page.click("button", "Play").await;
-    page.wait_for_text("invariants violated").await;
+    page.find("image", "Harmed").await;
     page.find("button", "Play").await;
+    page.press("4").await;
+    page.wait_for_text("invariants violated").await;
 }
 
 #[wasm_bindgen_test]

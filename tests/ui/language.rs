@@ -61,7 +61,7 @@ async fn an_election_is_shown_in_chinese() {
 
     page.choose_from_menu("English").await;
     page.wait_until("the page is in English again", |page| {
-        page.has("button", "n5, leading, …") || page.has("button", "n5, epoch 1, down")
+        page.has("button", "n5, leader, …") || page.has("button", "n5, epoch 1, down")
     })
     .await;
     assert!(page.text().contains("Crash") || page.text().contains("1 kept"));
@@ -74,7 +74,7 @@ async fn a_lock_is_shown_in_chinese() {
     page.press("End").await;
     page.wait_for_text("Time with two holders").await;
     switch_to_chinese(&page).await;
-    page.wait_for_text("两个客户端都自认持锁").await;
+    page.wait_for_text("出现两个持有者的时长").await;
     assert_no_english(&page, "the stage").await;
     page.click("button", "c1，…").await;
     assert_no_english(&page, "the inspector").await;

@@ -42,7 +42,6 @@ async fn the_tutorial_loses_a_write_and_explains_it() {
     let click_node = async |name| page.click("button", &format!("{}, …", reader.next(name))).await;
 
     click("Scenarios").await;
-    click_card("Primary-backup replication").await;
     click_card("Primary-backup replication: normal operation").await;
     page.find("button", "n1, primary…").await;
     set_mode(&page, &reader, "asynchronous").await;

@@ -156,9 +156,14 @@ export function setValue(element, value) {
   fire(element, "change");
 }
 
+/** Space clicks a button when it is released, unless its `keydown` was cancelled. */
+let isSpaceCancelled = false;
+
 export function pressKey(key) {
   heldKeys.add(key);
-  if (!fireKey("keydown", key)) return;
+  const isCancelled = !fireKey("keydown", key);
+  if (key === " ") isSpaceCancelled = isCancelled;
+  if (isCancelled) return;
   const target = document.activeElement;
   if (key === "Tab") {
     throw new Error("the tab order needs an end-to-end test");
@@ -179,7 +184,8 @@ export function pressKey(key) {
 
 export function releaseKey(key) {
   heldKeys.delete(key);
-  if (fireKey("keyup", key) && key === " " && document.activeElement.matches("button")) document.activeElement.click();
+  const clicks = fireKey("keyup", key) && key === " " && !isSpaceCancelled;
+  if (clicks && document.activeElement.matches("button")) document.activeElement.click();
 }
 
 // Files and pasted text.

@@ -11,7 +11,7 @@ use crate::model::actions;
 use crate::model::actions::split_primary;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
-use crate::platform::hooks::use_media_query;
+use crate::platform::hooks::{use_action_focus, use_media_query};
 use crate::ui::widgets::action_button::action_button;
 use crate::ui::widgets::icons::icon;
 
@@ -29,6 +29,7 @@ pub fn ActionMenu(props: &ActionMenuProps) -> Html {
     let ActionMenuProps { view, layout, selection, strings, on_intent } = props;
     let open = use_state_eq(|| false);
     let coarse = use_media_query("(pointer: coarse)");
+    use_action_focus(".action-menu");
     {
         let open = open.setter();
         use_effect_with(*selection, move |_| open.set(false));
