@@ -84,7 +84,7 @@ fn the_page_follows_a_live_cluster_and_acts_on_it() {
     page.click("button", "Pause");
     page.wait_for_text("behind");
     server.put("unseen", b"1");
-    let leader = ["n1", "n2", "n3"].into_iter().find(|node| page.has_status(node, "leader"));
+    let leader = ["n1", "n2", "n3"].into_iter().find(|node| page.has_status(node, "leading"));
     let leader = leader.expect("the cluster has a leader");
     page.click("button", &format!("{leader}, …"));
     page.click("button", "Crash");
@@ -94,7 +94,7 @@ fn the_page_follows_a_live_cluster_and_acts_on_it() {
         nodes.any(|node| node["name"] == leader && node["health"] == "crashed")
     });
     page.wait_for_text("the view is behind it");
-    assert!(page.has_status(leader, "leader") && !page.text().contains("unseen"), "the view is paused");
+    assert!(page.has_status(leader, "leading") && !page.text().contains("unseen"), "the view is paused");
     page.press("End");
     page.wait_until("the view shows the crash", |page| page.has_status(leader, "down"));
     page.wait_for_text("unseen");

@@ -54,7 +54,7 @@ fn shows_details(page: &Page) -> bool {
 #[wasm_bindgen_test]
 async fn the_first_screen_is_a_working_cluster_with_few_controls_and_words() {
     let page = Page::open_default_level("").await;
-    assert!(page.node_with_status("leader").is_some() && page.has("image", "Healthy"), "{}", page.text());
+    assert!(page.node_with_status("leading").is_some() && page.has("image", "Healthy"), "{}", page.text());
     assert!(page.has("button", "Pause") && page.has("button", "Crash the leader"));
     assert!(canvas_share(&page) >= 0.65, "{:?}", canvas_bounds(&page));
     assert!(page.select(".slim-dock").bounds()[3] <= 90.0);

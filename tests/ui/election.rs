@@ -5,7 +5,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::harness::Page;
 
 fn leader(page: &Page) -> Option<String> {
-    page.node_with_status("leader, epoch")
+    page.node_with_status("leading, epoch")
 }
 
 #[wasm_bindgen_test]
@@ -13,7 +13,7 @@ async fn a_crashed_leader_is_replaced() {
     let page = Page::open_at("#zab/opening").await;
     page.pause().await;
     page.press("Home").await;
-    page.step_until("votes are cast", |page| page.node_with_status("voting, votes for").is_some()).await;
+    page.step_until("votes are cast", |page| page.node_with_status("looking, round 1, votes").is_some()).await;
     page.step_until("a leader is elected", |page| leader(page).is_some()).await;
     page.step_to_first_write().await;
     let first = leader(&page).expect("a leader");
@@ -30,7 +30,7 @@ async fn a_crashed_leader_is_replaced() {
     page.click("button", "Restart").await;
     page.press("Escape").await;
     page.step_until("the old leader is a follower", |page| {
-        page.has_status(&first, "follower, epoch 2") && page.has_status(&second, "leader")
+        page.has_status(&first, &format!("following {second}, epoch 2"))
     })
     .await;
 }
@@ -49,7 +49,7 @@ async fn an_isolated_leader_rejoins_as_a_follower() {
     page.click("button", "Reconnect").await;
     page.press("Escape").await;
     page.step_until("the old leader is a follower", |page| {
-        page.has_status(&first, "follower, epoch 2") && page.has_status(&second, "leader")
+        page.has_status(&first, &format!("following {second}, epoch 2"))
     })
     .await;
     assert!(page.text().contains("0 lost"), "no acknowledged write was lost");

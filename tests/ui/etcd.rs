@@ -8,7 +8,7 @@ use crate::harness::Page;
 async fn an_election_shows_votes_and_replication_progress() {
     let page = Page::open_at("#raft/opening").await;
     page.step_until("votes are requested", |page| page.text().contains("vote requested")).await;
-    page.step_until("a leader is elected", |page| page.node_with_status("leader, term 1").is_some()).await;
+    page.step_until("a leader is elected", |page| page.node_with_status("leading, term 1").is_some()).await;
     page.step_until("a follower replicates", |page| page.text().contains("replicating")).await;
 }
 
@@ -19,8 +19,8 @@ async fn a_rejoining_node_deposes_the_leader_without_pre_vote() {
 
         page.press("End").await;
         page.wait_until("the isolated node has rejoined", |page| page.clock() > 9.0).await;
-        page.wait_until("a leader is elected", |page| page.node_with_status("leader, term").is_some()).await;
-        assert_eq!(page.has_status("n1", "leader, term 1"), keeps_leader, "{scenario}");
+        page.wait_until("a leader is elected", |page| page.node_with_status("leading, term").is_some()).await;
+        assert_eq!(page.has_status("n1", "leading, term 1"), keeps_leader, "{scenario}");
     }
 }
 
@@ -48,7 +48,7 @@ async fn an_outage_is_repaired_with_force_new_cluster() {
     page.click("button", "More").await;
     page.click("button", "Restart with --force-new-cluster").await;
     page.press("Escape").await;
-    page.step_until("n1 leads alone", |page| page.has_status("n1", "leader")).await;
+    page.step_until("n1 leads alone", |page| page.has_status("n1", "leading")).await;
 
     page.open_options().await;
     let timeout = page.names("textbox").into_iter().find(|name| name.contains("election-timeout"));

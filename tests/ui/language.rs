@@ -61,7 +61,7 @@ async fn an_election_is_shown_in_chinese() {
 
     page.choose_from_menu("English").await;
     page.wait_until("the page is in English again", |page| {
-        page.has("button", "n5, leader, …") || page.has("button", "n5, epoch 1, down")
+        page.has("button", "n5, leading, …") || page.has("button", "n5, epoch 1, down")
     })
     .await;
     assert!(page.text().contains("Crash") || page.text().contains("1 kept"));

@@ -84,12 +84,12 @@ impl Page {
         self.query("button", name).and_then(|button| button.attribute("aria-pressed")).as_deref() == Some("true")
     }
 
-    /// Whether the accessible name of a node contains `status`, such as `down` or `leader, epoch 2`.
+    /// Whether the accessible name of a node contains `status`, such as `down` or `leading, epoch 2`.
     pub fn has_status(&self, node: &str, status: &str) -> bool {
         self.query("button", &format!("{node}, …")).is_some_and(|node| node.name().contains(status))
     }
 
-    /// Returns the first server whose status starts with `status`, such as `n5` for `n5, leader, epoch 1`.
+    /// Returns the first server whose status starts with `status`, such as `n5` for `n5, leading, epoch 1`.
     pub fn node_with_status(&self, status: &str) -> Option<String> {
         self.names("button").into_iter().find_map(|name| {
             let (node, rest) = name.split_once(", ")?;
