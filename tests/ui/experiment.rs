@@ -95,7 +95,7 @@ async fn a_script_that_is_run_after_a_pause_plays_under_a_readable_title() {
     page.fill("textbox", "Script of this branch", "system replication\nrun 1s\n").await;
     page.click("button", "Run").await;
     page.find("button", "Pause").await;
-    page.find("heading", "Custom run").await;
+    page.find("heading", "Untitled run").await;
 }
 
 #[wasm_bindgen_test]

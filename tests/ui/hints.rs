@@ -47,7 +47,7 @@ async fn opening_another_run_ends_the_hints() {
     page.fill("textbox", "Script of this branch", "system zab\nuntil synced x4\nc1 put x 1\nuntil c1 done\nrun 1s")
         .await;
     page.click("button", "Run").await;
-    page.wait_until("another run is open", |page| page.has("heading", "Custom run")).await;
+    page.wait_until("another run is open", |page| page.has("heading", "Untitled run")).await;
     page.step_to_first_write().await;
     assert!(!page.has("button", "Skip"));
 }

@@ -110,7 +110,7 @@ impl HitTargets<'_> {
                 <>{ for links }</>
                 <>{ for zones }</>
                 <>{ for operations }</>
-                { self.heal_button() }
+                { self.heal_button().unwrap_or_default() }
                 if !self.is_playing { { for self.message_targets() } }
                 if let Some(pair) = self.highlighted { { self.link_tools(pair, &paused_messages) } }
             </div>
