@@ -608,7 +608,7 @@ string_table! {
         broken_presentation:
             "This lecture link is damaged or incomplete. Copy the whole link again.",
             "课件链接已损坏或不完整，请重新复制完整链接。";
-        untitled: "Custom run", "自定义运行";
+        untitled: "Untitled run", "未命名的运行";
         comma: ", ", "，";
         list_separator: ", ", "、";
         save_verdict: "Save", "保存";
