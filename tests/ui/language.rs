@@ -74,7 +74,7 @@ async fn a_lock_is_shown_in_chinese() {
     page.press("End").await;
     page.wait_for_text("Time with two holders").await;
     switch_to_chinese(&page).await;
-    page.wait_for_text("两个客户端都自认持锁").await;
+    page.wait_for_text("出现两个持有者的时长").await;
     assert_no_english(&page, "the stage").await;
     page.click("button", "c1，…").await;
     assert_no_english(&page, "the inspector").await;
