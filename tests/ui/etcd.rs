@@ -7,9 +7,10 @@ use crate::harness::Page;
 #[wasm_bindgen_test]
 async fn an_election_shows_votes_and_replication_progress() {
     let page = Page::open_at("#raft/opening").await;
-    page.step_until("votes are requested", |page| page.text().contains("vote requested")).await;
+    page.step_until("votes are requested", |page| page.text().contains("votes, quorum mark")).await;
     page.step_until("a leader is elected", |page| page.node_with_status("leading, term 1").is_some()).await;
-    page.step_until("a follower replicates", |page| page.text().contains("replicating")).await;
+    page.click("button", "n4, …").await;
+    page.step_until("a follower replicates", |page| page.text().contains("match index")).await;
 }
 
 #[wasm_bindgen_test]

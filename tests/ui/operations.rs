@@ -67,7 +67,8 @@ async fn an_operation_is_selected_by_pointer_or_keyboard_and_kept_in_a_link() {
 async fn messages_of_the_selected_operation_play_slowly() {
     let text = "system replication\nuntil backup joined x2\nworkload c1 writes every 500ms\nrun 5s\n\
                 workload c1 off\nrun 1s\nc1 put x 9\nrun 300us";
-    let page = Page::open_script(text).await;
+    // After the end of a script, repeated requests no longer speed up as much.
+    let page = Page::open_script_before(text, "run 1s").await;
     let slower = |page: &Page| {
         let text = page.text();
         let times = text.lines().find_map(|line| line.split_once(" × slower"));

@@ -62,8 +62,7 @@ pub use self::membership::{MemberStatus, MembershipMatrix};
 pub use self::message::{Fill, LegendLine, MessageView, Shape};
 pub use self::model_check_hints::ModelCheckHints;
 pub use self::node::{
-    Datum, Epoch, EpochKind, FollowerProgress, Gauge, LogProgress, MAX_DATA, NodeView, PeerStatus, RoleStyle, Row,
-    Tally, ThreadView, Vote, gauges,
+    Datum, Epoch, EpochKind, Gauge, LogProgress, MAX_DATA, NodeView, RoleStyle, Row, Tally, ThreadView, Vote, gauges,
 };
 pub use self::ownership::{
     Admission, Badge, BelievedLock, Certainty, Holder, LockView, ResourceLog, ResourceWrite, Waiter, with_free_locks,

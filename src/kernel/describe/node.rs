@@ -23,7 +23,7 @@ pub struct NodeView {
     pub epoch: Option<Epoch>,
     /// Whether a higher epoch exists elsewhere.
     pub has_stale_epoch: bool,
-    /// At most two timers, drawn as shrinking arcs.
+    /// At most two timers. The first is drawn as a shrinking arc.
     pub gauges: Vec<Gauge>,
     /// The last and the committed log position, formatted like the log's cell labels.
     pub last: Option<String>,
@@ -42,10 +42,10 @@ pub struct NodeView {
     pub tallies: Vec<Tally>,
     /// The program listing of each thread.
     pub threads: Vec<ThreadView>,
-    /// Its current vote in an election where votes are broadcast, drawn as a needle. The first tally is its vote count.
+    /// Its current vote in an election where votes are broadcast. The first tally is its vote count.
     pub vote_for: Option<NodeId>,
-    /// Its vote or replication state per peer, drawn on the outline in that peer's direction.
-    pub peers: Vec<(NodeId, PeerStatus)>,
+    /// Whether it has asked others for their votes. The first tally is its vote count.
+    pub is_candidate: bool,
     /// The locks that it manages, with their holders and waiters.
     pub queues: Vec<LockView>,
     /// The locks that it believes it holds.
@@ -91,7 +91,7 @@ impl NodeView {
 
     /// Whether the node takes part in an election. If so, its first tally is the vote count.
     pub fn is_voting(&self) -> bool {
-        self.vote_for.is_some() || self.peers.iter().any(|(_, status)| matches!(status, PeerStatus::Vote(_)))
+        self.vote_for.is_some() || self.is_candidate
     }
 }
 
@@ -122,26 +122,6 @@ pub enum RoleStyle {
     Observer,
     /// Catching up: a partial outline that shows the progress in percent.
     Joining(u8),
-}
-
-/// A node's view of one peer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PeerStatus {
-    /// The node requested this peer's vote.
-    Vote(Vote),
-    /// The node replicates its log to this peer.
-    Progress(FollowerProgress),
-}
-
-/// The state of replication to a follower, like etcd's `tracker.StateType`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum FollowerProgress {
-    /// One message at a time, until the match index is found.
-    Probe,
-    /// Pipelined, without waiting for responses.
-    Replicate,
-    /// A snapshot is being sent.
-    Snapshot,
 }
 
 /// An epoch, term or promotion number. Everything that belongs to it is drawn in one colour.

@@ -49,8 +49,13 @@ impl Page {
 
     /// Opens a script, paused at its end.
     pub async fn open_script(script: &str) -> Page {
+        Page::open_script_before(script, "").await
+    }
+
+    /// Opens `script` followed by `rest`, paused between the two.
+    pub async fn open_script_before(script: &str, rest: &str) -> Page {
         let end = initial_view(RunSource::Script { text: script.to_owned() }).await.timeline.end;
-        Page::open_run(&link(script, &format!("{}us #{}", end.0, u32::MAX))).await
+        Page::open_run(&link(&format!("{script}\n{rest}"), &format!("{}us #{}", end.0, u32::MAX))).await
     }
 
     /// Like [`Page::open_at`], and waits until a run is shown.

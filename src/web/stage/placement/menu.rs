@@ -20,7 +20,7 @@ pub struct MenuLayout {
 
 pub const ROW_PITCH_PX: f64 = 34.0;
 pub const TOUCH_ROW_PITCH_PX: f64 = 48.0;
-const ROW_WIDTH_PX: f64 = 130.0;
+const ROW_WIDTH_PX: f64 = 142.0;
 /// The distance from the selection.
 const OFFSET_PX: f64 = 14.0;
 /// The minimum distance from the edge of the stage.

@@ -1,6 +1,6 @@
 //! The label and the inspector rows of one node.
 
-use describe::{CellState, Gauge, LogCell, LogPointer, LogView, NodeView, PeerStatus, RoleStyle, Row, Tally, Vote};
+use describe::{CellState, Gauge, LogCell, LogPointer, LogView, NodeView, RoleStyle, Row, Tally, Vote};
 use sim::{NodeId, World};
 use text::{Text, text};
 
@@ -95,7 +95,7 @@ pub fn server_view<P: RaftSystem>(world: &World<P>, server: &Server<P::Machine>)
         log: Some(log_with_pointers(server)),
         rows: rows(world, server),
         tallies: tallies(server),
-        peers: peer_statuses(server),
+        is_candidate: matches!(server.state, ServerState::Candidate(_)),
         gauges: gauges(world, server.me),
         ..NodeView::default()
     }
@@ -179,30 +179,6 @@ fn leader_rows<P: RaftSystem>(world: &World<P>, leader: &Leader) -> Vec<Row> {
         Row::new(Text::data(world.roster().name(*id)), label)
     };
     leader.followers.iter().map(row).collect()
-}
-
-/// A candidate's votes, or a leader's replication state for each follower.
-fn peer_statuses<M: Machine>(server: &Server<M>) -> Vec<(NodeId, PeerStatus)> {
-    match &server.state {
-        ServerState::Candidate(VoteTracker { votes, .. }) => {
-            let others = server.members.all_voters().into_iter().filter(|id| *id != server.me);
-            let status = |id| match votes.get(&id) {
-                Some(true) => PeerStatus::Vote(Vote::Granted),
-                Some(false) => PeerStatus::Vote(Vote::Rejected),
-                None => PeerStatus::Vote(Vote::Pending),
-            };
-            others.map(|id| (id, status(id))).collect()
-        }
-        ServerState::Leader(leader) => {
-            let flow = |progress: &crate::progress::Progress| match progress.state {
-                ProgressState::Probe => describe::FollowerProgress::Probe,
-                ProgressState::Replicate => describe::FollowerProgress::Replicate,
-                ProgressState::Snapshot(_) => describe::FollowerProgress::Snapshot,
-            };
-            leader.followers.iter().map(|(id, progress)| (*id, PeerStatus::Progress(flow(progress)))).collect()
-        }
-        ServerState::Follower => Vec::new(),
-    }
 }
 
 fn tallies<M: Machine>(server: &Server<M>) -> Vec<Tally> {

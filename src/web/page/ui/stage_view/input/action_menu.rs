@@ -93,5 +93,5 @@ fn position_style(menu: &MenuLayout, layout: &Layout, row: usize, label: &str) -
 
 /// Estimates a button's width in pixels, including its icon and shortcut.
 fn button_width(label: &str) -> f64 {
-    60.0 + label.chars().map(|char| if char.is_ascii() { 7.2 } else { 13.0 }).sum::<f64>()
+    76.0 + label.chars().map(|char| if char.is_ascii() { 7.2 } else { 13.0 }).sum::<f64>()
 }
