@@ -37,7 +37,7 @@ cargo xtask <command>
              --quick           one worker and little optimisation: larger, but built sooner
              --into <folder>   instead of dist/
   test     format, clippy, native tests, UI tests in Chromium, end-to-end tests of the page that trunk builds
-             --fast            skip the page, and everything that needs etcdctl or kazoo
+             --fast            only the unit tests that compile quickly: no integration tests, no browser
              --all             also the slow tests, long fuzzing, rustdoc, Firefox and the size-optimised site
   ui       build the page with trunk, then run the UI tests
              <word>            only tests with this in their name; start it with `phone` for those of a phone

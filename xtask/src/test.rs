@@ -24,6 +24,9 @@ const WASM_PACKAGES: [&str; 3] = ["browser", "page", "ui"];
 /// Packages without native tests of their own. `--lib` would compile them again for an empty harness.
 const UNTESTED_PACKAGES: [&str; 3] = ["catalogue", "site_server", "worker"];
 
+/// Packages that link all systems or the network stack. Those take longer to compile than everything else together.
+const SLOW_PACKAGES: [&str; 7] = ["bench", "configurations", "e2e", "etcd_api", "live", "netsplit", "zookeeper_api"];
+
 /// Makes the fuzzing tests run all their seeds.
 const LONG_FUZZING: &str = "NETSPLIT_LONG_FUZZING";
 
@@ -36,8 +39,14 @@ pub fn test(mut args: Args) -> TaskResult {
         tools::ensure_component(&["fmt", "--version"], "rustfmt")?;
         tools::ensure_component(&["clippy", "--version"], "clippy")
     })?;
+    if fast {
+        steps.step("format", check_format)?;
+        steps.step("unit tests and clippy", || run(&mut unit_tests()))?;
+        steps.end("; the integration tests, the command line, `serve` and the page were skipped");
+        return Ok(());
+    }
     // Installing mostly waits for the network, so it runs while the native code compiles.
-    let browser_tools = (!fast).then(|| thread::spawn(install_browser_tools));
+    let browser_tools = thread::spawn(install_browser_tools);
     steps.step("format", check_format)?;
     steps.step("native build and clippy", || {
         run(&mut linting_cargo(&["test", "--package=xtask", "--profile=tool"]))?;
@@ -46,11 +55,6 @@ pub fn test(mut args: Args) -> TaskResult {
     // The other two have no doctests. With them, features unify as in the native build, and nothing is recompiled.
     let documented = ["test", "--doc", "--package=netsplit", "--package=recordings", "--package=text_macros"];
     steps.step("doctests", || run(&mut linting_cargo(&documented)))?;
-    let Some(browser_tools) = browser_tools else {
-        steps.step("native tests", || run(&mut native_tests(all)))?;
-        steps.end("; the page and the tests with real clients were skipped");
-        return Ok(());
-    };
 
     let (tools, chromedriver, clients) =
         steps.step("browser tools", || browser_tools.join().expect("installing does not panic"))?;
@@ -107,6 +111,12 @@ pub fn native_tests(long_fuzzing: bool) -> Command {
     tests
         .args(["--lib", "--test=it", "--test=e2e", "--no-fail-fast"])
         .envs(long_fuzzing.then_some((LONG_FUZZING, "1")));
+    tests
+}
+
+fn unit_tests() -> Command {
+    let mut tests = cargo_test();
+    tests.args(SLOW_PACKAGES.map(|name| format!("--exclude={name}"))).args(["--lib", "--no-fail-fast"]);
     tests
 }
 
