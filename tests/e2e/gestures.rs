@@ -62,21 +62,21 @@ fn tapping_a_link_selects_it_without_cutting() {
     // At the start, no message covers the link.
     page.press("Home");
     page.wait_until("the playhead is at the start", |page| page.clock() == 0.0);
-    let ((ax, ay), (bx, by)) = (centre(&page, "n1, …"), centre(&page, "n3, …"));
-    let cut_button = ((ax * 655 + bx * 345) / 1000, (ay * 655 + by * 345) / 1000);
-    let is_selected = |page: &Page| page.is_pressed("link n1 n3");
+    let ((ax, ay), (bx, by)) = (centre(&page, "n2, …"), centre(&page, "n3, …"));
+    let cut_button = ((ax + bx) / 2, (ay + by) / 2);
+    let is_selected = |page: &Page| page.is_pressed("link n2 n3");
     page.swipe(&[cut_button]);
     page.wait_until("the link is selected", is_selected);
     page.press("Escape");
     // A focused link shows its cut button.
     page.run_js("document.activeElement.blur()");
-    page.wait_until("the cut button is gone", |page| !page.has("button", "Cut n1 n3"));
+    page.wait_until("the cut button is gone", |page| !page.has("button", "Cut n2 n3"));
     page.long_press(cut_button);
     page.wait_until("the link is selected", is_selected);
     assert!(!script(&page).contains("cut"), "{}", script(&page));
     // A second tap on the selected link hits the cut button.
     page.swipe(&[cut_button]);
-    page.wait_until("the link is cut", |page| page.has("button", "link n1 n3, cut"));
+    page.wait_until("the link is cut", |page| page.has("button", "link n2 n3, cut"));
 }
 
 #[test]

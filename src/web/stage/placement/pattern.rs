@@ -168,7 +168,8 @@ impl Group<'_> {
             }
         }
         let is_whole_cluster = self.nodes.len() == self.style.roster.nodes.len() && servers.len() > 1;
-        if !is_whole_cluster {
+        // An upright stage has no height to spare.
+        if !is_whole_cluster || axis == Axis::Vertical {
             return ring.trimmed();
         }
         // Both bands are reserved, so that the servers stay where they are when a client moves to another one.
