@@ -195,9 +195,16 @@ fn on_up(input: &Rc<RefCell<PointerInput>>, event: &PointerEvent) {
     let view = driver.view();
     let intent = match outcome {
         GestureOutcome::Nothing => return,
-        // A hit target handles its own click.
-        GestureOutcome::Click(_) if is_hit_target(event) => return,
-        GestureOutcome::Click(at) => Intent::Select(this.pick(at, pointer.is_touch)),
+        GestureOutcome::Click(at) => {
+            let picked = this.pick(at, pointer.is_touch);
+            // A hit target handles its own click. That of a short link gets none from a tap, because the focus puts the
+            // scissors under the finger first.
+            let is_tapped_link = pointer.is_touch && matches!(picked, Some(Selection::Link(..)));
+            if is_hit_target(event) && !is_tapped_link {
+                return;
+            }
+            Intent::Select(picked)
+        }
         GestureOutcome::Arranged => Intent::SetArrangement(driver.arrangement()),
         GestureOutcome::Lassoed(line) => {
             Intent::Select(Selection::from_nodes(cut_gesture::enclosed_nodes(&layout, &line)))
