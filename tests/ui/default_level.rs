@@ -165,3 +165,13 @@ async fn one_switch_turns_the_workload_off_and_on() {
         page.click("switch", "Workload").await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn an_opening_keeps_playing_after_its_script() {
+    let page = Page::open_default_level("#two_phase_commit/opening").await;
+    page.wait_for_text("Account a is on n1").await;
+    page.wait_until("the description is gone", |page| !page.text().contains("Account a is on n1")).await;
+    let end = page.clock();
+    page.wait_until("the run goes on", |page| page.clock() > end + 0.5).await;
+    assert!(!page.text().contains("Conclusion:"));
+}

@@ -58,3 +58,8 @@ pub fn empty_view() -> View {
         workload: None,
     }
 }
+
+/// Whether the run is a system's unedited opening, which goes on with a workload after its script.
+pub fn is_opening(view: &View) -> bool {
+    view.run.scenario == "opening"
+}

@@ -9,6 +9,7 @@ use worker_api::{Pace, Request, View};
 use super::{Driver, DriverEvent};
 use crate::model::loop_range::LoopRange;
 use crate::model::playback::{PlaybackMode, PlaybackSpeed, TimeAccumulator};
+use crate::model::shared_view::is_opening;
 use crate::platform::animation::performance_now;
 
 #[derive(Default)]
@@ -223,9 +224,10 @@ impl Driver {
         }
     }
 
-    /// Returns the position at which playback from `view` pauses. A loop ignores the end of a lesson.
+    /// Returns the position at which playback from `view` pauses. A loop and an opening ignore the end of a lesson.
     fn next_stop(&self, view: &View) -> Option<Position> {
-        let lesson_end = || self.lesson_end(view).filter(|_| self.clock.loop_range.get().is_none());
+        let lesson_end =
+            || self.lesson_end(view).filter(|_| self.clock.loop_range.get().is_none() && !is_opening(view));
         self.clock.stop_at.get().or(self.clock.end.get()).or_else(lesson_end)
     }
 

@@ -8,7 +8,7 @@ use yew::{Callback, Html, hook, html, use_state_eq};
 
 use crate::model::intent::Intent;
 use crate::model::panel::Panel;
-use crate::model::shared_view::SharedView;
+use crate::model::shared_view::{SharedView, is_opening};
 use crate::platform::fragment;
 use crate::ui::widgets::glossary_text::GlossaryText;
 use crate::ui::widgets::icons::icon;
@@ -37,6 +37,10 @@ pub fn use_lesson_card(
     let view = view?;
     // Without a scenario in its URL, the page shows a cluster that has no beginning and no end.
     let lesson = view.run.lesson.as_ref().filter(|lesson| lesson.is_unchanged && fragment::current().is_some())?;
+    // Neither card describes the workload that follows an opening.
+    if is_opening(&view) && view.frame.at.time > lesson.end.time {
+        return None;
+    }
     let scenario = (view.run.system.clone(), lesson.end);
     let mut cards = if dismissed.0 == scenario { dismissed.1.clone() } else { Vec::new() };
     let card = if finished_lesson(&view).is_some() { Card::Conclusion } else { Card::Description };
