@@ -321,7 +321,7 @@ enum Victim {
     Named(&'static str),
 }
 
-/// What is to follow from it.
+/// The expected consequence of a fault.
 #[derive(Clone, Copy, Debug)]
 enum Consequence {
     NewLeader,

@@ -1,4 +1,4 @@
-//! What the page says about a run is true of that run.
+//! The page's labels, metrics and narration are true of the run that they describe.
 
 use std::collections::BTreeSet;
 
@@ -66,7 +66,7 @@ const NARROW_LEGENDS: &[(&str, &[&str])] = &[
     ("no vote", &["VOTE"]),
 ];
 
-/// Returns what is wrong with a frame, whatever its system.
+/// Returns a frame's violations of the rules that apply to all systems.
 fn frame_errors(frame: &Frame) -> Vec<String> {
     let mut errors = Vec::new();
     let mut check =

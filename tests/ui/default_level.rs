@@ -1,4 +1,4 @@
-//! The two levels of the page: what the default shows, how much of the window the canvas has, and the Details switch.
+//! The two levels of the page: the default level's contents, the canvas's share of the window, and the Details switch.
 
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -64,7 +64,7 @@ impl RenderOptions {
         }
     }
 
-    /// Returns what has all its links drawn: the selection, or else the node under the pointer.
+    /// Returns the selection, or else the hovered node. All of its connections are drawn.
     pub fn focus(&self) -> Option<Selection> {
         self.selection.or(if let Some(Hit::Node(id)) = self.hover { Some(Selection::Node(id)) } else { None })
     }

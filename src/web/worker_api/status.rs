@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use sim::NodeId;
 use text::Text;
 
-/// What the faults have done to the cluster. It is true at the frame's position.
+/// The state of the cluster and the effect of the active faults, at the frame's position.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ClusterStatus {
     pub level: StatusLevel,

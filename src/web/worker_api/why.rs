@@ -18,7 +18,7 @@ pub struct WhyRequest {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Question {
-    /// Explains a failed `expect`, or else what the status sentence reports. If that is nothing, like [`Question::Outcome`].
+    /// Explains a failed `expect`, or else the status sentence's topic. Without one, acts as [`Question::Outcome`].
     MostNotable,
     /// Why this node is the leader, or why there is none.
     Service,

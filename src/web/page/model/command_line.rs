@@ -17,7 +17,7 @@ pub enum LineError {
     InvalidTime,
 }
 
-/// What a line can refer to.
+/// The state of the run that is needed to interpret a line.
 pub struct LineContext<'a> {
     pub now: Time,
     /// Client commands as script lines, such as `c1 put x 1`. A line that starts with `put` is then sent by c1.

@@ -19,7 +19,7 @@ use crate::placement::layout::NodePlacement;
 pub fn draw_card(scene: Scene, node: &NodeFrame, placement: &NodePlacement, sections: &Sections, style: &NodeStyle) {
     draw_frame(scene, node, placement.area(), sections, style);
     draw_header(scene, node, sections, style);
-    // What a crashed node shows is only on its disk.
+    // A crashed node's data is dimmed, because it exists only on disk.
     scene.brush.with_alpha(if node.health.is_down() { 0.4 } else { 1.0 }, || {
         draw_data(scene, node, sections);
         draw_strip(scene, node, sections);
@@ -63,7 +63,7 @@ fn draw_frame(scene: Scene, node: &NodeFrame, area: Area, sections: &Sections, s
     brush.solid();
 }
 
-/// Draws what the node has above its name, and what is wrong with it at the other corner.
+/// Draws a crown or padlock at the left corner, and the fault, transaction state or health at the right one.
 fn draw_badges(scene: Scene, node: &NodeFrame, sections: &Sections, style: &NodeStyle) {
     let (brush, palette, header) = (scene.brush, scene.brush.palette, sections.header);
     let radius = sections.metrics.emblem * sections.scale;

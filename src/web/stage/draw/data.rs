@@ -36,7 +36,7 @@ pub fn draw_data(scene: Scene, node: &NodeFrame, sections: &Sections) {
 /// Whether a running replica on another side has another value. The only side that can serve is never the one marked.
 fn has_diverged(frame: &Frame, node: &NodeFrame, datum: &Datum) -> bool {
     let Some(own) = side_index(frame, node.id).filter(|_| !node.health.is_down()) else { return false };
-    // A member of a gossip cluster without a log holds only its own view of the others, which is no replica.
+    // A gossip member's data is its own membership view, not a replica.
     if !frame.membership.is_empty() && node.view.log.is_none() {
         return false;
     }

@@ -48,7 +48,7 @@ impl Scene<'_> {
     }
 
     /// Writes a label beside the first of some `(point, direction)` pairs where it is on the stage and covers nothing in
-    /// `taken`, and adds it to that. Omits it if there is no such place.
+    /// `taken`, and adds the label's area to `taken`. Draws nothing if no position is free.
     fn label_beside(
         &self,
         text: &str,

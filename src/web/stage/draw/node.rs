@@ -17,7 +17,7 @@ pub enum LockRole {
     StaleHolder,
 }
 
-/// What sets a node apart from the others.
+/// A node's highlights: selection, harm, lock and leadership.
 pub struct NodeStyle {
     pub is_selected: bool,
     /// A violation names it, or it is a stale holder.

@@ -56,7 +56,7 @@ pub static COMPACT: Metrics = Metrics {
     gap: point(24.0, 28.0),
 };
 
-/// What the nodes of one kind have to show.
+/// The sections that the cards of one node kind need.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Content {
     data: usize,

@@ -1,7 +1,7 @@
 //! Where things are on the stage. Everything here is a pure function of a frame and the stage's size, so the canvas,
 //! the buttons over it and the tests all agree.
 //!
-//! A [`roster::Roster`] is what a layout needs to know of a frame. Each node is a [`card`] of a fixed size, which
+//! A [`roster::Roster`] holds the parts of a frame that affect layout. Each node is a [`card`] of a fixed size, which
 //! contains all of its text. `pattern` and `tiles` compose the cards into blocks that cannot overlap, and
 //! [`layout::Layout`] scales the result to the stage.
 

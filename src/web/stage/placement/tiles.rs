@@ -60,7 +60,7 @@ fn padding(style: &Style) -> f64 {
 }
 
 struct Tile {
-    /// What covers the tile's whole area.
+    /// The side or zone of the tile; `None` for the nodes without a zone.
     item: Option<Item>,
     min_width: f64,
     nodes: Vec<RosterNode>,

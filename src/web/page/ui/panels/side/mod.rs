@@ -122,7 +122,7 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
     html! {
         <aside class="side-panel">
             <div class="scroll-area" tabindex="0" role="group" aria-label={strings.details}>
-                // What the user opened comes first.
+                // The "Why?" answer and the inspector come first, because the user opened them.
                 { why_section }{ inspected }{ lesson }{ outage }{ readout(strings, view, false) }
                 { graph }{ waiting }{ ownership_sections(view, strings) }
             </div>

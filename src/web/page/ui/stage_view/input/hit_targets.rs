@@ -44,7 +44,7 @@ pub struct HitTargets<'a> {
     pub on_intent: &'a Callback<Intent>,
 }
 
-/// With more links than this, there is no space for their buttons to avoid messages.
+/// Above this number of links, their buttons stay in place instead of moving away from messages.
 const MAX_MOVABLE_HANDLES: usize = 60;
 
 impl HitTargets<'_> {
