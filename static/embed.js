@@ -3,7 +3,7 @@
 (() => {
   if (customElements.get("netsplit-figure")) return;
   const address = new URL("figure.html", document.currentScript.src);
-  const ATTRIBUTES = "scenario link script caption from to show tables hide label guided button option allow autoplay loop theme lang".split(" ");
+  const ATTRIBUTES = "scenario link script caption from to show tables hide label values guided button option allow autoplay loop theme lang".split(" ");
   // A figure starts to load this far from the viewport.
   const LOAD_MARGIN = "300px";
   // Other figures wait this long at most for the first one, whose downloads they find in the browser's cache.

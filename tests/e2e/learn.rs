@@ -61,9 +61,9 @@ fn a_challenge_is_solved_on_a_phone_and_its_link_is_graded() {
             page.click("button", &format!("Run one instruction of {thread}"));
         }
     };
-    run(&["t1", "t1", "t2", "t2"]);
+    run(&["P", "P", "Q", "Q"]);
     page.wait_for_text("4 of 4 used");
-    assert!(page.find("button", "Run one instruction of t1").is_disabled());
+    assert!(page.find("button", "Run one instruction of P").is_disabled());
     page.click("button", "Check");
     page.find("heading", "Not solved yet");
     assert!(!page.text().contains("expected"), "{}", page.text());
@@ -78,7 +78,7 @@ fn a_challenge_is_solved_on_a_phone_and_its_link_is_graded() {
     page.click("button", "Reset");
     page.wait_for_text("0 of 4 used");
     // Not the known solution.
-    run(&["t2", "t1", "t1", "t2"]);
+    run(&["Q", "P", "P", "Q"]);
     page.click("button", "Check");
     page.find("heading", "Solved in 4 moves");
     page.find("heading", "Why it works");

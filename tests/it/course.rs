@@ -109,7 +109,7 @@ fn last_view(spec: &FigureSpec) -> View {
 fn a_figure_stops_before_the_action_of_its_prediction_and_crops_only_what_exists() {
     for (figure, is_asked) in CHAPTERS.iter().flat_map(|chapter| figures(chapter.name, Language::English)) {
         let (name, whole) = (&figure.name, spec(&figure, Disclosure::Whole));
-        let View { schedule, mut frame, .. } = last_view(&whole);
+        let View { schedule, frame, .. } = last_view(&whole);
         assert!(schedule.iter().any(|entry| entry.caption.is_some()), "{name} says nothing");
         if is_asked {
             let asking = last_view(&spec(&figure, Disclosure::BeforeOutcome));
@@ -119,14 +119,21 @@ fn a_figure_stops_before_the_action_of_its_prediction_and_crops_only_what_exists
             let is_waiting = frame.at.time.since(asking.frame.at.time) >= sim::Span::seconds(10);
             assert!(rest.iter().any(|entry| entry.caption.is_none()) || is_waiting, "{name} has no action left");
         }
-        let Crop { hidden_nodes, labels, tables } = &whole.crop;
-        for node in hidden_nodes.iter().chain(labels.iter().map(|(node, _)| node)) {
-            assert!(frame.nodes.iter().any(|known| known.name == *node), "{name} has no node {node}");
-        }
-        assert!(!whole.shows(ExtraView::Board) || !tables.is_empty(), "{name} does not choose its tables");
-        whole.crop.apply(&mut frame);
-        assert!(tables.is_empty() || frame.board.len() == tables.len(), "{name} lacks one of {tables:?}");
+        assert!(!whole.shows(ExtraView::Board) || !whole.crop.tables.is_empty(), "{name} does not choose its tables");
+        assert_crops_only_what_exists(name, &whole);
     }
+}
+
+fn assert_crops_only_what_exists(name: &str, spec: &FigureSpec) {
+    let (mut frame, Crop { hidden_nodes, labels, values, tables, .. }) = (last_view(spec).frame, &spec.crop);
+    let threads = frame.nodes.iter().flat_map(|node| &node.view.threads).map(|thread| &thread.title);
+    let known: Vec<&String> = frame.nodes.iter().map(|node| &node.name).chain(threads).collect();
+    let labelled = labels.iter().map(|(node, _)| node).chain(values.iter().map(|(node, _)| node));
+    for node in hidden_nodes.iter().chain(labelled) {
+        assert!(known.contains(&node), "{name} has no node {node}");
+    }
+    spec.crop.apply(&mut frame);
+    assert!(tables.is_empty() || frame.board.len() == tables.len(), "{name} lacks one of {tables:?}");
 }
 
 #[test]
@@ -173,7 +180,9 @@ fn every_challenge_is_won_by_its_solution_and_not_by_doing_nothing() {
         let reply = generated(Language::Chinese, Query::Challenge(Source::BuiltIn(name.to_owned())));
         let CourseReply::Challenge(view) = reply else { panic!("{name}: {reply:?}") };
         assert!(has_chinese(&view.title), "{name}");
-        assert_eq!(figure_spec::course::check_views(&view.view), Ok(()), "{name}");
+        let script = [("script", view.start.script.clone()), ("to", view.start.end.to_script())];
+        let figure = figure_spec::course::challenge_figure(&view, script, &ui_strings::EN).expect(name);
+        assert_crops_only_what_exists(name, &figure);
         [&view.goal_html, &view.explanation_html]
             .into_iter()
             .chain(&view.hints_html)

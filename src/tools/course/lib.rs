@@ -134,7 +134,7 @@ fn challenge_view(systems: Systems, challenge: &Challenge, language: Language) -
         patterns: challenge.patterns(),
         solution: challenge.solution(),
         solution_cost: challenge.solution_cost(),
-        view: challenge.view.clone(),
+        figure_attributes: challenge.figure_attributes(language),
         time_note: challenge.time_note(language),
         start: challenge.attempt(systems, "", false, language).map_err(without_move_number)?,
     })

@@ -59,11 +59,15 @@ pub fn check_figure(figure: &course::Figure) -> Result<(), String> {
     })
 }
 
-/// Checks the value of a challenge's `show` line, for the tests of the course's files.
+/// Returns the figure of a challenge, from the author's attributes and those of the run, which take precedence.
 ///
 /// # Errors
-/// The message that the page would show instead of the figure.
-pub fn check_views(views: &str) -> Result<(), String> {
-    let attributes = [("script", ""), ("show", views)].map(|(name, value)| (name.to_owned(), value.to_owned()));
-    FigureSpec::parse(&attributes, Strings::for_language("en")).map(drop)
+/// The message to show instead of the figure.
+pub fn challenge_figure(
+    challenge: &course::ChallengeView,
+    run: impl IntoIterator<Item = (&'static str, String)>,
+    strings: &Strings,
+) -> Result<FigureSpec, String> {
+    let run = run.into_iter().map(|(name, value)| (name.to_owned(), value));
+    FigureSpec::parse(&run.chain(challenge.figure_attributes.iter().cloned()).collect::<Vec<_>>(), strings)
 }

@@ -5,7 +5,7 @@ use ui_strings::{Strings, fill};
 use worker_api::frame::Position;
 use worker_api::{RunSource, closest};
 
-use super::crop::Crop;
+use super::crop::{ChosenValue, Crop};
 use super::strings::FigureStrings;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -72,10 +72,13 @@ pub struct SettingSwitch {
     pub values: Vec<String>,
 }
 
-const ATTRIBUTES: [&str; 16] = [
-    "scenario", "link", "script", "caption", "from", "to", "show", "tables", "hide", "label", "guided", "button",
-    "option", "allow", "autoplay", "loop",
+const ATTRIBUTES: [&str; 17] = [
+    "scenario", "link", "script", "caption", "from", "to", "show", "tables", "hide", "label", "values", "guided",
+    "button", "option", "allow", "autoplay", "loop",
 ];
+
+/// The word in `hide` that is not a node.
+const EPOCHS: &str = "epochs";
 
 impl FigureSpec {
     /// # Errors
@@ -109,13 +112,23 @@ impl FigureSpec {
         let items = |name: &str| {
             get(name).unwrap_or_default().split([';', '；']).map(str::trim).filter(|item| !item.is_empty())
         };
-        let label = |item: &str| {
-            let (node, label) = item.split_once([':', '：']).ok_or_else(|| fill(own.bad_label, &[&item]))?;
-            Ok((node.trim().to_lowercase(), label.trim().to_owned()))
+        let by_node = |name: &str, error: &str| {
+            let split = |item: &str| {
+                let (node, text) = item.split_once([':', '：']).ok_or_else(|| fill(error, &[&item]))?;
+                Ok((node.trim().to_lowercase(), text.trim().to_owned()))
+            };
+            items(name).map(split).collect::<Result<Vec<_>, String>>()
         };
+        let chosen_values = |(node, list): (String, String)| {
+            let names = list.split([',', '，', '、']).filter(|name| !name.trim().is_empty());
+            (node, names.map(ChosenValue::parse).collect())
+        };
+        let hidden = || words(get("hide").unwrap_or_default()).map(str::to_lowercase);
         let crop = Crop {
-            hidden_nodes: words(get("hide").unwrap_or_default()).map(str::to_lowercase).collect(),
-            labels: items("label").map(label).collect::<Result<_, String>>()?,
+            hidden_nodes: hidden().filter(|word| word != EPOCHS).collect(),
+            hides_epochs: hidden().any(|word| word == EPOCHS),
+            labels: by_node("label", own.bad_label)?,
+            values: by_node("values", own.bad_values)?.into_iter().map(chosen_values).collect(),
             tables: items("tables").map(str::to_owned).collect(),
         };
         let mut views: Vec<ExtraView> = words(get("show").unwrap_or_default()).map(view).collect::<Result<_, _>>()?;
@@ -219,7 +232,8 @@ mod tests {
             ("button", "Split: cut n1 n2 & cut n1 n3; heal;"),
             ("option", "voters: 3 5"),
             ("allow", "crash restart"),
-            ("hide", "B1, c3"),
+            ("hide", "B1, c3 epochs"),
+            ("values", "c1: ok, app/ as instances; n1:"),
             ("label", "n1: lock server； r1：打印机"),
             ("tables", "Leases; Watches"),
             ("autoplay", ""),
@@ -235,6 +249,10 @@ mod tests {
         assert_eq!(spec.switch, Some(SettingSwitch { name: "voters".into(), values: vec!["3".into(), "5".into()] }));
         assert_eq!(spec.crop.hidden_nodes, ["b1", "c3"]);
         assert_eq!(spec.crop.labels, [("n1".into(), "lock server".into()), ("r1".into(), "打印机".into())]);
+        assert!(spec.crop.hides_epochs);
+        let chosen = |source: &str, key: &str| ChosenValue { source: source.into(), key: key.into() };
+        let caller = vec![chosen("ok", "ok"), chosen("app/", "instances")];
+        assert_eq!(spec.crop.values, [("c1".into(), caller), ("n1".into(), Vec::new())]);
         assert_eq!(spec.crop.tables, ["Leases", "Watches"]);
         assert!(spec.autoplay && !spec.is_looping);
         assert!(spec.allows("crash n1\nRestart n2") && spec.allows("heal"));
@@ -248,6 +266,7 @@ mod tests {
         assert!(error(("show", "bord")).contains("`bord`. Try: board"));
         assert!(error(("from", "2")).contains("`from`: `2` is not a time"));
         assert!(error(("label", "registry")).contains("`label`: `registry`"));
+        assert!(error(("values", "ok")).contains("`values`: `ok`"));
         assert!(error(("script", "system a")).contains("exactly one"));
         assert!(parse(&[("scenario", "a/b"), ("from", "2s"), ("to", "1s")]).unwrap_err().contains("before"));
     }

@@ -27,6 +27,9 @@ string_table! {
         bad_label:
             "`label`: `{}` needs a node and a text, such as n1: registry.",
             "`label`：`{}` 需要节点名和文字，例如 n1: 注册中心。";
+        bad_values:
+            "`values`: `{}` needs a node and the names of values, such as c1: ok, retries.",
+            "`values`：`{}` 需要节点名和数值的名称，例如 c1: ok, retries。";
         reversed_range: "`to` is before `from`. Swap them.", "`to` 早于 `from`，请交换两者。";
         bad_scenario:
             "`scenario` needs a system and a name, as in the scenario's address: system/name.",

@@ -175,8 +175,8 @@ pub struct ChallengeView {
     pub solution: Vec<String>,
     /// The moves of the solution that count against the budget.
     pub solution_cost: u32,
-    /// The figure's extra view; may be empty.
-    pub view: String,
+    /// The attributes of its figure that the author has set, as names and values.
+    pub figure_attributes: Vec<(String, String)>,
     /// Present if time passes after each move. It is the author's sentence about that, which may be empty.
     pub time_note: Option<String>,
     /// The state before the first move.

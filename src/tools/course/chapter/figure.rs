@@ -9,7 +9,7 @@ use worker_api::course::{Figure, is_name};
 use worker_api::{Diagnostic, did_you_mean};
 
 /// The fields that have a value. All but the first become attributes of the figure.
-const FIELDS: [&str; 8] = ["caption", "show", "tables", "hide", "label", "button", "option", "allow"];
+const FIELDS: [&str; 9] = ["caption", "show", "tables", "hide", "label", "values", "button", "option", "allow"];
 const FLAGS: [&str; 2] = ["autoplay", "loop"];
 
 #[derive(Clone, Debug, Default)]
@@ -25,6 +25,7 @@ pub struct FigureSource {
     ask: Option<usize>,
     buttons: Vec<String>,
     labels: Vec<String>,
+    values: Vec<String>,
     attributes: Vec<(String, String)>,
 }
 
@@ -63,6 +64,7 @@ impl FigureSource {
             ("caption", Some(value)) => self.caption = value.to_owned(),
             ("button", Some(value)) => self.buttons.push(value.to_owned()),
             ("label", Some(value)) => self.labels.push(value.to_owned()),
+            ("values", Some(value)) => self.values.push(value.to_owned()),
             (flag, None) if FLAGS.contains(&flag) => self.attributes.push((key.clone(), String::new())),
             (field, Some(value)) if FIELDS.contains(&field) => self.attributes.push((key.clone(), value.to_owned())),
             (field, Some(_)) if is_name(field) => {
@@ -82,7 +84,7 @@ impl FigureSource {
         self.script.iter().any(|line| line.split_whitespace().eq(wanted.split_whitespace()))
     }
 
-    /// Takes everything from the original except the caption, the labels and the `say` lines.
+    /// Takes everything from the original except the caption, the labels, the values and the `say` lines.
     pub fn adopt_script(&mut self, original: &FigureSource) -> Result<(), Diagnostic> {
         if self.has_script() {
             let hint = text!("keep only the caption, the buttons and the `say` lines");
@@ -105,7 +107,8 @@ impl FigureSource {
         figure.script.iter_mut().filter(|line| is_say(line)).zip(&mut translated).for_each(|(line, say)| *line = say);
         let buttons = self.buttons.iter().map(|button| button.replacen('：', ": ", 1)).collect();
         let labels = if self.labels.is_empty() { &original.labels } else { &self.labels }.clone();
-        *self = FigureSource { line: self.line, caption: self.caption.clone(), buttons, labels, ..figure };
+        let values = if self.values.is_empty() { &original.values } else { &self.values }.clone();
+        *self = FigureSource { line: self.line, caption: self.caption.clone(), buttons, labels, values, ..figure };
         Ok(())
     }
 
@@ -133,7 +136,7 @@ impl FigureSource {
         let start = self.start.map(position).transpose()?.unwrap_or_default();
         let ask = self.ask.map(position).transpose()?.unwrap_or(start).max(start);
         let mut attributes = self.attributes.clone();
-        for (name, items) in [("button", &self.buttons), ("label", &self.labels)] {
+        for (name, items) in [("button", &self.buttons), ("label", &self.labels), ("values", &self.values)] {
             attributes.extend((!items.is_empty()).then(|| (name.to_owned(), items.join("; "))));
         }
         let text = |lines: &[String]| {

@@ -20,8 +20,8 @@ pub struct Challenge {
     pub level: Level,
     /// The most moves that a solution may have, not counting waits.
     pub budget: u32,
-    /// The figure's extra views.
-    pub view: String,
+    /// The names of the figure's attributes, each with the line that has its value.
+    figure: Vec<(String, Line)>,
     set_up: Vec<Line>,
     rules: Vec<Rule>,
     /// Runs after each command of the player.
@@ -78,6 +78,12 @@ impl Label {
 }
 
 impl Challenge {
+    /// Returns the attributes of the challenge's figure. A line's label is its value in that language.
+    pub fn figure_attributes(&self, language: Language) -> Vec<(String, String)> {
+        let value = |line: &Line| line.label.or(language, &line.text).to_owned();
+        self.figure.iter().map(|(name, line)| (name.clone(), value(line))).collect()
+    }
+
     /// The texts in `language`, or else in the language that the file has.
     pub fn prose(&self, language: Language) -> &Prose {
         let found = self.prose.iter().find(|(other, _)| *other == language);

@@ -10,7 +10,8 @@ use super::rules::{Rule, parse_statement};
 use super::{Challenge, Goal, Label, Line, Prose};
 
 const SECTIONS: [&str; 5] = ["moves", "goal", "solution", "en", "zh"];
-const MOVE_KEYWORDS: [&str; 7] = ["level", "budget", "allow", "choose", "wait", "after", "show"];
+const MOVE_KEYWORDS: [&str; 12] =
+    ["level", "budget", "allow", "choose", "wait", "after", "show", "tables", "hide", "label", "values", "guided"];
 const OTHERWISE: &str = "otherwise";
 const MAX_BUDGET: u64 = 500;
 
@@ -132,7 +133,10 @@ impl Challenge {
                 require_statement(&argument)?;
                 self.after.push(argument);
             }
-            "show" => self.view = argument.text,
+            name @ ("show" | "tables" | "hide" | "label" | "values" | "guided") => {
+                self.figure.retain(|(other, _)| other != name);
+                self.figure.push((name.to_owned(), argument));
+            }
             "budget" => {
                 self.budget = words.number("a number of moves", 1, MAX_BUDGET)? as u32;
                 words.expect_end()?;

@@ -291,13 +291,6 @@ fn program_view(world: &World<Mutex>, machine: &Machine, index: u8, thread: &Thr
     let current =
         (thread.instruction().is_some() && thread.state != ThreadState::Dead).then_some(thread.program_counter);
     let mut parts = vec![thread_state_text(thread)];
-    if let Some(owner) = thread
-        .awaited_lock()
-        .filter(|_| thread.state == ThreadState::Blocked)
-        .and_then(|name| machine.memory.owner(name))
-    {
-        parts.push(text!("held by {owner}", owner = owner.text()));
-    }
     parts.extend(thread.held_locks.keys().map(|name| text!("holds lock {name}")));
     parts.extend(register_text(thread));
     let state = Text::clauses(parts);

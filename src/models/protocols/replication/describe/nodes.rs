@@ -161,6 +161,9 @@ fn rows(world: &World<Replication>, server: &Server) -> Vec<Row> {
         Row::new("applied", server.applied),
     ];
     rows.extend(lag::primary_last_index(world, server).map(|last_index| Row::new("primary's last index", last_index)));
+    if matches!(&server.role, ServerRole::Backup(backup) if backup.suspects_primary) {
+        rows.push(Row::new("suspects", name(world, server.promotion.primary)));
+    }
     if server.snapshot.index() > 0 {
         rows.push(Row::new("snapshot at", Text::data(server.snapshot.position())));
         rows.push(Row::new("first log index", log.compacted_index() + 1));

@@ -27,7 +27,7 @@ pub fn view(world: &TwoPhaseWorld, id: NodeId) -> NodeView {
     };
     view.gauges = gauges(world, id);
     match world.roster().get(id).kind {
-        NodeKind::Client => view.endpoint = Some(crate::config::DEDICATED_COORDINATOR),
+        NodeKind::Client => _ = view.endpoint.get_or_insert(crate::config::DEDICATED_COORDINATOR),
         kind => {
             view.log = Some(log_view(world, id));
             if kind != NodeKind::Coordinator {
@@ -201,7 +201,8 @@ fn tally(tx: TxId, global: &GlobalTransaction) -> Tally {
 
 fn client_view(client: &Client) -> NodeView {
     let detail = client.pending.as_ref().map(|pending| Text::verbatim(format!("{} {}", pending.tx, pending.order)));
-    NodeView { detail: detail.unwrap_or_default(), ..NodeView::of_role("client") }
+    let endpoint = client.pending.as_ref().map(|pending| pending.via);
+    NodeView { detail: detail.unwrap_or_default(), endpoint, ..NodeView::of_role("client") }
 }
 
 /// Returns the view of a crashed node, from its disk.

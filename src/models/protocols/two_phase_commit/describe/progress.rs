@@ -143,15 +143,14 @@ pub fn badge(world: &TwoPhaseWorld, server: &Server) -> Option<Badge> {
         BranchState::Committing | BranchState::ResolvingHeuristically => Certainty::Settled,
     };
     let (held, blocked) = (server.locks.held_by(tx), server.locks.blocked_by(tx).len());
-    let locks = text!("locks {held}, blocks {blocked}");
     Some(Badge {
         certainty,
         label: text!("{tx} {state}", state = super::nodes::state_text(active.state)),
         since: (active.state == BranchState::Prepared).then(|| since(world, server.me, active)),
         detail: if active.has_voted_yes() && active.state != BranchState::Preparing {
-            Text::clauses([text!("voted yes"), locks])
+            text!("voted yes, locks {held}")
         } else {
-            locks
+            text!("locks {held}, blocks {blocked}")
         },
     })
 }

@@ -46,6 +46,8 @@ pub struct Client {
     /// Starts at the boot time, so that a reply to an earlier process never matches a request.
     last_xid: u64,
     pub watches: Vec<Watch>,
+    /// The number of watch events that this process has received.
+    pub notifications: u64,
     pub recipes: Vec<Recipe>,
     pub caches: Vec<Cache>,
     /// Set by the first recipe or cache. From then on Curator's session timer applies too.
@@ -71,6 +73,7 @@ impl Client {
             queue: Vec::new(),
             last_xid: ctx.monotonic().0,
             watches: Vec::new(),
+            notifications: 0,
             recipes: Vec::new(),
             caches: Vec::new(),
             uses_curator: false,

@@ -67,6 +67,7 @@ impl Client {
             self.last_zxid_seen = self.last_zxid_seen.max(zxid);
         }
         self.watches.retain(|watch| !(watch.mode.is_one_time() && watch.mode.covers(&watch.path, path, event_type)));
+        self.notifications += 1;
         ctx.output(Output::WatchFired { path: path.clone(), event_type, zxid });
         let (event, path_text) = (Text::verbatim(event_type.name()), Text::verbatim(hide_unique_prefixes(path)));
         ctx.note(

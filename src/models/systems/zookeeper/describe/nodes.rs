@@ -111,6 +111,7 @@ fn client_view(world: &World<ZooKeeper>, id: NodeId, client: &Client) -> NodeVie
     )];
     rows.extend(session.id.map(|id| Row::new("session", id)));
     rows.push(Row::new("last zxid seen", client.last_zxid_seen));
+    rows.push(Row::new("notifications", client.notifications));
     rows.extend(
         client
             .watches

@@ -234,13 +234,8 @@ impl Controller {
     }
 
     /// The author's sentences describe only the unchanged run.
-    fn is_guided(&self) -> bool {
-        self.props.borrow().spec.is_guided && self.progress.borrow().moves == 0 && !self.has_setting()
-    }
-
-    /// Whether the reader has used the figure's switch.
-    pub fn has_setting(&self) -> bool {
-        self.setting.borrow().is_some()
+    pub fn is_guided(&self) -> bool {
+        self.props.borrow().spec.is_guided && self.progress.borrow().moves == 0 && self.setting.borrow().is_none()
     }
 
     /// Returns the next `say` line of a guided figure, unless it is at the end of the range.

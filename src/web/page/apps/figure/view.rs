@@ -126,7 +126,7 @@ fn RunFigure(props: &FigureProps) -> Html {
                     } else if let Some((selection, view)) = selected {
                         <ActionRow {strings} name={selection.to_text(&view.frame)} actions={offered(view, selection)} on_intent={on_intent.clone()} />
                     } else if let Some(view) = view.filter(|_| spec.is_guided) {
-                        { guiding_sentence(view, progress.moves > 0 || controller.has_setting()) }
+                        { guiding_sentence(view, !controller.is_guided()) }
                     } else if let Some(view) = view {
                         { newest_sentence(view) }
                     }

@@ -54,6 +54,13 @@ fn prediction_of(blocks: &[Block], index: usize) -> Option<usize> {
     later.find(|(_, block)| matches!(block, Block::Prediction(_))).map(|(index, _)| index)
 }
 
+/// The index of the figure that plays the result of the prediction at `asked`. A further prediction about the same
+/// figure has none, because the result has been played.
+fn figure_of(blocks: &[Block], asked: usize) -> Option<usize> {
+    let figure = (0..asked).rfind(|index| matches!(blocks[*index], Block::Figure(_)));
+    figure.filter(|figure| prediction_of(blocks, *figure) == Some(asked))
+}
+
 #[component]
 pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Html {
     let (words, name) = (course.words(), built_in_name(source));
@@ -84,11 +91,7 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
         let pause = passed.last().copied().filter(|latest| blocks.get(*latest) == Some(&Block::Pause));
         // The button that had the focus is gone.
         use_effect_with(pause, |pause| pause.iter().for_each(|index| focus(&format!("#block-{index}"))));
-        let playing = pending.and_then(|(asked, _)| {
-            (0..asked).rfind(|index| {
-                prediction_of(blocks, *index) == Some(asked) && matches!(blocks[*index], Block::Figure(_))
-            })
-        });
+        let playing = pending.and_then(|(asked, _)| figure_of(blocks, asked));
         use_effect_with(playing, |figure| figure.iter().for_each(|index| reveal(&format!("#block-{index}"))));
     }
     let Some(chapter) = chapter else { return placeholder(course, reply.as_deref()) };
@@ -129,7 +132,10 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
                     (None, Some((_, answer))) => PredictionState::Playing(answer, pass(index).reform(move |()| answer)),
                     (None, None) => {
                         let pending = pending.setter();
-                        PredictionState::Open(Callback::from(move |answer| pending.set(Some((index, answer)))))
+                        PredictionState::Open(match figure_of(blocks, index) {
+                            Some(_) => Callback::from(move |answer| pending.set(Some((index, answer)))),
+                            None => pass(index),
+                        })
                     }
                 };
                 html! { <div {key}>{ prediction_view(course, &id, prediction, &state) }</div> }
@@ -232,11 +238,13 @@ mod tests {
         let choice = Choice { html: String::new(), feedback_html: String::new(), is_right: false };
         let prediction = Block::Prediction(Prediction { question_html: String::new(), choices: vec![choice; 2] });
         let figure = || Block::Figure(course::Figure::default());
-        let blocks = [figure(), Block::Pause, figure(), prediction, figure()];
+        let blocks = [figure(), Block::Pause, figure(), prediction.clone(), figure()];
         assert_eq!(visible_answers(&blocks, &[]), [None, None]);
         assert_eq!(visible_answers(&blocks, &[0]), [None, Some(0), None, None]);
         assert_eq!(visible_answers(&blocks, &[0, 1, 5]), [None, Some(0), None, Some(1), None]);
         assert_eq!(visible_answers(&blocks, &[0, 2]), [None, Some(0), None, None], "that choice no longer exists");
         assert_eq!([0, 2, 4].map(|index| prediction_of(&blocks, index)), [None, Some(3), None]);
+        let asked_twice = [figure(), prediction.clone(), prediction];
+        assert_eq!([1, 2].map(|asked| figure_of(&asked_twice, asked)), [Some(0), None]);
     }
 }

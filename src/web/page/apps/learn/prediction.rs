@@ -3,6 +3,7 @@
 use worker_api::course::{Choice, Prediction};
 use yew::{Callback, Html, html};
 
+use super::strings::LearnStrings;
 use super::{Course, rendered};
 use crate::ui::widgets::icons::icon;
 
@@ -51,7 +52,7 @@ pub(super) fn prediction_view(course: &Course, id: &str, prediction: &Prediction
             <div class="choices">{ for prediction.choices.iter().enumerate().map(choice_view) }</div>
             <div class="prose feedback" role="status">
                 if let PredictionState::Playing(_, on_skip) = state {
-                    <p class="replay-notice">{ words.watch_result }<button class="button-plain" onclick={on_skip.reform(|_| ())}>{ words.skip }</button></p>
+                    { skip_notice(words, on_skip) }
                 } else if let Some(chosen) = chosen {
                     <p><strong>{ if chosen.is_right { words.right } else { words.wrong } }</strong></p>
                     <div>{ rendered(&chosen.feedback_html) }</div>
@@ -60,4 +61,9 @@ pub(super) fn prediction_view(course: &Course, id: &str, prediction: &Prediction
             </div>
         </div>
     }
+}
+
+/// Says that a figure is playing a result, and offers to skip to it.
+pub(super) fn skip_notice(words: &LearnStrings, on_skip: &Callback<()>) -> Html {
+    html! { <p class="replay-notice">{ words.watch_result }<button class="button-plain" onclick={on_skip.reform(|_| ())}>{ words.skip }</button></p> }
 }

@@ -7,12 +7,12 @@ mod verdict;
 
 use std::rc::Rc;
 
-use figure_spec::FigureSpec;
+use figure_spec::course::challenge_figure;
 use ui_strings::fill;
-use worker_api::course::{Attempt, ChallengeView, CourseReply, MoveKind, PUZZLE, Query, Source};
+use worker_api::course::{Attempt, ChallengeView, CourseReply, MoveKind, Query, Source};
 use yew::{
-    Callback, Html, Properties, component, html, use_effect_with, use_memo, use_mut_ref, use_node_ref, use_reducer,
-    use_state,
+    Callback, Html, Properties, component, hook, html, use_effect_with, use_memo, use_mut_ref, use_node_ref,
+    use_reducer, use_state,
 };
 
 use self::game::{Controller, Game, GameEvent, MoveLog};
@@ -22,6 +22,7 @@ use self::verdict::{SolutionLink, verdict};
 use super::chapter::next_link;
 use super::client::use_reply;
 use super::navigation::{built_in_name, challenge_href, chapter_href, focus, reveal, use_arrival};
+use super::prediction::skip_notice;
 use super::progress::Update;
 use super::strings::LearnStrings;
 use super::{Course, placeholder, problem, rendered};
@@ -43,17 +44,24 @@ pub(super) struct ChallengeProps {
 #[component]
 pub(super) fn ChallengePage(ChallengeProps { course, source, moves }: &ChallengeProps) -> Html {
     let reply = use_reply(course.language(), Query::Challenge(source.clone()));
-    let view = use_memo(reply.clone(), |reply| match reply.as_deref() {
-        Some(CourseReply::Challenge(view)) => Some(Rc::new((**view).clone())),
-        _ => None,
-    });
-    use_arrival((*view).as_ref().map(|view| view.title.clone()), 0);
-    match (*view).clone() {
+    let view = use_challenge(reply.clone());
+    use_arrival(view.as_ref().map(|view| view.title.clone()), 0);
+    match view {
         Some(view) => {
             html! { <Playfield course={course.clone()} source={source.clone()} moves={moves.clone()} {view} /> }
         }
         None => placeholder(course, reply.as_deref()),
     }
+}
+
+/// Returns the challenge in a reply, and copies it only when the reply changes.
+#[hook]
+fn use_challenge(reply: Option<Rc<CourseReply>>) -> Option<Rc<ChallengeView>> {
+    let view = use_memo(reply, |reply| match reply.as_deref() {
+        Some(CourseReply::Challenge(view)) => Some(Rc::new(ChallengeView::clone(view))),
+        _ => None,
+    });
+    (*view).clone()
 }
 
 #[derive(Properties, PartialEq)]
@@ -206,8 +214,7 @@ fn next(course: &Course, source: &Source) -> Html {
 
 fn replay_notice(words: &LearnStrings, controller: &Controller) -> Html {
     let dispatcher = controller.dispatcher.clone();
-    let onclick = move |_| dispatcher.dispatch(GameEvent::ReplayEnded);
-    html! { <p class="replay-notice">{ words.watch_result }<button class="button-plain" {onclick}>{ words.skip }</button></p> }
+    skip_notice(words, &Callback::from(move |()| dispatcher.dispatch(GameEvent::ReplayEnded)))
 }
 
 /// The run so far, or the watched trial. `on_move` gets the moves that are made in the cluster view.
@@ -227,11 +234,8 @@ fn figure(
         ("caption", trial.map(|trial| trial.label.clone()).unwrap_or_default()),
         ("from", from.to_script()),
         ("to", to.to_script()),
-        ("show", view.view.clone()),
-        ("guided", (built_in_name(&controller.source) == Some(PUZZLE)).to_string()),
     ];
     let attributes = attributes.into_iter().chain((from < to).then(|| ("autoplay", String::new())));
-    let attributes: Vec<(String, String)> = attributes.map(|(name, value)| (name.to_owned(), value)).collect();
     let check_move = {
         let (view, words, has_budget) = (view.clone(), course.words(), attempt.cost() < view.budget);
         Callback::from(move |lines: String| match lines.lines().all(|line| game::is_offered(&view, line)) {
@@ -248,7 +252,7 @@ fn figure(
         }
         FigureEventKind::Opened | FigureEventKind::Ended => {}
     });
-    match FigureSpec::parse(&attributes, course.strings) {
+    match challenge_figure(view, attributes, course.strings) {
         Ok(spec) => html! {
             <Figure spec={Rc::new(spec)} strings={course.strings} theme_revision={course.theme_revision} is_challenge=true {check_move} {on_event} />
         },

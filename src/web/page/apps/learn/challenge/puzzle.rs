@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use worker_api::course::{Button, ChallengeView, CourseReply, PUZZLE, Query, Source};
-use yew::{Callback, Html, Properties, component, html, use_effect_with, use_memo, use_mut_ref, use_reducer};
+use worker_api::course::{Button, PUZZLE, Query, Source};
+use yew::{Callback, Html, Properties, component, html, use_mut_ref, use_reducer};
 
 use super::game::{Controller, Game, MoveLog};
-use super::{figure, replay_notice};
+use super::{figure, replay_notice, use_challenge};
 use crate::apps::learn::client::use_reply;
 use crate::apps::learn::{Course, problem, rendered};
 use crate::runtime::workers::pool;
@@ -21,13 +21,9 @@ pub(in crate::apps::learn) struct PuzzleProps {
 pub(in crate::apps::learn) fn Puzzle(PuzzleProps { course }: &PuzzleProps) -> Html {
     let (words, source) = (course.words(), Source::BuiltIn(PUZZLE.to_owned()));
     let reply = use_reply(course.language(), Query::Challenge(source.clone()));
-    let view = use_memo(reply, |reply| match reply.as_deref() {
-        Some(CourseReply::Challenge(view)) => Some(Rc::new(ChallengeView::clone(view))),
-        _ => None,
-    });
+    let view = use_challenge(reply);
     let (game, log) = (use_reducer(Game::default), use_mut_ref(MoveLog::default));
-    use_effect_with((), |()| pool::warm_up());
-    let Some(view) = &*view else { return html! { <section class="puzzle"></section> } };
+    let Some(view) = &view else { return html! { <section class="puzzle"></section> } };
 
     let start = Rc::new(view.start.clone());
     let attempt = game.attempt.clone().unwrap_or(start.clone());
@@ -52,7 +48,7 @@ pub(in crate::apps::learn) fn Puzzle(PuzzleProps { course }: &PuzzleProps) -> Ht
             <h2 id="puzzle">{ view.title.as_str() }</h2>
             <div class="prose">{ rendered(&view.goal_html) }</div>
             <div class="no-playback">{ figure(course, view, &game, &attempt, &controller, on_move.clone()) }</div>
-            <div class="puzzle-moves" aria-live="polite">
+            <div class="puzzle-moves" aria-live="polite" onpointerenter={|_| pool::warm_up()} onfocusin={|_| pool::warm_up()}>
                 if attempt.moves.is_empty() {
                     { for view.rows.iter().flat_map(|row| &row.buttons).map(button) }
                 } else if game.is_replaying {
