@@ -82,7 +82,6 @@ fn check_main_states(view: Device, name: &str) {
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn no_axe_violations_on_a_desktop() {
     check_main_states(Device::DESKTOP, "desktop, light");
-    check_main_states(Device::DESKTOP.dark(), "desktop, dark");
 }
 
 #[test]
@@ -92,31 +91,42 @@ fn no_axe_violations_on_a_phone() {
     check_main_states(Device::PHONE.dark(), "phone, dark");
 }
 
-#[test]
-#[ignore = "needs the built page: `cargo xtask e2e`"]
-fn no_axe_violations_on_a_projector() {
-    let page = Page::open_paused(Device::PROJECTOR);
-    page.press("p");
-    page.find("button", "Exit");
-    assert_accessible(&page, "projector with Details");
-    page.press("d");
-    assert_accessible(&page, "projector");
-}
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
 
-#[test]
-#[ignore = "needs the built page: `cargo xtask e2e`"]
-fn two_runs_are_accessible_on_a_desktop_and_a_phone() {
-    let page = Page::open_at(Device::DESKTOP, "#both=etcd/long_pause~consul/paused_holder");
-    page.wait_for_text("Up to ");
-    page.press("End");
-    page.click("button", "Pause");
-    page.wait_for_text("First difference");
-    assert_accessible(&page, "two runs");
-    page.emulate(Device::PHONE);
-    assert_accessible(&page, "two runs on a phone");
-    page.find("region", "Differences").focus();
-    page.press("ArrowRight");
-    page.wait_until("the arrow keys scroll the table of differences", |page| {
-        page.run_js("return document.activeElement.scrollLeft > 0") == true
-    });
+    #[test]
+    #[ignore = "needs the built page: `cargo xtask e2e`"]
+    fn no_axe_violations_on_a_dark_desktop() {
+        check_main_states(Device::DESKTOP.dark(), "desktop, dark");
+    }
+
+    #[test]
+    #[ignore = "needs the built page: `cargo xtask e2e`"]
+    fn no_axe_violations_on_a_projector() {
+        let page = Page::open_paused(Device::PROJECTOR);
+        page.press("p");
+        page.find("button", "Exit");
+        assert_accessible(&page, "projector with Details");
+        page.press("d");
+        assert_accessible(&page, "projector");
+    }
+
+    #[test]
+    #[ignore = "needs the built page: `cargo xtask e2e`"]
+    fn two_runs_are_accessible_on_a_desktop_and_a_phone() {
+        let page = Page::open_at(Device::DESKTOP, "#both=etcd/long_pause~consul/paused_holder");
+        page.wait_for_text("Up to ");
+        page.press("End");
+        page.click("button", "Pause");
+        page.wait_for_text("First difference");
+        assert_accessible(&page, "two runs");
+        page.emulate(Device::PHONE);
+        assert_accessible(&page, "two runs on a phone");
+        page.find("region", "Differences").focus();
+        page.press("ArrowRight");
+        page.wait_until("the arrow keys scroll the table of differences", |page| {
+            page.run_js("return document.activeElement.scrollLeft > 0") == true
+        });
+    }
 }

@@ -209,63 +209,68 @@ fn figures_work_on_a_narrow_page_of_another_origin() {
     assert_eq!(page.console_errors(), [""; 0]);
 }
 
-#[test]
-#[ignore = "needs the built page: `cargo xtask e2e`"]
-fn share_gives_a_snippet_and_exports_pictures() {
-    let script = "system replication\nworkload c1 writes every 1s\nrun 1s\ncrash n2\nrun 200ms\nplayhead 1.2s\n";
-    let page = Page::open_at(Device::DESKTOP, &format!("#{}", worker_api::share::pack(script)));
-    wait_until_down(&page, "n2");
-    for button in ["Menu", "Embed or export"] {
-        page.find("button", button).focus();
-        page.press("Enter");
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
+
+    #[test]
+    #[ignore = "needs the built page: `cargo xtask e2e`"]
+    fn share_gives_a_snippet_and_exports_pictures() {
+        let script = "system replication\nworkload c1 writes every 1s\nrun 1s\ncrash n2\nrun 200ms\nplayhead 1.2s\n";
+        let page = Page::open_at(Device::DESKTOP, &format!("#{}", worker_api::share::pack(script)));
+        wait_until_down(&page, "n2");
+        for button in ["Menu", "Embed or export"] {
+            page.find("button", button).focus();
+            page.press("Enter");
+        }
+        enter_frame(&page, "document.querySelector('.share-dialog iframe')");
+        wait_until_down(&page, "n2");
+        page.wait_until("the preview shows the shared moment", |page| clock(page) == 1.2);
+        assert_accessible(&page, "Embed or export");
+
+        let png = download(&page, "Save PNG");
+        assert_eq!((&png[1..4], &png[16..24]), (&b"PNG"[..], &[0, 0, 6, 64, 0, 0, 4, 96][..]), "1600 by 1120 pixels");
+        let svg = String::from_utf8(download(&page, "Save SVG")).expect("UTF-8");
+        let texts = page.run_js(&format!(
+            "const svg = new DOMParser().parseFromString({}, 'image/svg+xml');
+             if (svg.querySelector('parsererror')) return [];
+             return [...svg.querySelectorAll('text')].map((text) => text.textContent)",
+            json!(svg)
+        ));
+        for text in ["n1", "n3", "1.200 s"] {
+            assert!(texts.as_array().is_some_and(|texts| texts.contains(&json!(text))), "no {text} in {texts}");
+        }
+
+        set_field(&page, "#to", "20s");
+        click(&page, "Save GIF");
+        page.wait_until("there is a progress bar", |page| {
+            page.run_js("return !!document.querySelector('progress')") == true
+        });
+        click(&page, "Cancel");
+        page.wait_for_text("Cancelled.");
+        set_field(&page, "#from", "990ms");
+        set_field(&page, "#to", "1.01s");
+        let gif = STANDARD.encode(download(&page, "Save GIF"));
+        let decoded = page.run_js_async(&format!(
+            "const data = Uint8Array.from(atob('{gif}'), (char) => char.charCodeAt());
+             const decoder = new ImageDecoder({{ type: 'image/gif', data }});
+             decoder.completed.then(() => decoder.decode()).then(({{ image }}) =>
+                 arguments[arguments.length - 1]([image.displayWidth, decoder.tracks.selectedTrack.frameCount > 2]))"
+        ));
+        assert_eq!(decoded, json!([800, true]));
+
+        set_field(&page, "#extra", "board");
+        click(&page, "Loop");
+        let snippet =
+            || page.run_js("return document.querySelector('textarea').value").as_str().unwrap_or_default().to_owned();
+        let ending = "from=\"990ms\" to=\"1.01s\" show=\"board\" loop></netsplit-figure>";
+        page.wait_until("the snippet has the choices", |_| snippet().ends_with(ending));
+        assert!(snippet().contains("/embed.js\" async></script>\n<netsplit-figure link=\"v1."));
+        click(&page, "iframe");
+        page.wait_until("the snippet is a frame", |_| snippet().contains("/figure.html#link=v1."));
+        page.run_js("setTimeout(() => dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape' })), 100)");
+        leave_frame(&page);
+        let is_closed = "return !document.querySelector('.share-dialog') && document.activeElement.ariaLabel == 'Menu'";
+        page.wait_until("the dialog is closed and its button has the focus", |page| page.run_js(is_closed) == true);
     }
-    enter_frame(&page, "document.querySelector('.share-dialog iframe')");
-    wait_until_down(&page, "n2");
-    page.wait_until("the preview shows the shared moment", |page| clock(page) == 1.2);
-    assert_accessible(&page, "Embed or export");
-
-    let png = download(&page, "Save PNG");
-    assert_eq!((&png[1..4], &png[16..24]), (&b"PNG"[..], &[0, 0, 6, 64, 0, 0, 4, 96][..]), "1600 by 1120 pixels");
-    let svg = String::from_utf8(download(&page, "Save SVG")).expect("UTF-8");
-    let texts = page.run_js(&format!(
-        "const svg = new DOMParser().parseFromString({}, 'image/svg+xml');
-         if (svg.querySelector('parsererror')) return [];
-         return [...svg.querySelectorAll('text')].map((text) => text.textContent)",
-        json!(svg)
-    ));
-    for text in ["n1", "n3", "1.200 s"] {
-        assert!(texts.as_array().is_some_and(|texts| texts.contains(&json!(text))), "no {text} in {texts}");
-    }
-
-    set_field(&page, "#to", "20s");
-    click(&page, "Save GIF");
-    page.wait_until("there is a progress bar", |page| {
-        page.run_js("return !!document.querySelector('progress')") == true
-    });
-    click(&page, "Cancel");
-    page.wait_for_text("Cancelled.");
-    set_field(&page, "#from", "990ms");
-    set_field(&page, "#to", "1.01s");
-    let gif = STANDARD.encode(download(&page, "Save GIF"));
-    let decoded = page.run_js_async(&format!(
-        "const data = Uint8Array.from(atob('{gif}'), (char) => char.charCodeAt());
-         const decoder = new ImageDecoder({{ type: 'image/gif', data }});
-         decoder.completed.then(() => decoder.decode()).then(({{ image }}) =>
-             arguments[arguments.length - 1]([image.displayWidth, decoder.tracks.selectedTrack.frameCount > 2]))"
-    ));
-    assert_eq!(decoded, json!([800, true]));
-
-    set_field(&page, "#extra", "board");
-    click(&page, "Loop");
-    let snippet =
-        || page.run_js("return document.querySelector('textarea').value").as_str().unwrap_or_default().to_owned();
-    let ending = "from=\"990ms\" to=\"1.01s\" show=\"board\" loop></netsplit-figure>";
-    page.wait_until("the snippet has the choices", |_| snippet().ends_with(ending));
-    assert!(snippet().contains("/embed.js\" async></script>\n<netsplit-figure link=\"v1."));
-    click(&page, "iframe");
-    page.wait_until("the snippet is a frame", |_| snippet().contains("/figure.html#link=v1."));
-    page.run_js("setTimeout(() => dispatchEvent(new KeyboardEvent('keydown', { key: 'Escape' })), 100)");
-    leave_frame(&page);
-    let is_closed = "return !document.querySelector('.share-dialog') && document.activeElement.ariaLabel == 'Menu'";
-    page.wait_until("the dialog is closed and its button has the focus", |page| page.run_js(is_closed) == true);
 }

@@ -102,35 +102,40 @@ fn touch_gestures_move_zoom_and_cut() {
     page.assert_fits_width();
 }
 
-#[test]
-#[ignore = "needs the built page: `cargo xtask e2e`"]
-fn touch_gestures_open_the_sheet_select_and_measure() {
-    let page = Page::open_paused(Device::PHONE);
-    let top = |page: &Page| page.find("button", "Resize the panel").bounds()[1];
-    let closed = top(&page);
-    let (x, y) = centre(&page, "Resize the panel");
-    page.swipe(&[(x, y), (x, y - 60), (x, y - 110)]);
-    page.wait_until("the sheet covers a third of the screen", |page| closed - top(page) > 90.0);
-    page.click("button", "Resize the panel");
-    page.wait_until("the sheet covers most of the screen", |page| closed - top(page) > 280.0);
-    page.click("button", "Resize the panel");
-    page.wait_until("the sheet is closed", |page| (closed - top(page)).abs() < 2.0);
-    page.assert_fits_width();
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
 
-    page.long_press(centre(&page, "n2, …"));
-    page.find("toolbar", "n2");
-    let action = page.find("button", "Isolate");
-    assert!(action.bounds()[3] >= 44.0, "{:?}", action.bounds());
-    page.press("Escape");
-    page.wait_until("nothing is selected", |page| !page.has("toolbar", "n2"));
-    page.swipe(&[centre(&page, "c1, …")]);
-    page.find("toolbar", "c1");
-    page.press("Escape");
+    #[test]
+    #[ignore = "needs the built page: `cargo xtask e2e`"]
+    fn touch_gestures_open_the_sheet_select_and_measure() {
+        let page = Page::open_paused(Device::PHONE);
+        let top = |page: &Page| page.find("button", "Resize the panel").bounds()[1];
+        let closed = top(&page);
+        let (x, y) = centre(&page, "Resize the panel");
+        page.swipe(&[(x, y), (x, y - 60), (x, y - 110)]);
+        page.wait_until("the sheet covers a third of the screen", |page| closed - top(page) > 90.0);
+        page.click("button", "Resize the panel");
+        page.wait_until("the sheet covers most of the screen", |page| closed - top(page) > 280.0);
+        page.click("button", "Resize the panel");
+        page.wait_until("the sheet is closed", |page| (closed - top(page)).abs() < 2.0);
+        page.assert_fits_width();
 
-    page.click("button", "Menu");
-    page.click("button", "Measure");
-    page.wait_for_text("Drag over the timeline to measure.");
-    let [left, top, width, height] = page.find("slider", "Timeline").bounds();
-    page.swipe(&[0.2, 0.4, 0.8].map(|fraction| ((left + width * fraction) as i32, (top + height + 24.0) as i32)));
-    page.wait_for_text("messages,");
+        page.long_press(centre(&page, "n2, …"));
+        page.find("toolbar", "n2");
+        let action = page.find("button", "Isolate");
+        assert!(action.bounds()[3] >= 44.0, "{:?}", action.bounds());
+        page.press("Escape");
+        page.wait_until("nothing is selected", |page| !page.has("toolbar", "n2"));
+        page.swipe(&[centre(&page, "c1, …")]);
+        page.find("toolbar", "c1");
+        page.press("Escape");
+
+        page.click("button", "Menu");
+        page.click("button", "Measure");
+        page.wait_for_text("Drag over the timeline to measure.");
+        let [left, top, width, height] = page.find("slider", "Timeline").bounds();
+        page.swipe(&[0.2, 0.4, 0.8].map(|fraction| ((left + width * fraction) as i32, (top + height + 24.0) as i32)));
+        page.wait_for_text("messages,");
+    }
 }

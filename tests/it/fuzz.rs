@@ -47,13 +47,14 @@ fn a_seed_determines_the_run() {
 fn no_property_is_violated_without_a_seeded_bug() {
     for system in SYSTEMS {
         let (mut search, mut stats) = (Search::new(fuzzer(*system, None)), FuzzStats::default());
-        for seed in 1..151 {
+        let runs = crate::search_size(75, 150);
+        for seed in 1..=runs {
             let failure = search.run(seed, &mut stats);
             assert_eq!(failure.map(|failure| failure.property()), None, "{} {seed}", system.name());
         }
         assert!(
-            stats.meaningful_runs > 50,
-            "{}: only {} of 150 runs are meaningful",
+            stats.meaningful_runs > runs / 3,
+            "{}: only {} of {runs} runs are meaningful",
             system.name(),
             stats.meaningful_runs
         );

@@ -27,7 +27,7 @@ fn memoized_steps_match_the_kernel() {
     for system in SYSTEMS {
         for &(delivery, connections, resets) in &NETWORKS[..search_size(3, 6) as usize] {
             let limits = Limits {
-                states: search_size(80, 1_500),
+                states: search_size(40, 1_500),
                 operations: 2,
                 crashes: 1,
                 resets,
@@ -52,7 +52,7 @@ fn the_report_is_the_same_for_any_number_of_threads() {
         let cases = [("fifo", system.seeded_bugs().first()), ("unordered", None), ("fifo", None)];
         for &(delivery, bug) in &cases[..search_size(1, 3) as usize] {
             let limits = Limits {
-                states: search_size(120, 1_000),
+                states: search_size(60, 1_000),
                 operations: 2,
                 crashes: 1,
                 resets: 1,

@@ -16,8 +16,8 @@ use crate::target;
 /// The test binaries that compute enough to be worth optimising.
 const OPTIMISED: [&str; 3] = ["it", "checkers", "two_phase_commit"];
 
-/// Replaces LLVM's passes for `opt-level=1` by inlining and its clean-up. That compiles a quarter faster, and the
-/// simulations run about as fast.
+/// Replaces LLVM's passes for `opt-level=1` by inlining and its clean-up. That compiles a quarter faster, which
+/// saves more time than the somewhat slower simulations cost.
 const FEWER_PASSES: [&str; 2] = [
     "-Cno-prepopulate-passes",
     "-Cpasses=function(sroa,simplifycfg),cgscc(inline,function(sroa,early-cse,simplifycfg)),globaldce",

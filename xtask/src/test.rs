@@ -63,7 +63,7 @@ pub fn test(mut args: Args) -> TaskResult {
     let real_clients = thread::spawn(move || real_clients::test(&clients));
     let (site, chromium) = (site::development_folder(), WasmTests::chromium(&tools, &chromedriver));
     steps.step("trunk build", || site::development(&tools, &site))?;
-    steps.step("unit tests in Chromium", || chromium.run_units())?;
+    steps.step("unit tests in Chromium", || chromium.run_units(all))?;
     steps.step("UI tests in Chromium", || chromium.run_ui(&site, ""))?;
     steps.step("end-to-end tests", || e2e::run_tests(&chromedriver, &site, &e2e::selection(false, all)))?;
     steps.step("rest of the native tests", || native.finish())?;
@@ -73,7 +73,9 @@ pub fn test(mut args: Args) -> TaskResult {
         steps.step("clippy on all features and on the baselines", lint_everything)?;
         steps.step("rustdoc", check_docs)?;
         match browser::firefox() {
-            Ok(driver) => steps.step("unit tests in Firefox", || WasmTests::firefox(&tools, &driver).run_units())?,
+            Ok(driver) => {
+                steps.step("unit tests in Firefox", || WasmTests::firefox(&tools, &driver).run_units(true))?
+            }
             Err(reason) => ending = format!("; Firefox was skipped: {reason}"),
         }
         let dist = root().join("dist");

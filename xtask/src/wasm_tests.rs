@@ -45,11 +45,12 @@ impl<'a> WasmTests<'a> {
         WasmTests { tools, driver: ("GECKODRIVER", driver), headless_shell: None }
     }
 
-    /// Runs the page's unit tests and the engines' tests.
-    pub fn run_units(&self) -> TaskResult {
+    /// Runs the page's unit tests. `with_engines` adds the comparison of the engines as wasm with their native runs.
+    pub fn run_units(&self, with_engines: bool) -> TaskResult {
         let mut tests = self.command("tests/browser/webdriver.json")?;
         // The dev profile shares trunk's build.
-        run(rustc_wrapper::install(tests.args(["--profile=dev", "--package=browser", "--package=page", "--lib"])))
+        tests.args(["--profile=dev", "--package=page", "--lib"]).args(with_engines.then_some("--package=browser"));
+        run(rustc_wrapper::install(&mut tests))
     }
 
     /// Runs the UI tests whose names contain `filter`, on the workers and styles of `site`.

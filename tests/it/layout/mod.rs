@@ -73,7 +73,7 @@ fn assert_none(failures: &[String]) {
 fn every_scenario_is_free_of_clutter() {
     let (mut failures, stages) = (Vec::new(), &PAGE_STAGES[..search_size(2, 4) as usize]);
     for system in SYSTEMS {
-        for (name, text) in system.scenarios() {
+        for (name, text) in system.scenarios().iter().step_by(search_size(3, 1) as usize) {
             let source = RunSource::Script { text: (*text).to_owned() };
             failures.extend(check_run(
                 &format!("{}/{name}", system.name()),
