@@ -67,6 +67,12 @@ impl Crop {
         }
     }
 
+    /// Whether a sentence names a hidden node, so that it cannot be understood from the figure.
+    pub fn names_hidden_node(&self, sentence: &str) -> bool {
+        let mut words = sentence.split(|char: char| !char.is_ascii_alphanumeric());
+        words.any(|word| self.hidden_nodes.iter().any(|name| name == word))
+    }
+
     fn label(&self, name: &str) -> Option<&str> {
         self.labels.iter().find(|(other, _)| other == name).map(|(_, label)| label.as_str())
     }
@@ -167,5 +173,6 @@ mod tests {
             frame.links.len()
         };
         assert_eq!([Health::Up, Health::Crashed].map(link_count), [0, 1]);
+        assert_eq!(["n2当选", "n21 leads"].map(|sentence| crop.names_hidden_node(sentence)), [true, false]);
     }
 }

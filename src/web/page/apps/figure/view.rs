@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use describe::Span;
+use figure_spec::crop::Crop;
 use figure_spec::spec::ExtraView;
 use figure_spec::strings::FigureStrings;
 use ui_strings::Strings;
@@ -128,7 +129,7 @@ fn RunFigure(props: &FigureProps) -> Html {
                     } else if let Some(view) = view.filter(|_| spec.is_guided) {
                         { guiding_sentence(view, !controller.is_guided()) }
                     } else if let Some(view) = view {
-                        { newest_sentence(view) }
+                        { newest_sentence(view, &spec.crop) }
                     }
                 </div>
                 <Extras {strings} spec={spec.clone()} view={state.view.clone()} selection={state.selection} on_intent={on_intent.clone()} />
@@ -202,10 +203,14 @@ fn guiding_sentence(view: &SharedView, is_changed: bool) -> Html {
     html! { <p class="figure-sentence"><span><GlossaryText text={text.to_owned()} is_focusable=false /></span></p> }
 }
 
-fn newest_sentence(view: &SharedView) -> Html {
-    let Some(newest) = view.narration.last() else { return Html::default() };
+/// Leaves out sentences about hidden nodes.
+fn newest_sentence(view: &SharedView, crop: &Crop) -> Html {
+    let Some(newest) = view.narration.iter().rfind(|sentence| !crop.names_hidden_node(&sentence.text)) else {
+        return Html::default();
+    };
     let is_violation = newest.kind == SentenceKind::Violation;
-    let text = if is_violation { newest.text.to_string() } else { current_caption(view).to_owned() };
+    let caption = Some(current_caption(view)).filter(|caption| !is_violation && !crop.names_hidden_node(caption));
+    let text = caption.unwrap_or(newest.text.as_str()).to_owned();
     html! {
         <p class={classes!("figure-sentence", is_violation.then_some("violation-text"))}>
             if is_violation { { icon("warning") } }<span><GlossaryText {text} is_focusable=false /></span>
