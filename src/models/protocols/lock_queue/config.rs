@@ -1,5 +1,6 @@
 //! Options, seeded bugs and milestones.
 
+use machines::fence::FenceBugs;
 use machines::lock_table::Rules;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
 
@@ -126,6 +127,12 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
         violates: "no_write_after_lease_expiry",
         scenario: "lease_ignored",
     },
+    SeededBug {
+        name: "forgets_token",
+        title: "The resource does not persist its highest fencing token, and forgets it on restart",
+        violates: "accepted_tokens_never_decrease",
+        scenario: "resource_forgets_token",
+    },
 ];
 
 pub const QUEUED: &str = "request queued";
@@ -194,7 +201,7 @@ pub const MILESTONES: &[Milestone] = &[
 /// The enabled seeded bugs, except those of the lock table, which are in [`Config::rules`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Bugs {
-    pub no_fencing: bool,
+    pub resource: FenceBugs,
     pub volatile_tokens: bool,
     pub grant_unacknowledged: bool,
     pub redelivery_is_the_lock: bool,
@@ -242,7 +249,7 @@ impl Config {
                 keeps_timed_out: settings.has_bug("timed_out_is_granted"),
             },
             bugs: Bugs {
-                no_fencing: settings.has_bug("no_fencing"),
+                resource: FenceBugs::new(settings),
                 volatile_tokens: settings.has_bug("volatile_tokens"),
                 grant_unacknowledged: settings.has_bug("grant_unacknowledged"),
                 redelivery_is_the_lock: settings.has_bug("redelivery_is_the_lock"),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use litemap::LiteMap;
-use machines::key_value::Word;
+use machines::fence::{AcceptedWrite, StoredFence};
 use machines::lock_table::{LockTable, Op, Rules};
 
 use super::message::LockCommand;
@@ -22,9 +22,15 @@ pub enum Record {
     /// Server, seeded bug: the token counter restarts at zero, as if it were not persisted.
     TokensReset,
     /// Resource: an accepted write.
-    Written { token: u64, value: Word },
+    Written(AcceptedWrite),
     /// Client: its new incarnation.
     Incarnation(u32),
+}
+
+impl From<AcceptedWrite> for Record {
+    fn from(write: AcceptedWrite) -> Record {
+        Record::Written(write)
+    }
 }
 
 /// The state that survives a crash. Each role uses only its own fields.
@@ -32,8 +38,7 @@ pub enum Record {
 pub struct Stable {
     pub queue: Queue,
     pub table: Arc<LockTable>,
-    pub highest_token: u64,
-    pub value: Option<Word>,
+    pub resource: StoredFence,
     pub incarnation: u32,
 }
 
@@ -94,10 +99,7 @@ impl Stable {
                 Arc::make_mut(&mut self.table).apply(op, *rules);
             }
             Record::TokensReset => Arc::make_mut(&mut self.table).reset_token_counter(),
-            Record::Written { token, value } => {
-                self.highest_token = self.highest_token.max(*token);
-                self.value = Some(value.clone());
-            }
+            Record::Written(write) => self.resource.replay(write),
             Record::Incarnation(incarnation) => self.incarnation = *incarnation,
         }
     }

@@ -6,7 +6,7 @@ use sim::{Event, NodeId, World};
 use super::broker::Broker;
 use super::client::Client;
 use super::leased::LeasedLocks;
-use super::resource::Resource;
+use super::resource::{self, Resource};
 use super::server::Server;
 use super::{Config, Ctx, Ghost, LockQueue, Role, Stable, Timer};
 
@@ -25,7 +25,7 @@ impl Node {
             Role::Client => Node::Client(Box::new(Client::boot(config, config.broker(), stable.incarnation, ctx))),
             Role::Broker => Node::Broker(Box::new(Broker::boot(config.delivery, &stable.queue))),
             Role::Server => Node::Server(Box::new(Server::boot(config, &stable.table, ctx))),
-            Role::Resource => Node::Resource(Box::new(Resource::boot(config, stable))),
+            Role::Resource => Node::Resource(Box::new(Resource::boot(&stable.resource, config.bugs.resource))),
         }
     }
 
@@ -34,7 +34,7 @@ impl Node {
             Node::Client(client) => client.step(event, ctx),
             Node::Broker(broker) => broker.step(event, ctx),
             Node::Server(server) => server.step(event, ctx),
-            Node::Resource(resource) => resource.step(event, ctx),
+            Node::Resource(resource) => resource::step(resource, event, ctx),
         }
     }
 }

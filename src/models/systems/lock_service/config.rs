@@ -61,6 +61,12 @@ pub const SEEDED_BUGS: &[SeededBug] = &[
         violates: "no_write_after_lease_expiry",
         scenario: "lease_ignored",
     },
+    SeededBug {
+        name: "forgets_token",
+        title: "The resource does not persist its highest fencing token, and forgets it on restart",
+        violates: "accepted_tokens_never_decrease",
+        scenario: "resource_forgets_token",
+    },
 ];
 
 pub const LEASES_RESTARTED: &str = "leases restarted";

@@ -1,7 +1,7 @@
 //! Dispatch to the three roles.
 
 use lock_queue::leased::LeasedLocks;
-use lock_queue::resource::Resource;
+use lock_queue::resource::{self, Resource};
 use lock_queue::{self, LockQueue};
 use machines::lock_table::LockTable;
 use sim::{Event, NodeId, NodeKind, World};
@@ -24,7 +24,9 @@ impl Node {
         match role {
             Role::Client => Node::Client(Box::new(Client::boot(config, stable.locks.incarnation, ctx))),
             Role::Server => Node::Server(Box::new(Server::boot(config, &stable.zab, ctx))),
-            Role::Resource => Node::Resource(Box::new(Resource::boot(config.locks, &stable.locks))),
+            Role::Resource => {
+                Node::Resource(Box::new(Resource::boot(&stable.locks.resource, config.locks.bugs.resource)))
+            }
         }
     }
 
@@ -35,7 +37,7 @@ impl Node {
             Node::Resource(resource) => {
                 if let Some(event) = super::lock_event(event) {
                     ctx.embed::<LockQueue>(
-                        |ctx| resource.step(event, ctx),
+                        |ctx| resource::step(resource, event, ctx),
                         |output, ctx| ctx.output(Output::Lock { at: None, output }),
                     );
                 }

@@ -1,5 +1,6 @@
 //! Options, seeded bugs and milestones.
 
+use machines::fence::FenceBugs;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices};
 use zab::Zab;
 
@@ -63,7 +64,7 @@ const OWN_OPTIONS: &[OptionSpec] = &[
         "read_only",
         "off",
         "Read-only mode: a server without a quorum serves reads, and clients accept that \
-         (readonlymode.enabled, canBeReadOnly)",
+         (readonlymode.enabled, localSessionsEnabled, canBeReadOnly)",
         &["off", "on"],
     ),
     OptionSpec::choice(
@@ -174,6 +175,12 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
         violates: "replies_in_order",
         scenario: "pings_overtake",
     },
+    SeededBug {
+        name: "forgets_token",
+        title: "The resource does not persist its highest fencing token, and forgets it on restart",
+        violates: "accepted_zxids_never_decrease",
+        scenario: "resource_forgets_token",
+    },
 ];
 
 pub const SEEDED_BUGS: &[SeededBug] = concat_slices![OWN_SEEDED_BUGS, services::config::SEEDED_BUGS];
@@ -232,7 +239,7 @@ pub const MILESTONES: &[Milestone] = concat_slices![OWN_MILESTONES, services::co
 /// [`SEEDED_BUGS`] describes all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Bugs {
-    pub no_fencing: bool,
+    pub resource: FenceBugs,
     pub no_unique_id: bool,
     pub sessions_forgotten: bool,
     pub restores_watches_without_firing: bool,
@@ -309,7 +316,7 @@ impl Config {
                 has_system_znodes: Omissible(false),
             },
             bugs: Bugs {
-                no_fencing: has_bug("no_fencing"),
+                resource: FenceBugs::new(settings),
                 no_unique_id: has_bug("no_unique_id"),
                 sessions_forgotten: has_bug("sessions_forgotten"),
                 restores_watches_without_firing: has_bug("watches_kept_blindly"),

@@ -31,6 +31,7 @@ mod background;
 pub mod client;
 mod config;
 mod describe;
+mod disk;
 mod ghost;
 mod input;
 mod message;
@@ -59,6 +60,7 @@ use text::{Text, text};
 use zab::{Call, Zab, Zxid};
 
 pub use config::Config;
+pub use disk::{Record, Stable};
 pub use ghost::{Ghost, Output};
 pub use input::Input;
 pub use message::Message;
@@ -182,14 +184,14 @@ pub type Ctx<'a> = Context<'a, ZooKeeper>;
 impl ProtocolTypes for ZooKeeper {
     type Message = Message;
     type Timer = Timer;
-    type Record = zab::Record<DataTree>;
+    type Record = Record;
     type Input = Input;
     type Output = Output;
     type Operation = Operation;
     type Response = Outcome;
 
     const MESSAGES: &'static [&'static str] = message::MESSAGES;
-    const FILES: &'static [&'static str] = <TreeZab as ProtocolTypes>::FILES;
+    const FILES: &'static [&'static str] = disk::FILES;
 
     fn message_kind(message: &Message) -> u8 {
         message.kind()
@@ -219,7 +221,7 @@ impl ProtocolTypes for ZooKeeper {
         matches!(message, Message::Service(message) if message.is_traffic())
     }
 
-    fn file(record: &zab::Record<DataTree>) -> u8 {
+    fn file(record: &Record) -> u8 {
         record.file()
     }
 
@@ -245,7 +247,7 @@ sim::embed! {
     impl Embeds<TreeZab> for ZooKeeper {
         message: Message::Zab,
         timer: Timer::Zab,
-        record: same,
+        record: Record::Zab,
         operation: Operation::Call,
         response: Outcome::Tree,
     }
@@ -270,8 +272,8 @@ impl zab::ZabSystem for ZooKeeper {
         &config.zab
     }
 
-    fn zab_stable(stable: &zab::Stable<DataTree>) -> &zab::Stable<DataTree> {
-        stable
+    fn zab_stable(stable: &Stable) -> &zab::Stable<DataTree> {
+        &stable.zab
     }
 }
 
@@ -296,7 +298,7 @@ impl Protocol for ZooKeeper {
     type Role = Role;
     type Config = Config;
     type Node = Node;
-    type Stable = zab::Stable<DataTree>;
+    type Stable = Stable;
     type Ghost = Ghost;
 
     const OPTIONS: &'static [OptionSpec] = config::OPTIONS;
@@ -334,7 +336,7 @@ impl Protocol for ZooKeeper {
         roster
     }
 
-    fn boot(info: BootInfo<'_, Self>, stable: &zab::Stable<DataTree>, ctx: &mut Context<'_, Self>) -> Node {
+    fn boot(info: BootInfo<'_, Self>, stable: &Stable, ctx: &mut Context<'_, Self>) -> Node {
         Node::boot(info.role, *info.config, stable, ctx)
     }
 
@@ -342,7 +344,7 @@ impl Protocol for ZooKeeper {
         node.step(event, ctx);
     }
 
-    fn replay(stable: &mut zab::Stable<DataTree>, record: &zab::Record<DataTree>) {
+    fn replay(stable: &mut Stable, record: &Record) {
         stable.replay(record);
     }
 
@@ -350,7 +352,7 @@ impl Protocol for ZooKeeper {
         node.is_listening(channel)
     }
 
-    fn erase(stable: &mut zab::Stable<DataTree>, file: u8) {
+    fn erase(stable: &mut Stable, file: u8) {
         stable.erase(file);
     }
 

@@ -5,10 +5,9 @@ use sim::Event;
 
 use super::client::Client;
 use super::relay::Relay;
-use super::resource::Resource;
+use super::resource::{self, Resource};
 use super::server::{Replica, Server};
-use super::tree::DataTree;
-use super::{Config, Ctx, Ghost, Role, ZooKeeper};
+use super::{Config, Ctx, Ghost, Role, Stable, ZooKeeper};
 
 /// The in-memory state of a running node.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -20,12 +19,12 @@ pub enum Node {
 }
 
 impl Node {
-    /// Starts a node. A server recovers its state from `stable`.
-    pub fn boot(role: Role, config: Config, stable: &zab::Stable<DataTree>, ctx: &mut Ctx<'_>) -> Node {
+    /// Starts a node. A server and the resource recover their state from `stable`.
+    pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
-            Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
+            Role::Server => Node::Server(Box::new(Server::boot(config, &stable.zab, ctx))),
             Role::Client => Node::Client(Box::new(Client::boot(config, ctx))),
-            Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
+            Role::Resource => Node::Resource(Box::new(Resource::boot(&stable.resource, config.bugs.resource))),
             Role::Relay => Node::Relay(Box::new(Relay::boot(config, ctx))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
@@ -39,7 +38,7 @@ impl Node {
         match self {
             Node::Server(server) => server.step(event, ctx),
             Node::Client(client) => client.step(event, ctx),
-            Node::Resource(resource) => resource.step(event, ctx),
+            Node::Resource(resource) => resource::step(resource, event, ctx),
             Node::Relay(relay) => relay.step(event, ctx),
         }
     }

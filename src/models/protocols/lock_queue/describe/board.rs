@@ -2,6 +2,7 @@
 
 use describe::board::{Cell, Section, Status, TableRow};
 use describe::lock_section;
+use machines::fence::FencedWrite;
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
@@ -9,7 +10,6 @@ use super::ownership::{all_beliefs, queues, token_label};
 use crate::LockQueue;
 use crate::leased::LeasedLocks;
 use crate::node::Node;
-use crate::resource::WriteRecord;
 
 const MAX_WRITES_SHOWN: usize = 4;
 const MAX_MESSAGES_SHOWN: usize = 3;
@@ -31,19 +31,24 @@ fn writes<S: LeasedLocks>(world: &World<S>, id: NodeId) -> Section {
     };
     // Several resources share the space of one.
     let shown = (MAX_WRITES_SHOWN / usize::from(config.resources)).max(2);
-    let rows = resource.recent_writes.iter().skip(resource.recent_writes.len().saturating_sub(shown)).map(write_row);
+    let rows = resource.fence.writes.iter().skip(resource.fence.writes.len().saturating_sub(shown)).map(write_row);
     Section::table(title, &columns, rows.collect())
-        .with_note(text!("highest token seen: #{highest}", highest = resource.highest_token))
+        .with_note(text!("highest token seen: #{highest}", highest = resource.fence.highest))
         .or_else("no writes")
 }
 
-fn write_row(write: &WriteRecord) -> TableRow {
-    let result = match (write.is_accepted, write.token < write.highest_token) {
+fn write_row(write: &FencedWrite) -> TableRow {
+    let result = match (write.is_accepted, write.token < write.highest) {
         (true, false) => Cell::status(Status::Ok, "accepted"),
         (true, true) => Cell::status(Status::Critical, "stale, accepted"),
         (false, _) => Cell::status(Status::Warning, "stale, rejected"),
     };
-    TableRow::new([Cell::node(write.client), Cell::code(token_label(write.token)), Cell::code(&write.value), result])
+    TableRow::new([
+        Cell::node(NodeId(write.from)),
+        Cell::code(token_label(write.token)),
+        Cell::code(&write.value),
+        result,
+    ])
 }
 
 /// Returns the oldest messages in the broker's queue, from its disk while it is down.

@@ -122,6 +122,7 @@ impl Controls for LockQueue {
         "message_kills_its_consumer",
         "order_is_confirmed",
         "paused_holder_no_fencing",
+        "resource_forgets_token",
         "lease_ignored",
         "lease_ignored_no_fencing",
         "late_release_unchecked",

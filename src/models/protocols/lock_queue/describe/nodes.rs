@@ -74,7 +74,7 @@ fn disk_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
             vec![Row::new("last token on disk", format!("#{}", stable.table.last_token()))],
         ),
         Role::Resource => {
-            let rows = vec![Row::new("highest token on disk", format!("#{}", stable.highest_token))];
+            let rows = vec![Row::new("highest token on disk", format!("#{}", stable.resource.highest))];
             ("resource", Text::verbatim(world.config().resource_name(id)), rows)
         }
     };
@@ -83,6 +83,8 @@ fn disk_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
         Role::Client => NodeView { endpoint: Some(world.config().broker()), ..view },
         Role::Broker => NodeView { data: vec![Datum::labelled(text!("queue"), stable.queue.len())], ..view },
         Role::Server => view,
-        Role::Resource => NodeView { data: resource_data(stable.value.as_ref()), ..view }.with_short_label("resource"),
+        Role::Resource => {
+            NodeView { data: resource_data(stable.resource.value.as_ref()), ..view }.with_short_label("resource")
+        }
     }
 }

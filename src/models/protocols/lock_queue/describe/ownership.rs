@@ -4,6 +4,7 @@ use describe::{
     Admission, BelievedLock, Certainty, Gauge, Holder, LockView, Metric, MetricSource, ResourceLog, ResourceWrite,
     TrackKind, TrackValue, Waiter, with_free_locks,
 };
+use machines::fence::FencedWrite;
 use machines::key_value::Word;
 use machines::lock_table::{Grant, Lock, LockTable};
 use sim::{Health, NodeId, NodeKind, World};
@@ -14,7 +15,7 @@ use crate::acquisition::{Acquisition, AcquisitionState};
 use crate::client::Client;
 use crate::config::{OFFERED, STALE_WRITE_ACCEPTED, STALE_WRITE_REFUSED};
 use crate::leased::{LeasedLocks, clients, find_timer};
-use crate::resource::{self, Resource};
+use crate::resource::Resource;
 
 const MAX_WRITES_SHOWN: usize = 7;
 
@@ -131,21 +132,21 @@ pub fn all_beliefs<S: LeasedLocks>(world: &World<S>) -> Vec<(NodeId, BelievedLoc
 
 /// Returns the most recent writes to a resource.
 pub fn resource_log<S: LeasedLocks>(world: &World<S>, resource: &Resource) -> ResourceLog {
-    let skipped = resource.recent_writes.len().saturating_sub(MAX_WRITES_SHOWN);
+    let skipped = resource.fence.writes.len().saturating_sub(MAX_WRITES_SHOWN);
     ResourceLog {
         title: text!("writes, oldest first"),
-        note: text!("highest token seen: #{highest}", highest = resource.highest_token),
-        writes: resource.recent_writes.iter().skip(skipped).map(|write| write_view(world, write)).collect(),
+        note: text!("highest token seen: #{highest}", highest = resource.fence.highest),
+        writes: resource.fence.writes.iter().skip(skipped).map(|write| write_view(world, write)).collect(),
     }
 }
 
-fn write_view<S: LeasedLocks>(world: &World<S>, write: &resource::WriteRecord) -> ResourceWrite {
-    let admission = match (write.is_accepted, write.token < write.highest_token) {
+fn write_view<S: LeasedLocks>(world: &World<S>, write: &FencedWrite) -> ResourceWrite {
+    let admission = match (write.is_accepted, write.token < write.highest) {
         (false, _) => Admission::Rejected,
         (true, true) => Admission::Violation,
         (true, false) => Admission::Accepted,
     };
-    let (stale, highest) = (write.token, write.highest_token);
+    let (stale, highest) = (write.token, write.highest);
     let reason = match admission {
         Admission::Accepted => None,
         Admission::Rejected => Some(text!("stale #{stale} < #{highest}: rejected")),
@@ -156,7 +157,7 @@ fn write_view<S: LeasedLocks>(world: &World<S>, write: &resource::WriteRecord) -
         title: text!(
             "{value} from {client}",
             value = Text::verbatim(&write.value),
-            client = world.roster().name(write.client)
+            client = world.roster().name(NodeId(write.from))
         ),
         admission,
         reason,

@@ -153,20 +153,20 @@ pub fn table_rows<S: LeasedLocks>(world: &World<S>, table: &LockTable) -> Vec<Ro
 }
 
 pub fn resource_view<S: LeasedLocks>(world: &World<S>, id: NodeId, resource: &Resource) -> NodeView {
-    let mut rows = vec![Row::new("highest token", format!("#{}", resource.highest_token))];
-    rows.extend(resource.value.iter().map(|value| Row::new("value", Text::verbatim(value))));
-    for write in resource.recent_writes.iter().rev().take(8) {
-        let (token, client) = (write.token, world.roster().name(write.client));
+    let mut rows = vec![Row::new("highest token", format!("#{}", resource.fence.highest))];
+    rows.extend(resource.fence.value.iter().map(|value| Row::new("value", Text::verbatim(value))));
+    for write in resource.fence.writes.iter().rev().take(8) {
+        let (token, client) = (write.token, world.roster().name(NodeId(write.from)));
         let outcome = if write.is_accepted { text!("#{token} accepted") } else { text!("#{token} rejected") };
         rows.push(Row::new(outcome, text!("{value} from {client}", value = Text::verbatim(&write.value))));
     }
     NodeView {
         label: text!("resource"),
-        data: resource_data(resource.value.as_ref()),
+        data: resource_data(resource.fence.value.as_ref()),
         hidden_label: text!(
             "{name}, highest #{highest}",
             name = Text::verbatim(S::lock_config(world.config()).resource_name(id)),
-            highest = resource.highest_token
+            highest = resource.fence.highest
         ),
         role: "resource".to_owned(),
         rows,

@@ -106,6 +106,7 @@ impl Controls for LockService {
         "table_by_snapshot",
         "granted_in_a_minority",
         "paused_across_failover_no_fencing",
+        "resource_forgets_token",
         "lease_ignored",
         "lease_ignored_no_fencing"
     ];

@@ -61,10 +61,10 @@ fn disk_view(world: &World<LockService>, id: NodeId) -> NodeView {
         Role::Client => ("client", text!("client"), Row::new("incarnation", stable.locks.incarnation)),
         Role::Server => ("server", text!("server"), Row::new("last logged zxid", Text::data(stable.zab.last().zxid))),
         Role::Resource => {
-            let row = Row::new("highest token on disk", format!("#{}", stable.locks.highest_token));
+            let row = Row::new("highest token on disk", format!("#{}", stable.locks.resource.highest));
             ("resource", Text::verbatim(world.config().locks.resource_name(id)), row)
         }
     };
-    let data = resource_data(stable.locks.value.as_ref());
+    let data = resource_data(stable.locks.resource.value.as_ref());
     NodeView { hidden_label: label, rows: vec![row], data, ..NodeView::of_role(role) }
 }

@@ -160,6 +160,7 @@ impl Controls for ZooKeeper {
         "idle_connection_dropped",
         "tcp_keep_alive",
         "paused_holder_no_fencing",
+        "resource_forgets_token",
         "orphan_lock_no_id",
         "ephemeral_for_ever",
         "sessions_forgotten",

@@ -32,7 +32,7 @@ pub fn node_view(world: &World<ZooKeeper>, id: NodeId) -> NodeView {
                 Role::Resource => "resource",
                 Role::Service(role) => return services::describe::role_view(role),
             };
-            let last_zxid = world.host(id).disk.stable().last().zxid;
+            let last_zxid = world.host(id).disk.stable().zab.last().zxid;
             let rows = if role == "server" { vec![Row::new("last zxid on disk", last_zxid)] } else { Vec::new() };
             NodeView { label: role.into(), role: role.to_owned(), rows, ..NodeView::default() }
         }

@@ -2,8 +2,6 @@
 
 mod watches;
 
-use std::hash::{Hash, Hasher};
-
 use litemap::LiteMap;
 use machines::key_value::Word;
 use services::Address;
@@ -94,26 +92,13 @@ pub enum Invariant {
     Fencing,
 }
 
-/// The highest fencing token that the resource has accepted since it started. It has no disk, so a crash loses its data.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct HighestToken {
-    token: u64,
-    resource: Option<NodeId>,
-}
-
-/// There is only one resource, so fingerprints leave it out.
-impl Hash for HighestToken {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.token.hash(state);
-    }
-}
-
 /// The history that the properties need and that no node keeps.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     /// The zxid of each client's latest reply, since its process started.
     last_zxid_seen: LiteMap<NodeId, Zxid>,
-    highest_token: HighestToken,
+    /// The highest fencing token among the writes that the resource has acknowledged.
+    highest_token: u64,
     watches: WatchChecker,
     /// The latest start or end of a fault that nodes can only detect by a timeout.
     pub last_fault: Option<Time>,
@@ -145,9 +130,6 @@ impl Ghost {
         match observation.event {
             TraceEvent::Output { output } => self.on_output(node, output, now),
             TraceEvent::Crashed { kind } => {
-                if self.highest_token.resource == Some(node) {
-                    self.highest_token = HighestToken::default();
-                }
                 self.last_zxid_seen.remove(&node);
                 self.watches.remove(node, None);
                 if *kind == CrashKind::Process { self.last_failover = now } else { self.last_fault = Some(now) }
@@ -212,7 +194,7 @@ impl Ghost {
                 self.acknowledged.push(AcknowledgedWrite { zxid: *zxid, at: now });
             }
             Output::Accepted { token } => {
-                let highest = self.highest_token.token;
+                let highest = self.highest_token;
                 self.check(Invariant::Fencing, *token >= highest, node, || {
                     text!(
                         "accepted a write with fencing token {token} after one with {highest}",
@@ -220,7 +202,7 @@ impl Ghost {
                         highest = Zxid::from_u64(highest)
                     )
                 });
-                self.highest_token = HighestToken { token: highest.max(*token), resource: Some(node) };
+                self.highest_token = highest.max(*token);
             }
         }
     }

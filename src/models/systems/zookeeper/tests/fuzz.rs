@@ -42,12 +42,28 @@ fn properties_hold_with_all_recipes_and_watch_types() {
 }
 
 #[test]
+fn properties_hold_with_barriers_and_latches() {
+    let commands = [
+        "c1 meet 2 start",
+        "c2 meet 2 start",
+        "c3 meet 2 start",
+        "c1 leave start",
+        "c2 leave start",
+        "c3 leave start",
+        "c1 lead app",
+        "c2 lead app",
+        "c1 leave app",
+    ];
+    fuzz_with_commands(SYSTEM, &[("clients", "3")], &commands, 1..30, |_, _| {});
+}
+
+#[test]
 fn properties_hold_with_instances_and_callers() {
     fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..21);
 }
 
 #[test]
-fn a_restarted_resource_may_accept_a_lower_token() {
+fn a_restarted_resource_rejects_a_lower_token() {
     play(SYSTEM, include_str!("restarted_resource.txt"));
 }
 
