@@ -21,8 +21,13 @@ macro_rules! ghost_checked {
 }
 
 pub const PROPERTIES: &[Property<Zab>] = &[
-    Property::always("leadership", "No two servers act as leader in the same epoch", leadership)
-        .with_node_inputs(server_digest),
+    Property::always(
+        "leadership",
+        "No two servers act as leader in the same epoch, except that after a reconfig a leader that is not yet \
+         established may share its epoch",
+        leadership,
+    )
+    .with_node_inputs(server_digest),
     ghost_checked!(Invariant::OneEstablishedLeaderPerEpoch, "At most one leader is ever established per epoch"),
     ghost_checked!(
         Invariant::LeadersHaveAllCommitted,

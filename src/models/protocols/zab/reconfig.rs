@@ -145,7 +145,13 @@ impl<M: Machine> Server<M> {
 
     /// Learner: activates a configuration. If the leader or its own role changes, it reconnects without an election.
     fn on_reconfig_committed(&mut self, members: &Arc<Members>, leader: NodeId, ctx: &mut Ctx<'_, M>) {
-        if self.process_reconfig(members, ctx) && self.changes_role(members, leader) {
+        if !self.process_reconfig(members, ctx) || !self.changes_role(members, leader) {
+            return;
+        }
+        if self.follows(leader) {
+            ctx.note("{0} reconnects to leader {1} in its new role", [self.me.into(), leader.into()]);
+            self.leave_role(Some(leader), ctx);
+        } else {
             self.switch_leader(leader, ctx);
         }
     }

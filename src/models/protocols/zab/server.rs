@@ -115,8 +115,16 @@ impl<M: Machine> Node<M> {
 }
 
 impl<M: Machine> Server<M> {
+    /// Starts a server from its disk. It exits at once if ZooKeeper would refuse these files.
     pub fn boot(config: Config, stable: &Stable<M>, ctx: &mut Ctx<'_, M>) -> Server<M> {
         let me = ctx.me();
+        if let Some(error) = stable.startup_error() {
+            ctx.report(
+                "{0} cannot load its database and exits: `{1}`. Wipe its whole disk, and it will sync from the leader",
+                [me.into(), Text::verbatim(error).into()],
+            );
+            ctx.exit();
+        }
         let journal = Journal::recover(stable, &config, ctx);
         let vote = Vote { leader: me, zxid: Zxid::ZERO, epoch: 0 };
         let mut server = Server {

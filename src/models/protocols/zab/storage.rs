@@ -66,6 +66,8 @@ pub struct Stable<M: Machine = KeyValue> {
     pub snapshot: Arc<Snapshot<M>>,
     /// None while the initial configuration is active.
     quorum_configs: Option<QuorumConfigs>,
+    /// By file: it was deleted, and has not been written since.
+    is_missing: [bool; 4],
     rewrites: ChangeCount,
 }
 
@@ -74,6 +76,7 @@ impl<M: Machine> Stable<M> {
         if !matches!(record, Record::Txn(_)) {
             self.rewrites.increment();
         }
+        self.is_missing[usize::from(record.file())] = false;
         match record {
             Record::Txn(txn) => {
                 self.log.push(txn.clone());
@@ -102,14 +105,40 @@ impl<M: Machine> Stable<M> {
         self.quorum_configs.clone().unwrap_or_else(|| QuorumConfigs::initial(config))
     }
 
-    /// Without its file, an epoch is taken to be that of the newest transaction (`QuorumPeer.loadDataBase`).
+    /// Deletes a file.
     pub fn erase(&mut self, file: u8) {
         self.rewrites.increment();
+        self.is_missing[usize::from(file)] = true;
         match file {
             LOG_FILE => self.log = Log::default(),
-            ACCEPTED_EPOCH_FILE => self.accepted_epoch = self.last().zxid.epoch,
-            CURRENT_EPOCH_FILE => self.current_epoch = self.last().zxid.epoch,
+            ACCEPTED_EPOCH_FILE => self.accepted_epoch = 0,
+            CURRENT_EPOCH_FILE => self.current_epoch = 0,
             _ => self.snapshot = Arc::default(),
+        }
+    }
+
+    fn is_missing(&self, file: u8) -> bool {
+        self.is_missing[usize::from(file)]
+    }
+
+    /// Returns `acceptedEpoch` and `currentEpoch`. Without its file, each is the epoch of the last zxid
+    /// (`QuorumPeer.loadDataBase`).
+    fn load_epochs(&self) -> (u32, u32) {
+        let of_last_zxid = self.last().zxid.max(self.snapshot.processed).epoch;
+        let load = |file, stored| if self.is_missing(file) { of_last_zxid } else { stored };
+        (load(ACCEPTED_EPOCH_FILE, self.accepted_epoch), load(CURRENT_EPOCH_FILE, self.current_epoch))
+    }
+
+    /// The error with which ZooKeeper exits when it finds these files (`FileTxnSnapLog.restore`,
+    /// `QuorumPeer.loadDataBase`).
+    pub fn startup_error(&self) -> Option<String> {
+        let (accepted, current) = self.load_epochs();
+        if self.is_missing(SNAPSHOT_FILE) && !self.log.is_empty() {
+            Some("No snapshot found, but there are log entries. Something is broken!".to_owned())
+        } else if self.is_missing(ACCEPTED_EPOCH_FILE) && accepted < current {
+            Some(format!("The accepted epoch, {accepted:x} is less than the current epoch, {current:x}"))
+        } else {
+            None
         }
     }
 
@@ -154,21 +183,18 @@ pub struct Journal<M: Machine = KeyValue> {
 type Ctx<'a, M> = Context<'a, Zab<M>>;
 
 impl<M: Machine> Journal<M> {
-    /// Loads the files after a restart or a disk error, and resets an obsolete log.
+    /// Loads the files after a restart or a disk error, resets an obsolete log, and recreates missing files.
     pub fn recover(stable: &Stable<M>, config: &Config, ctx: &mut Ctx<'_, M>) -> Journal<M> {
         let log = stable.log.clone();
         let last = stable.last();
+        let (accepted_epoch, current_epoch) = stable.load_epochs();
         let mut journal = Journal {
             durable_index: last.index,
             log,
             snapshot: Arc::clone(&stable.snapshot),
             retained: VecDeque::from([stable.snapshot.position.index]),
-            accepted_epoch: if config.bugs.accepted_epoch_not_persisted {
-                last.zxid.epoch
-            } else {
-                stable.accepted_epoch
-            },
-            current_epoch: stable.current_epoch,
+            accepted_epoch: if config.bugs.accepted_epoch_not_persisted { last.zxid.epoch } else { accepted_epoch },
+            current_epoch,
             quorum_configs: stable.quorum_configs(config),
             log_files: VecDeque::from([0, last.index + 1]),
             pending: VecDeque::new(),
@@ -177,6 +203,15 @@ impl<M: Machine> Journal<M> {
         };
         if !stable.is_log_consistent_with_snapshot() {
             journal.reset_log(ctx);
+        }
+        if stable.is_missing(SNAPSHOT_FILE) {
+            journal.save_snapshot(Arc::default(), ctx);
+        }
+        if stable.is_missing(ACCEPTED_EPOCH_FILE) {
+            journal.set_accepted_epoch(accepted_epoch, true, ctx);
+        }
+        if stable.is_missing(CURRENT_EPOCH_FILE) {
+            journal.set_current_epoch(current_epoch, ctx);
         }
         journal
     }

@@ -1,6 +1,7 @@
 //! Tests that run the simulator.
 
 mod cluster;
+mod lost_files;
 mod reconfiguration;
 mod tables;
 mod views;

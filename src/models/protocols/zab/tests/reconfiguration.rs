@@ -161,3 +161,16 @@ fn two_servers_of_weight_two_form_a_quorum() {
     assert_eq!((run.responses().len(), failure_count(&run, "BadArguments")), (1, 1), "{run}");
     run.assert_invariants();
 }
+
+#[test]
+fn promoting_an_observer_hands_over_no_leadership() {
+    let mut run = Run::new(1, &[("voters", "3"), ("observers", "1"), ("spares", "1")], &[]);
+    for command in ["reconfig add n5", "reconfig add n4"] {
+        run.run_for(SECOND);
+        run.input(5, command);
+    }
+    run.run_for(SECOND.times(2));
+    let promoted = server(&run.world, NodeId(3)).expect("n4 is running");
+    assert!(promoted.is_voter() && promoted.is_serving() && promoted.follows(NodeId(2)), "{run}");
+    assert_eq!(run.milestone_count(HANDED_OVER), 0, "{run}");
+}
