@@ -1,6 +1,8 @@
 //! The client, in two layers. `connection`, `session`, `queue` and `watches` model ZooKeeper's Java client
-//! (`ClientCnxn`), which never retries a request. `recipe`, `retry`, `cache` and `registry` model Curator on top of it.
+//! (`ClientCnxn`), which never retries a request. `recipe`, `barrier`, `retry`, `cache` and `registry` model Curator on
+//! top of it.
 
+pub mod barrier;
 pub mod cache;
 pub mod connection;
 mod fencing;

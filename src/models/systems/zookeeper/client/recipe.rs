@@ -8,6 +8,7 @@ use sim::{Completion, OperationId, Protocol};
 use zab::{Call, Zxid};
 
 use super::Client;
+use super::barrier::LeaveStep;
 use super::queue::Origin;
 use crate::input::absolute_path;
 use crate::tree::{CreateMode, DataTree, ErrorCode, Request, Response, parent};
@@ -45,6 +46,10 @@ pub struct Recipe {
     pub phase: Phase,
     /// The pending acquire or release.
     pub operation: Option<OperationId>,
+    /// How often the holder has acquired the lock again without releasing it (`InterProcessMutex.LockData`).
+    reentries: u32,
+    /// The barrier's `ready` znode existed before this client entered.
+    pub(super) was_open: bool,
     /// Retries of the current call.
     pub(super) retries: u8,
     /// Sleeping before a retry.
@@ -68,6 +73,10 @@ pub enum Phase {
     Waiting(Word),
     Held,
     Deleting,
+    /// Barrier: checking whether the `ready` znode exists.
+    CheckingReady,
+    CreatingReady,
+    Leaving(LeaveStep),
 }
 
 impl Recipe {
@@ -76,11 +85,19 @@ impl Recipe {
         self.znode.as_ref().filter(|_| self.phase == Phase::Held).map(|(_, zxid)| *zxid)
     }
 
-    fn base_path(&self) -> Word {
+    /// The path whose watch event the client is waiting for.
+    pub fn awaited_path(&self) -> Option<&Word> {
+        match &self.phase {
+            Phase::Waiting(path) | Phase::Leaving(LeaveStep::Waiting(path)) => Some(path),
+            _ => None,
+        }
+    }
+
+    pub(super) fn base_path(&self) -> Word {
         absolute_path(&self.name).into()
     }
 
-    fn child_path(&self, name: &str) -> Word {
+    pub(super) fn child_path(&self, name: &str) -> Word {
         format!("{}/{name}", self.base_path()).into()
     }
 }
@@ -110,7 +127,7 @@ pub fn hide_unique_prefixes(text: &str) -> String {
     text.split_inclusive(['/', ' ']).map(|part| hide(part).unwrap_or_else(|| part.to_owned())).collect()
 }
 
-fn delete_request(path: Word) -> Request {
+pub(super) fn delete_request(path: Word) -> Request {
     Request::Delete { path, version: None }
 }
 
@@ -119,6 +136,11 @@ fn deleted_path(call: &Call<DataTree>) -> Option<&Word> {
     let Call::Op(txn) = call else { return None };
     let Request::Delete { path, .. } = &*txn.request else { return None };
     Some(path)
+}
+
+/// Whether a call creates the znode at `path`.
+fn creates(call: &Call<DataTree>, path: &Word) -> bool {
+    matches!(call, Call::Op(txn) if matches!(&*txn.request, Request::Create { path: created, .. } if created == path))
 }
 
 impl Client {
@@ -133,6 +155,14 @@ impl Client {
 
     pub(super) fn acquire(&mut self, kind: RecipeKind, name: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Acquire(kind, name.clone()));
+        let is_reentrant = matches!(kind, RecipeKind::Lock | RecipeKind::ReadLock);
+        let is_held = |recipe: &&mut Recipe| recipe.kind == kind && recipe.name == name && recipe.phase == Phase::Held;
+        if is_reentrant && let Some(recipe) = self.recipes.iter_mut().find(is_held) {
+            recipe.reentries += 1;
+            ctx.note("{0} already holds lock {1} and acquires it again", [ctx.me().into(), name.to_string().into()]);
+            ctx.complete(operation, Completion::Ok(recipe.token().map_or(Outcome::Ok, Outcome::Acquired)));
+            return;
+        }
         let is_cleanup = |recipe: &Recipe| recipe.phase == Phase::Deleting && recipe.operation.is_none();
         if self.recipes.iter().any(|recipe| recipe.name == name && !is_cleanup(recipe)) {
             ctx.complete(operation, Completion::Failed("already held or requested"));
@@ -141,9 +171,20 @@ impl Client {
         // A member always uses the same path, so a background delete would remove its new znode.
         self.recipes
             .retain(|recipe| recipe.name != name || recipe.kind != RecipeKind::Group || kind != RecipeKind::Group);
-        let (id, operation) = (operation.number, Some(operation));
-        let (phase, znode, error) = (Phase::New, None, None);
-        self.recipes.push(Recipe { id, kind, name, znode, phase, operation, retries: 0, is_sleeping: false, error });
+        let id = operation.number;
+        self.recipes.push(Recipe {
+            id,
+            kind,
+            name,
+            znode: None,
+            phase: Phase::New,
+            operation: Some(operation),
+            reentries: 0,
+            was_open: false,
+            retries: 0,
+            is_sleeping: false,
+            error: None,
+        });
         self.use_curator(ctx);
         self.call_with_retry(id, ctx);
     }
@@ -155,12 +196,18 @@ impl Client {
         let Some(recipe) = self.recipe_mut(id) else { return };
         recipe.is_sleeping = false;
         match recipe.phase {
+            Phase::New if matches!(recipe.kind, RecipeKind::Barrier(_)) => self.check_ready(id, ctx),
+            Phase::CheckingReady => self.check_ready(id, ctx),
+            Phase::CreatingReady => self.count_members(id, true, ctx),
+            Phase::Leaving(_) => self.start_leave_step(id, LeaveStep::Listing, ctx),
             Phase::Creating | Phase::Finding if is_protected && recipe.kind != RecipeKind::Group => {
                 (recipe.phase, recipe.znode) = (Phase::Finding, None);
                 self.list_children(id, ctx);
             }
             Phase::New | Phase::CreatingParent(_) | Phase::Creating | Phase::Finding => self.create_znode(id, ctx),
             Phase::Listing | Phase::Waiting(_) => self.list_children(id, ctx),
+            // Its znode may have been deleted meanwhile (`LeaderLatch.handleStateChange`).
+            Phase::Held if recipe.kind == RecipeKind::LeaderLatch => self.list_children(id, ctx),
             Phase::Held => {}
             Phase::Deleting => self.delete_znode(id, ctx),
         }
@@ -196,12 +243,18 @@ impl Client {
     }
 
     fn list_children(&mut self, id: u64, ctx: &mut Ctx<'_>) {
-        let watches_all = self.config.watches_all;
+        let (watches_all, ignores_suspended) = (self.config.watches_all, self.config.ignores_suspended);
         let Some(recipe) = self.recipe_mut(id) else { return };
-        if !matches!(recipe.phase, Phase::Finding | Phase::Deleting) {
+        // A latch that kept leading while it was suspended also does so during the check.
+        let keeps_leading = recipe.phase == Phase::Held && ignores_suspended;
+        if !keeps_leading && !matches!(recipe.phase, Phase::Finding | Phase::Deleting) {
             recipe.phase = Phase::Listing;
         }
-        let sets_watch = watches_all || matches!(recipe.kind, RecipeKind::Barrier(_) | RecipeKind::Queue);
+        let sets_watch = match recipe.kind {
+            RecipeKind::Queue => true,
+            RecipeKind::Barrier(_) => false,
+            _ => watches_all,
+        };
         let request = Request::children(recipe.base_path(), sets_watch && recipe.phase != Phase::Deleting);
         self.submit(request, Origin::Recipe(id), ctx);
     }
@@ -225,6 +278,16 @@ impl Client {
         let deleted = deleted_path(call);
         let is_other_znode = |(own, _): &(Word, Zxid)| deleted.is_some_and(|path| path != own);
         match (recipe.phase.clone(), response) {
+            (Phase::Leaving(step), response) => self.on_leave_reply(id, step, response, ctx),
+            (Phase::CheckingReady, response @ (Response::Stat(_) | Response::Refused(ErrorCode::NoNode))) => {
+                recipe.was_open = matches!(response, Response::Stat(_));
+                self.create_znode(id, ctx);
+            }
+            (Phase::CreatingReady, Response::Created(_) | Response::Refused(ErrorCode::NodeExists)) => {
+                self.on_acquired(id, ctx);
+            }
+            // The client gave up on a barrier while it was opening it.
+            (Phase::Deleting, _) if creates(call, &recipe.ready_path()) => self.delete_znode(id, ctx),
             // The release began while a duplicate was being deleted, so the recipe's own znode is still there.
             (Phase::Deleting, _) if recipe.znode.as_ref().is_some_and(is_other_znode) => self.delete_znode(id, ctx),
             // That znode expired with an earlier session, but the recipe may have another one.
@@ -244,7 +307,7 @@ impl Client {
                 recipe.znode = Some((path, zxid));
                 if recipe.kind == RecipeKind::Group { self.on_acquired(id, ctx) } else { self.list_children(id, ctx) }
             }
-            (Phase::Creating | Phase::Listing | Phase::Finding, Response::Refused(ErrorCode::NoNode)) => {
+            (Phase::Creating | Phase::Listing | Phase::Finding | Phase::Held, Response::Refused(ErrorCode::NoNode)) => {
                 self.create_parent(id, base_path, ctx);
             }
             (Phase::Finding, Response::Children(names)) => match names.iter().rfind(|name| name.starts_with(&prefix)) {
@@ -264,9 +327,10 @@ impl Client {
                 recipe.phase = Phase::Listing;
                 self.list_children(id, ctx);
             }
-            (Phase::Listing, Response::Children(names)) => self.on_children(id, names, ctx),
+            (Phase::Listing | Phase::Held, Response::Children(names)) => self.on_children(id, names, ctx),
             // A duplicate was deleted, or the predecessor or queue item is already gone.
-            (Phase::Listing, Response::Done) | (Phase::Waiting(_), Response::Refused(ErrorCode::NoNode)) => {
+            (Phase::Listing | Phase::Held, Response::Done)
+            | (Phase::Waiting(_), Response::Refused(ErrorCode::NoNode)) => {
                 self.list_children(id, ctx);
             }
             // The queue item was deleted by this client.
@@ -304,16 +368,14 @@ impl Client {
             return;
         }
         let blocker = match kind {
-            RecipeKind::Barrier(count) if names.len() < count as usize => Some(&base_path),
-            RecipeKind::Barrier(_) => None,
+            RecipeKind::Barrier(count) => return self.count_members(id, names.len() >= count as usize, ctx),
             RecipeKind::ReadLock => names[..position].iter().rfind(|name| !name.contains("share-")),
             _ => names[..position].last(),
         };
         match blocker {
+            None if recipe.phase == Phase::Held => {}
             None => self.on_acquired(id, ctx),
-            Some(_) if watches_all || matches!(kind, RecipeKind::Barrier(_)) => {
-                recipe.phase = Phase::Waiting(base_path)
-            }
+            Some(_) if watches_all => recipe.phase = Phase::Waiting(base_path),
             Some(predecessor) => {
                 let path = recipe.child_path(predecessor);
                 recipe.phase = Phase::Waiting(path.clone());
@@ -322,7 +384,7 @@ impl Client {
         }
     }
 
-    fn on_acquired(&mut self, id: u64, ctx: &mut Ctx<'_>) {
+    pub(super) fn on_acquired(&mut self, id: u64, ctx: &mut Ctx<'_>) {
         let Some(recipe) = self.recipe_mut(id) else { return };
         recipe.phase = Phase::Held;
         let (kind, name, operation) = (recipe.kind, recipe.name.to_string(), recipe.operation.take());
@@ -351,28 +413,39 @@ impl Client {
     /// Wakes the recipes that watch `path`. One with a pending request is skipped, because its reply will reflect the
     /// change.
     pub(super) fn wake_recipes(&mut self, path: &Word, ctx: &mut Ctx<'_>) {
-        for id in self.idle_recipes(|recipe| matches!(&recipe.phase, Phase::Waiting(watched) if watched == path)) {
-            self.list_children(id, ctx);
+        for id in self.idle_recipes(|recipe| recipe.awaited_path() == Some(path)) {
+            self.resume_recipe(id, ctx);
         }
     }
 
     /// Releases a lock, or stops waiting for it. Completes when the znode is deleted or the retries are used up.
+    /// A lock stays held until every acquire has been released.
     pub(super) fn release(&mut self, name: &Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Release(name.clone()));
-        let is_active = |recipe: &&mut Recipe| recipe.name == *name && recipe.phase != Phase::Deleting;
+        let is_active =
+            |recipe: &&mut Recipe| recipe.name == *name && !matches!(recipe.phase, Phase::Deleting | Phase::Leaving(_));
         let Some(recipe) = self.recipes.iter_mut().find(is_active) else {
             ctx.complete(operation, Completion::Failed("not held or requested"));
             return;
         };
+        if recipe.reentries > 0 {
+            recipe.reentries -= 1;
+            let args = [ctx.me().into(), name.to_string().into()];
+            ctx.note("{0} keeps lock {1}: it has acquired it more often than it has released it", args);
+            ctx.complete(operation, Completion::Ok(Outcome::Ok));
+            return;
+        }
         let template = match (recipe.kind, &recipe.phase) {
             (RecipeKind::Lock | RecipeKind::ReadLock, Phase::Held) => "lock {0} released",
             (RecipeKind::LeaderLatch, Phase::Held) => "leader latch {0} released",
             (RecipeKind::Group, _) => "left group {0}",
-            (RecipeKind::Barrier(_), _) => "left barrier {0}",
+            (RecipeKind::Barrier(_), _) => "leaving barrier {0}",
             _ => "stopped waiting for {0}",
         };
         let (id, is_new) = (recipe.id, recipe.phase == Phase::New);
-        (recipe.phase, recipe.retries, recipe.is_sleeping) = (Phase::Deleting, 0, false);
+        let has_entered = matches!(recipe.kind, RecipeKind::Barrier(_)) && recipe.phase == Phase::Held;
+        let phase = if has_entered { Phase::Leaving(LeaveStep::Listing) } else { Phase::Deleting };
+        (recipe.phase, recipe.retries, recipe.is_sleeping) = (phase, 0, false);
         if let Some(acquire) = recipe.operation.replace(operation) {
             ctx.complete(acquire, Completion::Failed("cancelled"));
         }
@@ -422,7 +495,7 @@ impl Client {
     }
 
     /// Removes the recipe and completes its operation. An earlier error takes precedence over `completion`.
-    fn finish_recipe(&mut self, id: u64, completion: Completion<Outcome>, ctx: &mut Ctx<'_>) {
+    pub(super) fn finish_recipe(&mut self, id: u64, completion: Completion<Outcome>, ctx: &mut Ctx<'_>) {
         let Some(index) = self.recipes.iter().position(|recipe| recipe.id == id) else { return };
         let Recipe { operation, error, .. } = self.recipes.remove(index);
         ctx.cancel_timer(Timer::Recipe(id));

@@ -56,11 +56,11 @@ impl Client {
     /// Handles Curator's SUSPENDED. The `Disconnected` event also wakes every recipe that is blocked on a watch.
     pub(super) fn on_suspended(&mut self, ctx: &mut Ctx<'_>) {
         self.start_session_timer(ctx);
-        let waiting = self.idle_recipes(|recipe| matches!(recipe.phase, Phase::Waiting(_)));
+        let waiting = self.idle_recipes(|recipe| recipe.awaited_path().is_some());
         for id in waiting {
             let Some(recipe) = self.recipe_mut(id) else { continue };
             if let RecipeKind::Barrier(_) = recipe.kind {
-                // `DistributedDoubleBarrier.enter` does not retry.
+                // `DistributedDoubleBarrier` does not wait again after a disconnection.
                 recipe.phase = Phase::Deleting;
                 if let Some(operation) = recipe.operation.take() {
                     ctx.complete(operation, Completion::Failed("ConnectionLoss"));
@@ -89,7 +89,8 @@ impl Client {
     /// (`LockInternals.attemptLock`), and so does a leader latch (`LeaderLatch.reset`).
     pub(super) fn on_session_lost(&mut self) {
         self.recipes.retain(|recipe| recipe.phase != Phase::Held || recipe.kind == RecipeKind::LeaderLatch);
-        for recipe in self.recipes.iter_mut().filter(|recipe| recipe.phase != Phase::Deleting) {
+        let is_acquiring = |recipe: &&mut Recipe| !matches!(recipe.phase, Phase::Deleting | Phase::Leaving(_));
+        for recipe in self.recipes.iter_mut().filter(is_acquiring) {
             (recipe.phase, recipe.znode) = (Phase::New, None);
         }
     }

@@ -7,7 +7,7 @@ use text::{Text, text};
 use zab::describe::{cluster, requirements};
 
 use super::{home_server, locks};
-use crate::client::recipe::{Phase, RecipeKind, hide_unique_prefixes};
+use crate::client::recipe::{RecipeKind, hide_unique_prefixes};
 use crate::properties::{clients, relays};
 use crate::{Timer, ZooKeeper};
 
@@ -58,7 +58,7 @@ impl Availability for ZooKeeper {
                 _ => {}
             }
             for recipe in &client.recipes {
-                let Phase::Waiting(path) = &recipe.phase else { continue };
+                let Some(path) = recipe.awaited_path() else { continue };
                 let name = &recipe.name;
                 let target = match recipe.kind {
                     RecipeKind::LeaderLatch => text!("leader latch {name}"),
