@@ -105,8 +105,14 @@ const FIRST_SEEDS: &[(&str, &str, u64)] = &[
 ];
 
 /// Bugs for which no such campaign is known. Only the long test searches for them.
-const RARE_BUGS: &[(&str, &str)] =
-    &[("raft", "commit_of_old_terms"), ("zookeeper", "no_fencing"), ("zookeeper", "trusts_sessions")];
+const RARE_BUGS: &[(&str, &str)] = &[
+    ("raft", "commit_of_old_terms"),
+    ("zookeeper", "no_fencing"),
+    ("zookeeper", "trusts_sessions"),
+    ("lock_queue", "forgets_token"),
+    ("lock_service", "forgets_token"),
+    ("zookeeper", "forgets_token"),
+];
 
 #[test]
 fn seeded_bugs_are_found_and_their_counterexamples_replay() {

@@ -114,8 +114,7 @@ pub fn replica_data<S: VisibleData>(replicas: &[Replica<'_, S>]) -> Vec<(NodeId,
 
 /// Returns the last value that a guarded resource accepted.
 pub fn fence_data(fence: &Fence) -> Vec<Datum> {
-    let last = fence.writes.iter().rfind(|write| write.is_accepted);
-    last.map(|write| Datum::labelled(text!("value"), &write.value)).into_iter().collect()
+    fence.value.iter().map(|value| Datum::labelled(text!("value"), value)).collect()
 }
 
 #[cfg(test)]

@@ -1,12 +1,13 @@
 //! A node of any role, and the accessors that Raft and the services need.
 
+use machines::fence::FenceBugs;
 use raft::embedding::RaftSystem;
 use services::{Application, ServiceSystem};
 use sim::{Event, NodeId};
 
 use super::client::Client;
 use super::disk::Stable;
-use super::resource::Resource;
+use super::resource::{self, Resource};
 use super::server::{Replica, Server};
 use super::store::Store;
 use super::{Config, Consul, Ctx, Ghost, Role};
@@ -25,7 +26,7 @@ impl Node {
         match role {
             Role::Server => Node::Server(Box::new(Server::boot(config, &stable.raft, ctx))),
             Role::Client => Node::Client(Box::new(Client::boot(config, &stable.services, ctx))),
-            Role::Resource => Node::Resource(Box::default()),
+            Role::Resource => Node::Resource(Box::new(Resource::boot(&stable.resource, FenceBugs::default()))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, &stable.services, ctx);
                 client.start_application(role, ctx);
@@ -57,7 +58,7 @@ impl Node {
         match self {
             Node::Server(server) => server.step(event, ctx),
             Node::Client(client) => client.step(event, ctx),
-            Node::Resource(resource) => resource.step(event, ctx),
+            Node::Resource(resource) => resource::step(resource, event, ctx),
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Options, seeded bugs and milestones.
 
+use machines::fence::FenceBugs;
 use sim::{
     InvalidSetting, Milestone, NodeId, OptionRange, OptionSpec, Protocol, Roster, SeededBug, Settings, Span,
     concat_slices,
@@ -174,7 +175,7 @@ pub const MILESTONES: &[Milestone] =
 /// The enabled seeded bugs. [`SEEDED_BUGS`] describes them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Bugs {
-    pub no_fencing: bool,
+    pub resource: FenceBugs,
     pub skips_own_key_check: bool,
     pub tombstone_lost: bool,
     pub keepalive_not_retried: bool,
@@ -263,7 +264,7 @@ impl Config {
             keepalive_timeout: settings.span("keepalive_timeout"),
             strict_reconfig_check: settings.is("strict_reconfig_check", "on"),
             bugs: Bugs {
-                no_fencing: settings.has_bug("no_fencing"),
+                resource: FenceBugs::new(settings),
                 skips_own_key_check: settings.has_bug("no_second_look"),
                 tombstone_lost: settings.has_bug("tombstone_lost"),
                 keepalive_not_retried: settings.has_bug("keepalive_not_retried"),

@@ -1,5 +1,6 @@
-//! A member's disk: Raft's WAL and snapshots, and the size of its DB file.
+//! A member's disk: Raft's WAL and snapshots, and the size of its DB file. The resource stores its writes.
 
+use machines::fence::{AcceptedWrite, StoredFence};
 use sim::{ProtocolTypes, concat_slices};
 use text::{Inspect, Inspected};
 
@@ -8,8 +9,9 @@ use super::store::Store;
 
 const RAFT_FILES: &[&str] = <StoreRaft as ProtocolTypes>::FILES;
 
-pub const FILES: &[&str] = concat_slices![RAFT_FILES, ["db"]];
+pub const FILES: &[&str] = concat_slices![RAFT_FILES, ["db", "data"]];
 pub const DB_FILE: u8 = RAFT_FILES.len() as u8;
+const RESOURCE_FILE: u8 = DB_FILE + 1;
 
 /// The size of the DB file as of an applied index. The file's contents are rebuilt from the snapshot and the WAL.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Inspect)]
@@ -23,6 +25,7 @@ pub struct DbSize {
 pub enum Record {
     Raft(raft::Record<Store>),
     DbSize(DbSize),
+    Resource(AcceptedWrite),
 }
 
 impl Record {
@@ -31,7 +34,14 @@ impl Record {
         match self {
             Record::Raft(record) => record.file(),
             Record::DbSize(_) => DB_FILE,
+            Record::Resource(_) => RESOURCE_FILE,
         }
+    }
+}
+
+impl From<AcceptedWrite> for Record {
+    fn from(write: AcceptedWrite) -> Record {
+        Record::Resource(write)
     }
 }
 
@@ -40,6 +50,7 @@ impl Inspect for Record {
         match self {
             Record::Raft(record) => record.inspect(),
             Record::DbSize(size) => size.inspect(),
+            Record::Resource(write) => write.inspect(),
         }
     }
 }
@@ -49,6 +60,7 @@ impl Inspect for Record {
 pub struct Stable {
     pub raft: raft::Stable<Store>,
     pub db_size: DbSize,
+    pub resource: StoredFence,
 }
 
 impl Stable {
@@ -57,6 +69,7 @@ impl Stable {
         match record {
             Record::Raft(record) => self.raft.replay(record),
             Record::DbSize(size) => self.db_size = *size,
+            Record::Resource(write) => self.resource.replay(write),
         }
     }
 }

@@ -7,7 +7,7 @@ use text::Text;
 
 use super::client::Client;
 use super::relay::Relay;
-use super::resource::Resource;
+use super::resource::{self, Resource};
 use super::server::{Replica, Server};
 use super::store::Store;
 use super::{Config, Ctx, Etcd, Ghost, Input, Role, Stable};
@@ -31,7 +31,7 @@ impl Node {
                 client.balancer.connect(ctx);
                 Node::Client(Box::new(client))
             }
-            Role::Resource => Node::Resource(Box::new(Resource::boot(config))),
+            Role::Resource => Node::Resource(Box::new(Resource::boot(&stable.resource, config.bugs.resource))),
             Role::Relay => Node::Relay(Box::new(Relay::boot(config, ctx))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, ctx);
@@ -61,7 +61,7 @@ impl Node {
             ),
             (Node::Server(server), event) => server.step(event, ctx),
             (Node::Client(client), event) => client.step(event, ctx),
-            (Node::Resource(resource), event) => resource.step(event, ctx),
+            (Node::Resource(resource), event) => resource::step(resource, event, ctx),
         }
     }
 }

@@ -14,8 +14,10 @@ pub struct LockChecker {
     /// The newest change of each key.
     changes: LiteMap<Word, LockChange>,
     delays: Vec<LockDelay>,
-    /// The resource, and the highest acquisition index among the holders whose writes it has accepted since it started.
-    latest_writer: Option<(NodeId, u64)>,
+    /// The highest acquisition index among the holders whose writes the resource has acknowledged.
+    latest_writer: u64,
+    /// The same for the writes that it has begun to persist, which a crash may keep without an acknowledgement.
+    latest_admitted: u64,
 }
 
 /// A lock-delay that a leader must enforce.
@@ -33,9 +35,8 @@ impl LockChecker {
         self.changes.clear();
     }
 
-    /// The resource has no disk, so a crash loses its highest token.
-    pub fn on_crashed(&mut self, node: NodeId) {
-        self.latest_writer.take_if(|(resource, _)| *resource == node);
+    pub fn on_write_admitted(&mut self, since: u64) {
+        self.latest_admitted = self.latest_admitted.max(since);
     }
 
     /// Checks a change against the key's previous one, when the first server applies it.
@@ -91,12 +92,12 @@ impl LockChecker {
 
     /// Checks the resource's decision on a write of the holder that acquired the lock at index `since`.
     pub fn check_write(&mut self, resource: NodeId, since: u64, is_accepted: bool, checks: &mut PropertyChecks) {
-        let latest = self.latest_writer.map_or(0, |(_, since)| since);
+        let latest = if is_accepted { self.latest_writer } else { self.latest_admitted };
         if is_accepted {
             checks.check(Invariant::WriteAccepted as u8, since >= latest, &[resource], || {
                 text!("accepted a write from the holder that locked at index {since} after one from the holder that locked at index {latest}")
             });
-            self.latest_writer = Some((resource, latest.max(since)));
+            self.latest_writer = latest.max(since);
         } else {
             checks.check(Invariant::WriteRejected as u8, since < latest, &[resource], || {
                 text!("rejected a write from the holder that locked at index {since}, although the latest writer locked at index {latest}")

@@ -26,6 +26,10 @@ pub enum Output {
         at: Time,
         leader_term: Option<u32>,
     },
+    /// The resource began to persist a write of the holder that acquired the lock at this index.
+    WriteAdmitted {
+        acquired_at: u64,
+    },
     /// The resource accepted or rejected a write of the holder that acquired the lock at this index.
     Written {
         acquired_at: u64,
@@ -79,7 +83,6 @@ impl Ghost {
         match observation.event {
             TraceEvent::Crashed { .. } => {
                 self.servers_with_leader_contact.retain(|server| *server != node);
-                self.locks.on_crashed(node);
             }
             TraceEvent::Output { output } => self.on_output(node, output, observation.now),
             _ => {}
@@ -99,6 +102,7 @@ impl Ghost {
                 }
                 self.locks.check_change(node, change, &mut self.checks);
             }
+            Output::WriteAdmitted { acquired_at } => self.locks.on_write_admitted(*acquired_at),
             Output::Written { acquired_at, is_accepted } => {
                 self.locks.check_write(node, *acquired_at, *is_accepted, &mut self.checks);
             }

@@ -31,6 +31,6 @@ fn properties_hold_with_instances_and_callers() {
 }
 
 #[test]
-fn a_restarted_resource_may_accept_a_lower_token() {
+fn a_restarted_resource_rejects_a_lower_token() {
     play(SYSTEM, include_str!("restarted_resource.txt"));
 }

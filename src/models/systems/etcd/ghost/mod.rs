@@ -99,8 +99,8 @@ pub struct Ghost {
     /// Each lock's queue when it was last checked, by prefix, so that the next check reads only the later changes.
     lock_queues: LiteMap<Bytes, LockQueue>,
     leases: LeaseChecker,
-    /// The resource, and the highest token that it has accepted since it started. It has no disk.
-    highest_token: Option<(NodeId, u64)>,
+    /// The highest fencing token among the writes that the resource has acknowledged.
+    highest_token: u64,
     /// The first reason for which the store no longer follows from the clients' operations.
     pub history_break: Option<&'static str>,
     pub checks: PropertyChecks,
@@ -116,7 +116,7 @@ impl Default for Ghost {
             created_at: LiteMap::new(),
             lock_queues: LiteMap::new(),
             leases: LeaseChecker::default(),
-            highest_token: None,
+            highest_token: 0,
             history_break: None,
             checks: PropertyChecks::default(),
         }
@@ -140,7 +140,6 @@ impl Ghost {
             TraceEvent::Booted => self.leases.on_booted(node, now),
             TraceEvent::Crashed { kind } => {
                 self.leases.on_crashed(node, *kind, now);
-                self.highest_token.take_if(|(resource, _)| *resource == node);
                 self.created_at.retain(|(client, _), _| *client != node);
             }
             TraceEvent::Delivered { body, .. } if matches!(***body, Message::KeepAliveResp { .. }) => {
@@ -205,11 +204,11 @@ impl Ghost {
                 });
             }
             Output::Accepted { token } => {
-                let highest = self.highest_token.map_or(0, |(_, highest)| highest);
+                let highest = self.highest_token;
                 self.check(Invariant::Fencing, *token >= highest, node, || {
                     text!("accepted a write with fencing token {token} after one with token {highest}")
                 });
-                self.highest_token = Some((node, highest.max(*token)));
+                self.highest_token = highest.max(*token);
             }
         }
     }

@@ -4,9 +4,8 @@ mod fuzz;
 
 lab::system_tests!(etcd::Etcd);
 
-/// The resource has no disk, so a crash erases the newer write together with its token.
 #[test]
-fn fencing_starts_over_when_the_resource_restarts() {
+fn a_restarted_resource_rejects_a_lower_token() {
     let script = "\
 system etcd
 option clients 2
@@ -22,7 +21,7 @@ until c2 ok
 crash r1
 restart r1
 resume c1
-until write accepted
+until write rejected
 expect accepted_revisions_never_decrease holds
 ";
     lab::testing::play(SYSTEM, script);
