@@ -29,16 +29,20 @@ pub async fn txn(caller: &Caller, request: TxnRequest) -> Result<TxnResponse, St
 }
 
 pub async fn compact(caller: &Caller, request: CompactionRequest) -> Result<HeaderResponse, Status> {
-    let revision = u64::try_from(request.revision).map_err(|_| errors::status(StoreError::Compacted.message()))?;
+    let revision = u64::try_from(request.revision).map_err(|_| store_error(StoreError::Compacted))?;
     let (header, _) = caller.request(Request::Compact { revision, drops_tombstone: false }).await?;
     Ok(HeaderResponse { header: response_header(header) })
 }
 
 async fn execute(caller: &Caller, request: Request) -> Result<ResponseOp, Status> {
     // The member would refuse an invalid request too, but an oversized one should not fill the recording.
-    request.validate().map_err(|error| errors::status(error.message()))?;
+    request.validate().map_err(store_error)?;
     let (header, body) = caller.request(request).await?;
     Ok(response_op(response_header(header), body))
+}
+
+fn store_error(error: StoreError) -> Status {
+    errors::status(error.message())
 }
 
 fn positive(number: i64) -> Option<u64> {
@@ -46,6 +50,9 @@ fn positive(number: i64) -> Option<u64> {
 }
 
 pub fn range_request(request: RangeRequest) -> Result<Request, Status> {
+    if request.key.is_empty() {
+        return Err(store_error(StoreError::EmptyKey));
+    }
     let orders = [None, Some(SortOrder::Ascend), Some(SortOrder::Descend)];
     let targets = [SortTarget::Key, SortTarget::Version, SortTarget::Create, SortTarget::Mod, SortTarget::Value];
     let (Some(&order), Some(&sort_by)) =
@@ -55,7 +62,7 @@ pub fn range_request(request: RangeRequest) -> Result<Request, Status> {
     };
     Ok(Request::range(store::Range {
         keys: Keys::from_wire(request.key.into(), request.range_end.into()),
-        revision: positive(request.revision),
+        revision: Some(request.revision).filter(|revision| *revision != 0),
         is_serializable: request.serializable,
         limit: positive(request.limit),
         order,
@@ -80,7 +87,15 @@ fn delete_request(DeleteRangeRequest { key, range_end, prev_kv }: DeleteRangeReq
 }
 
 pub fn txn_request(request: TxnRequest) -> Result<Request, Status> {
-    let branch = |ops: Vec<RequestOp>| ops.into_iter().map(op_request).collect::<Result<Vec<_>, _>>();
+    nested_txn_request(request, store::MAX_TXN_OPS)
+}
+
+/// Checks each part as it converts it, so that the first error is etcd's (`checkTxnRequest`) even if a later part
+/// cannot be converted.
+fn nested_txn_request(request: TxnRequest, max_operations: usize) -> Result<Request, Status> {
+    let operations = request.compare.len().max(request.success.len()).max(request.failure.len());
+    let left = max_operations.checked_sub(operations).ok_or_else(|| store_error(StoreError::TooManyOps))?;
+    let branch = |ops: Vec<RequestOp>| ops.into_iter().map(|op| op_request(op, left)).collect::<Result<Vec<_>, _>>();
     Ok(Request::Txn {
         when: request.compare.into_iter().map(comparison).collect::<Result<_, _>>()?,
         then: branch(request.success)?,
@@ -88,17 +103,22 @@ pub fn txn_request(request: TxnRequest) -> Result<Request, Status> {
     })
 }
 
-fn op_request(op: RequestOp) -> Result<Request, Status> {
-    match op {
-        RequestOp { request_range: Some(range), .. } => range_request(range),
-        RequestOp { request_put: Some(put), .. } => Ok(put_request(put)),
-        RequestOp { request_delete_range: Some(delete), .. } => Ok(delete_request(delete)),
-        RequestOp { request_txn: Some(txn), .. } => txn_request(txn),
-        _ => Err(errors::status(StoreError::KeyNotFound.message())),
-    }
+fn op_request(op: RequestOp, max_operations: usize) -> Result<Request, Status> {
+    let request = match op {
+        RequestOp { request_range: Some(range), .. } => range_request(range)?,
+        RequestOp { request_put: Some(put), .. } => put_request(put),
+        RequestOp { request_delete_range: Some(delete), .. } => delete_request(delete),
+        RequestOp { request_txn: Some(txn), .. } => return nested_txn_request(txn, max_operations),
+        _ => return Err(store_error(StoreError::KeyNotFound)),
+    };
+    store::check_fields(&request, max_operations).map_err(store_error)?;
+    Ok(request)
 }
 
 fn comparison(compare: Compare) -> Result<store::Compare, Status> {
+    if compare.key.is_empty() {
+        return Err(store_error(StoreError::EmptyKey));
+    }
     let operator = match compare.result {
         0 => Operator::Equal,
         1 => Operator::Greater,

@@ -18,17 +18,39 @@ fn a_kubernetes_txn_converts_to_a_store_request() {
     );
     assert_eq!(
         txn_request(request).ok(),
-        Request::parse("txn mod x = 4 then put x 1 --lease=3 else get a/ --prefix").ok()
+        Request::parse("txn mod x = 4 then put x 1 --lease=3 else get a/ --prefix --rev=-1").ok()
     );
 }
 
 #[test]
 fn unknown_enum_values_and_empty_operations_are_refused() {
-    for text in [r#"{"sort_order":3}"#, r#"{"sort_target":-1}"#] {
+    for text in [r#"{"key":"eA==","sort_order":3}"#, r#"{"key":"eA==","sort_target":-1}"#] {
         assert_eq!(range_request(from_json(text)).expect_err(text).message(), errors::INVALID_SORT_OPTION);
     }
-    for text in [r#"{"compare":[{"result":4}]}"#, r#"{"compare":[{"target":5}]}"#, r#"{"success":[{}]}"#] {
+    for text in [
+        r#"{"compare":[{"key":"eA==","result":4}]}"#,
+        r#"{"compare":[{"key":"eA==","target":5}]}"#,
+        r#"{"success":[{}]}"#,
+    ] {
         assert_eq!(txn_request(from_json(text)).expect_err(text).code(), Code::InvalidArgument);
+    }
+}
+
+#[test]
+fn the_first_invalid_part_of_a_txn_decides_the_error() {
+    let put = r#"{"request_put":{"key":"eA==","lease":1,"ignore_lease":true}}"#;
+    for (text, expected) in [
+        (format!(r#"{{"success":[{put},{{}}]}}"#), StoreError::LeaseProvided),
+        (format!(r#"{{"success":[{{}},{put}]}}"#), StoreError::KeyNotFound),
+        (
+            format!(r#"{{"success":[{{"request_txn":{{"failure":[{put}]}}}}],"failure":[{{}}]}}"#),
+            StoreError::LeaseProvided,
+        ),
+        (format!(r#"{{"success":[{}]}}"#, ["{}"; 129].join(",")), StoreError::TooManyOps),
+        (r#"{"compare":[{}],"success":[{}]}"#.to_owned(), StoreError::EmptyKey),
+        (r#"{"success":[{"request_range":{"sort_order":3}}]}"#.to_owned(), StoreError::EmptyKey),
+    ] {
+        assert_eq!(txn_request(from_json(&text)).expect_err(&text).message(), expected.message(), "{text}");
     }
 }
 

@@ -198,7 +198,7 @@ impl Steps<'_> {
     }
 
     fn add_range(&mut self, range: &Range, result: &RangeResult) {
-        let revision = range.revision.or(self.current());
+        let revision = range.read_revision().or(self.current());
         let mut pairs: Vec<&KeyValue> = result.pairs.iter().collect();
         pairs.sort_unstable_by_key(|pair| &pair.key);
         let values = pairs.iter().map(|pair| pair_value(pair, !range.keys_only));

@@ -249,8 +249,12 @@ impl History {
         self.log.iter_from(low).map(|(_, record)| &**record)
     }
 
-    /// The value that a change replaced, as of the revision before it.
+    /// The value that a change replaced, as of the revision before it. A put that creates its key has none, even if the
+    /// same transaction has deleted the key (`IsCreateEvent`).
     pub fn previous<'a>(&'a self, record: &'a Record) -> Option<&'a Record> {
+        if record.version.value.as_ref().is_some_and(|value| value.created == record.version.revision) {
+            return None;
+        }
         let before = record.version.revision.saturating_sub(1);
         match self.log.get(record.previous).filter(|previous| previous.version.revision <= before) {
             Some(previous) => Some(&**previous),

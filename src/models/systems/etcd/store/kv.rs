@@ -37,12 +37,13 @@ impl Store {
     /// see the state before the request (`compareToPath`, `checkTxn`).
     pub(super) fn plan(&self, request: &Request, path: &mut Vec<bool>) -> Result<(), StoreError> {
         match request {
-            Request::Range(range) if range.revision.is_some_and(|revision| revision > self.revision) => {
-                Err(StoreError::FutureRevision)
-            }
-            Request::Range(range) if range.revision.is_some_and(|revision| revision < self.compacted) => {
-                Err(StoreError::Compacted)
-            }
+            Request::Range(range) => match range.revision {
+                // A range by itself skips `checkRange`.
+                Some(..0) if path.is_empty() => Ok(()),
+                Some(revision) if revision > self.revision.cast_signed() => Err(StoreError::FutureRevision),
+                Some(revision) if revision < self.compact_revision() => Err(StoreError::Compacted),
+                _ => Ok(()),
+            },
             Request::Put(put) => {
                 let lacks_lease = put.lease.is_some_and(|lease| !self.leases.contains_key(&lease));
                 let lacks_key = (put.ignore_value || put.ignore_lease) && self.get(&put.key).is_none();
@@ -83,7 +84,7 @@ impl Store {
             (false, true) => usize::MAX,
             (false, false) => limit.saturating_add(1),
         };
-        let mut records = self.history.range(&range.keys, range.revision.unwrap_or(NEWEST)).fuse();
+        let mut records = self.history.range(&range.keys, range.read_revision().unwrap_or(NEWEST)).fuse();
         let mut pairs: Vec<KeyValue> = records.by_ref().take(wanted).filter_map(Record::to_key_value).collect();
         let mut count = (pairs.len() + records.count()) as u64;
         pairs.retain(|pair| passes_filters(range, pair));

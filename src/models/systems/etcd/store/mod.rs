@@ -35,7 +35,7 @@ pub use self::response::{
     Alarm, AlarmKind, Change, Deletion, Event, KeyValue, Member, RangeResult, Response, ResponseBody, Status,
 };
 pub use self::summary::lock_name;
-pub use self::validate::MAX_REQUEST_BYTES;
+pub use self::validate::{MAX_REQUEST_BYTES, MAX_TXN_OPS, check_fields};
 
 /// The amount that `snapshot restore --bump-revision` adds to the revision.
 const REVISION_BUMP: u64 = 1_000_000;
@@ -50,6 +50,8 @@ pub struct Store {
     pub revision: u64,
     /// The history before this revision has been discarded.
     pub compacted: u64,
+    /// The last compaction was at revision 0, which `compacted` does not tell from no compaction.
+    is_compacted_at_zero: bool,
     history: History,
     /// The TTL of each lease in seconds. The deadlines are in the leader's lessor.
     pub leases: LiteMap<u64, u64>,
@@ -78,6 +80,7 @@ impl Default for Store {
         Store {
             revision: 1,
             compacted: 0,
+            is_compacted_at_zero: false,
             history: History::default(),
             leases: LiteMap::new(),
             leases_digest: 0,
@@ -146,6 +149,11 @@ impl Store {
             }
         };
         self.history.since(from).filter(|record| keys.contains(&record.key)).map(event).collect()
+    }
+
+    /// The revision of the last compaction, or -1 if there was none (`compactMainRev`).
+    fn compact_revision(&self) -> i64 {
+        if self.compacted == 0 && !self.is_compacted_at_zero { -1 } else { self.compacted.cast_signed() }
     }
 
     /// Rejects a request that a raised alarm forbids (`applierV3Corrupt`, `applierV3Capped`).
@@ -257,7 +265,7 @@ impl Store {
         *self = Store { saved: self.saved.take(), restores, started, ..(*saved).clone() };
         if bumps_revision {
             self.revision += REVISION_BUMP;
-            self.compacted = self.revision;
+            (self.compacted, self.is_compacted_at_zero) = (self.revision, false);
         }
         ResponseBody::Done
     }
@@ -265,13 +273,13 @@ impl Store {
     /// Discards the history before a revision. The state at that revision stays readable, and a tombstone at exactly
     /// that revision is kept, because a watch may start there.
     fn compact(&mut self, revision: u64, drops_tombstone: bool) -> ResponseBody {
-        if revision <= self.compacted {
-            return ResponseBody::Refused(StoreError::Compacted);
-        }
         if revision > self.revision {
             return ResponseBody::Refused(StoreError::FutureRevision);
         }
-        self.compacted = revision;
+        if revision.cast_signed() <= self.compact_revision() {
+            return ResponseBody::Refused(StoreError::Compacted);
+        }
+        (self.compacted, self.is_compacted_at_zero) = (revision, revision == 0);
         self.history.compact(revision);
         if drops_tombstone {
             let mut kept = Vec::new();
@@ -337,7 +345,8 @@ impl Machine for Store {
     }
 
     fn digest(&self) -> u64 {
-        let keys = (self.history.checksum, self.revision, self.compacted);
+        let compacted = if self.is_compacted_at_zero { u64::MAX } else { self.compacted };
+        let keys = (self.history.checksum, self.revision, compacted);
         let saved = self.saved.as_ref().map(|saved| saved.digest());
         let rest = (self.last_lease, &self.alarms, &self.started, self.restores, saved);
         if self.leases.len() <= MAX_HASHED_LEASES {

@@ -169,7 +169,7 @@ fn parse_get(keys: &[&str], flags: &Flags<'_>) -> Result<Range, Text> {
     let bound = |name| flags.value(name).map_or(Ok(0), number::<i64>);
     Ok(Range {
         keys: flags.keys(keys)?,
-        revision: flags.positive("--rev")?,
+        revision: Some(bound("--rev")?).filter(|revision| *revision != 0),
         pick: Selection::All,
         is_serializable: match flags.value("--consistency") {
             None | Some("l") => false,

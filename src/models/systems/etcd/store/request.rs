@@ -37,8 +37,9 @@ pub enum SortTarget {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Range {
     pub keys: Keys,
-    /// The revision to read; the current one if `None`.
-    pub revision: Option<u64>,
+    /// The revision to read; the current one if `None` or negative. A transaction checks even a negative one against
+    /// the last compaction.
+    pub revision: Option<i64>,
     pub pick: Selection,
     /// Served from the member's own state, which may be stale (`--consistency=s`).
     pub is_serializable: bool,
@@ -59,6 +60,11 @@ impl Range {
     /// Creates a linearizable read of the current revision.
     pub fn new(keys: Keys, pick: Selection) -> Range {
         Range { keys, pick, ..Range::default() }
+    }
+
+    /// The revision to read, or `None` for the current one.
+    pub fn read_revision(&self) -> Option<u64> {
+        u64::try_from(self.revision?).ok()
     }
 
     /// The revision filters with their flags.

@@ -13,10 +13,15 @@ use super::{Alarm, AlarmKind, Request, Store};
 
 /// The prefix of each line of the saved snapshot.
 const SAVED_PREFIX: &str = "> ";
+/// The line of a store whose last compaction was at revision 0.
+const COMPACTED_AT_ZERO: &str = "compacted-at-zero";
 
 pub fn encode(store: &Store) -> Vec<u8> {
     let Store { revision, compacted, last_lease, restores, .. } = store;
     let mut text = format!("store {revision} {compacted} {last_lease} {restores}\n");
+    if store.is_compacted_at_zero {
+        text += &format!("{COMPACTED_AT_ZERO}\n");
+    }
     for alarm in &store.alarms {
         text += &match *alarm {
             Alarm { member: Some(member), kind: AlarmKind::NoSpace } => format!("alarm {}\n", member.0),
@@ -67,6 +72,10 @@ pub fn decode(bytes: &[u8]) -> Store {
         }
         let words: Vec<&str> = line.split(' ').collect();
         let version = match words[..] {
+            [COMPACTED_AT_ZERO] => {
+                store.is_compacted_at_zero = true;
+                continue;
+            }
             ["alarm", "activate", ..] => {
                 if let Ok(Request::AlarmRaise(alarm)) = Request::parse(line) {
                     store.alarms.push(alarm);
@@ -119,6 +128,7 @@ mod tests {
     #[test]
     fn decoding_inverts_encoding_and_truncation_changes_the_digest() {
         let mut store = store_after(&[
+            "compact 0",
             "lease grant 5",
             "put x 1 --lease=1",
             "put lease 2",

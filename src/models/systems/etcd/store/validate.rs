@@ -40,8 +40,12 @@ fn check_keys(keys: &Keys) -> Result<(), StoreError> {
     if keys.key.is_empty() && keys.end != RangeEnd::Prefix { Err(StoreError::EmptyKey) } else { Ok(()) }
 }
 
-/// A nested transaction may have as many operations as its parents leave of the limit (`checkTxnRequest`).
-fn check_fields(request: &Request, max_operations: usize) -> Result<(), StoreError> {
+/// The first part of [`Request::validate`] (`checkTxnRequest`). A nested transaction may have as many operations as
+/// its parents leave of the limit.
+///
+/// # Errors
+/// The first invalid field, or too many operations.
+pub fn check_fields(request: &Request, max_operations: usize) -> Result<(), StoreError> {
     match request {
         Request::Range(range) => check_keys(&range.keys),
         Request::Delete(Delete { keys, .. }) => check_keys(keys),

@@ -52,6 +52,32 @@ fn requests_return_responses_and_revisions() {
 }
 
 #[test]
+fn a_new_store_counts_as_compacted_at_minus_one() {
+    let (mut store, compacted) = (store_after(&["put x 1"]), "required revision has been compacted");
+    for (line, expected) in [
+        ("txn then get x --rev=-1", "then: 1"),
+        ("txn then get x --rev=-2", compacted),
+        ("compact 0", "ok"),
+        ("compact 0", compacted),
+        ("txn then put x 2, get x --rev=-1", compacted),
+        ("txn then get x else get x --rev=-1", "then: 1"),
+        ("get x --rev=-2", "1"),
+        ("compact 2", "ok"),
+        ("txn then get x --rev=-1", compacted),
+    ] {
+        assert_eq!(store.apply(&Request::parse(line).expect(line)).to_string(), expected, "{line}");
+    }
+}
+
+#[test]
+fn a_key_that_one_txn_deletes_and_puts_has_a_previous_value_only_in_the_delete_event() {
+    let store = store_after(&["put b 1", "txn then del a --from-key, put b 2"]);
+    let events = store.events(&Keys::exact("b"), 3, true);
+    let previous: Vec<_> = events.iter().map(|event| (event.is_delete, event.prev.is_some())).collect();
+    assert_eq!(previous, [(true, true), (false, false)]);
+}
+
+#[test]
 fn compaction_keeps_the_state_and_the_tombstone_at_its_revision() {
     // keyIndex's own example: put, put, delete, put, delete.
     let lines = ["put x 1", "put x 2", "del x", "put x 3", "del x"];
@@ -197,11 +223,12 @@ fn indexes_agree_with_the_events_and_survive_snapshots() {
         }
         let oldest = store.compacted.max(1);
         let revision = oldest + rng.below(store.revision - oldest + 1);
-        let read = store.range(&Range { revision: Some(revision), ..Range::new(all.clone(), Selection::All) });
+        let read =
+            store.range(&Range { revision: Some(revision.cast_signed()), ..Range::new(all.clone(), Selection::All) });
         assert!(read.pairs.iter().eq(states[revision as usize].values()), "step {step}");
         for Event { kv, prev, .. } in store.events(&all, revision, true) {
-            let before =
-                states[kv.mod_revision as usize - 1].get(&kv.key).filter(|_| kv.mod_revision > store.compacted);
+            let has_previous = kv.mod_revision > store.compacted && kv.create_revision != kv.mod_revision;
+            let before = states[kv.mod_revision as usize - 1].get(&kv.key).filter(|_| has_previous);
             assert_eq!(prev.as_ref(), before, "step {step}");
         }
         let mut leased: Vec<_> = store.key_values().filter_map(|pair| Some((pair.lease?, pair.key))).collect();

@@ -54,7 +54,7 @@ fn range(rng: &mut Rng, revision: u64) -> Range {
     let targets = [SortTarget::Version, SortTarget::Create, SortTarget::Mod, SortTarget::Value];
     Range {
         keys: keys(rng),
-        revision: (at > 0).then_some(at.cast_unsigned()),
+        revision: (at != 0).then_some(at),
         pick: Selection::All,
         is_serializable: rng.chance(10),
         limit: rng.chance(30).then(|| 1 + rng.below(3)),
