@@ -11,6 +11,7 @@ use crate::op_code as op;
 
 /// The error of the operations after the one at which a multi failed.
 const RUNTIME_INCONSISTENCY: i32 = -2;
+const MARSHALLING_ERROR: i32 = -5;
 /// `KeeperState.SyncConnected`.
 const SYNC_CONNECTED: i32 = 3;
 
@@ -22,6 +23,8 @@ pub enum Layout {
     Sync(String),
     /// The reply is an `ErrorResponse` without an error.
     AddWatch,
+    /// The reply is a `MarshallingError`, whatever the response.
+    MarshallingError,
     /// The type of each operation, with the error of one that was not relayed.
     Multi(Vec<(i32, Option<ErrorCode>)>),
 }
@@ -56,6 +59,7 @@ impl Encoder {
         write_frame(&mut self.output, |writer| {
             writer.int(xid).long(zxid.to_u64().cast_signed());
             match (response, layout) {
+                (_, Layout::MarshallingError) => writer.int(MARSHALLING_ERROR),
                 (Response::Refused(error), _) => writer.int(error_number(*error)),
                 (_, Layout::Plain) => write_result(writer.int(0), response, started_at_ms),
                 (_, Layout::Sync(path)) => writer.int(0).string(path),

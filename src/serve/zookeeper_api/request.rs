@@ -49,7 +49,7 @@ pub fn decode(frame: &[u8]) -> Result<(i32, Packet), Malformed> {
         },
         // `check` exists only within a multi.
         op::CHECK => refused(ErrorCode::Unimplemented),
-        _ => decode_operation(op_code, reader)?.map_or_else(refused, relayed),
+        _ => decode_operation(op_code, reader, false)?.map_or_else(refused, relayed),
     };
     Ok((xid, packet))
 }
@@ -79,7 +79,10 @@ fn decode_multi(is_read: bool, reader: &mut Reader<'_>) -> Result<Packet, Malfor
             return Err(Malformed);
         }
         op_codes.push(op_code);
-        let mut part = decode_operation(op_code, reader)?;
+        if matches!(op_code, op::CREATE | op::CREATE2 | op::CREATE_CONTAINER) && !has_flags_without_ttl(reader)? {
+            return Ok(Packet::Answered(Response::Done, Layout::MarshallingError));
+        }
+        let mut part = decode_operation(op_code, reader, true)?;
         // As upstream, the reads of a multi set no watches.
         if let Ok(Request::Get { watch, .. } | Request::Children { watch, .. }) = &mut part {
             *watch = false;
@@ -98,11 +101,20 @@ fn decode_multi(is_read: bool, reader: &mut Reader<'_>) -> Result<Packet, Malfor
     })
 }
 
-fn decode_operation(op_code: i32, reader: &mut Reader<'_>) -> Result<Checked, Malformed> {
+/// Whether the flags of the next `CreateRequest` are valid without a TTL. It does not consume the request.
+fn has_flags_without_ttl(reader: &Reader<'_>) -> Result<bool, Malformed> {
+    let reader = &mut Reader(reader.0);
+    let (_path, _data, _acl) = (reader.buffer()?, reader.buffer()?, acl(reader)?);
+    Ok(matches!(reader.int()?, 0..=4))
+}
+
+fn decode_operation(op_code: i32, reader: &mut Reader<'_>, is_in_multi: bool) -> Result<Checked, Malformed> {
     // No znode has an invalid path, so reads and deletions find none.
     let (missing, invalid) = (ErrorCode::NoNode, ErrorCode::BadArguments);
     Ok(match op_code {
-        op::CREATE | op::CREATE2 | op::CREATE_CONTAINER | op::CREATE_TTL => decode_create(op_code, reader)?,
+        op::CREATE | op::CREATE2 | op::CREATE_CONTAINER | op::CREATE_TTL => {
+            decode_create(op_code, reader, is_in_multi)?
+        }
         op::DELETE => {
             let (path, version) = (reader.string()?, version(reader)?);
             let error = if path.contains('/') && !path.contains('\0') { missing } else { invalid };
@@ -117,14 +129,17 @@ fn decode_operation(op_code: i32, reader: &mut Reader<'_>) -> Result<Checked, Ma
             path.map(|path| Request::Check { path, version })
         }
         op::EXISTS | op::GET_DATA | op::GET_CHILDREN | op::GET_CHILDREN2 => {
-            let (path, watch) = (path(reader, missing)?, reader.bool()?);
-            path.map(|path| match op_code {
+            let (path, watch) = (reader.string()?, reader.bool()?);
+            // The root's events have the path "/", so they never trigger a watch on the empty path.
+            let watch = watch && !path.is_empty();
+            let error = if op_code == op::EXISTS && path.contains('\0') { invalid } else { missing };
+            path_to_read(path, error).map(|path| match op_code {
                 op::EXISTS => Request::Exists { path, watch },
                 op::GET_DATA => Request::Get { path, watch },
                 _ => Request::Children { path, watch, with_stat: Omissible(op_code == op::GET_CHILDREN2) },
             })
         }
-        op::GET_ACL => path(reader, missing)?.map(|path| Request::GetAcl { path }),
+        op::GET_ACL => path_to_read(reader.string()?, missing).map(|path| Request::GetAcl { path }),
         op::SET_ACL => {
             let (path, acl, version) = (path(reader, invalid)?, acl(reader)?, version(reader)?);
             path.and_then(|path| Ok(Request::SetAcl { path, acl: acl?, version }))
@@ -164,22 +179,45 @@ fn decode_operation(op_code: i32, reader: &mut Reader<'_>) -> Result<Checked, Ma
     })
 }
 
-fn decode_create(op_code: i32, reader: &mut Reader<'_>) -> Result<Checked, Malformed> {
+fn decode_create(op_code: i32, reader: &mut Reader<'_>, is_in_multi: bool) -> Result<Checked, Malformed> {
     let (path, data, acl, flags) = (reader.string()?, data(reader)?, acl(reader)?, reader.int()?);
     let ttl = if op_code == op::CREATE_TTL { u64::try_from(reader.long()?).ok() } else { None };
     // `CreateMode.fromFlag` and `EphemeralType.validateTTL`.
     let mode = match (flags, ttl) {
-        (0 | 2, None) => CreateMode::Persistent,
+        // The request's type makes a container. Only a multi derives the type from the flags (`Op.Create.getOpcode`).
+        (0 | 1 | 4, None) if op_code == op::CREATE_CONTAINER => CreateMode::Container,
+        // The model has no sequential containers.
+        _ if op_code == op::CREATE_CONTAINER => return Ok(Err(ErrorCode::BadArguments)),
+        (4, None) if is_in_multi => CreateMode::Container,
+        (0 | 2 | 4, None) => CreateMode::Persistent,
         (1 | 3, None) => CreateMode::Ephemeral,
-        (4, None) => CreateMode::Container,
         (5 | 6, Some(ttl @ 1..=MAX_TTL_MS)) => CreateMode::Ttl(ttl),
         _ => return Ok(Err(ErrorCode::BadArguments)),
     };
     let (is_sequential, with_stat) = (matches!(flags, 2 | 3 | 6), Omissible(op_code != op::CREATE));
-    if validate_path(&path, is_sequential).is_err() {
-        return Ok(Err(ErrorCode::BadArguments));
-    }
-    Ok(acl.map(|acl| Request::Create { path: path.into(), data, mode, is_sequential, acl: Omissible(acl), with_stat }))
+    Ok(check_create(&path, is_sequential, acl).map(|acl| Request::Create {
+        path: path.into(),
+        data,
+        mode,
+        is_sequential,
+        acl: Omissible(acl),
+        with_stat,
+    }))
+}
+
+/// Checks a new znode's path and ACL in the order of `pRequest2TxnCreate`, which looks the parent up before it
+/// validates the path.
+fn check_create(path: &str, is_sequential: bool, acl: Result<Acl, ErrorCode>) -> Result<Acl, ErrorCode> {
+    let (parent, _) = path.rsplit_once('/').filter(|_| !path.contains('\0')).ok_or(ErrorCode::BadArguments)?;
+    let acl = acl?;
+    path_to_read(parent.to_owned(), ErrorCode::NoNode)?;
+    validate_path(path, is_sequential).map_err(|_| ErrorCode::BadArguments)?;
+    Ok(acl)
+}
+
+/// Checks a path that the server only looks up. `DataTree` also has the root under the empty path.
+fn path_to_read(path: String, error: ErrorCode) -> Result<Word, ErrorCode> {
+    if path.is_empty() { Ok(ROOT.into()) } else { checked_path(path, error) }
 }
 
 fn checked_path(path: String, error: ErrorCode) -> Result<Word, ErrorCode> {
@@ -217,4 +255,64 @@ fn acl(reader: &mut Reader<'_>) -> Result<Result<Acl, ErrorCode>, Malformed> {
     };
     let is_valid = !entries.is_empty() && entries.iter().all(is_known);
     Ok(if is_valid { Ok(Acl::new(entries)) } else { Err(ErrorCode::InvalidAcl) })
+}
+
+#[cfg(test)]
+mod tests {
+    use bytes::BytesMut;
+
+    use super::*;
+    use crate::jute::{LENGTH_BYTES, Writer, write_frame};
+
+    fn packet(op_code: i32, write_record: impl FnOnce(&mut Writer<'_>)) -> Packet {
+        let mut output = BytesMut::new();
+        write_frame(&mut output, |writer| write_record(writer.int(1).int(op_code)));
+        decode(&output[LENGTH_BYTES..]).expect("the frame is well-formed").1
+    }
+
+    fn write_create(writer: &mut Writer<'_>, path: &str, flags: i32) {
+        writer.string(path).buffer(None).int(1).int(31).string("world").string("anyone").int(flags);
+    }
+
+    fn create(op_code: i32, path: &str, flags: i32) -> Packet {
+        packet(op_code, |writer| write_create(writer, path, flags))
+    }
+
+    #[test]
+    fn an_invalid_path_gets_the_answer_of_a_real_server() {
+        let read = |op_code, path: &str, watch| packet(op_code, |writer| _ = writer.string(path).bool(watch));
+        for op_code in [op::EXISTS, op::GET_DATA, op::GET_CHILDREN, op::GET_CHILDREN2, op::GET_ACL] {
+            assert_eq!(read(op_code, "", true), read(op_code, ROOT, false));
+        }
+        assert_eq!(read(op::EXISTS, "/a\0", false), refused(ErrorCode::BadArguments));
+        assert_eq!(read(op::GET_DATA, "/a\0", false), refused(ErrorCode::NoNode));
+        for path in ["/t//a", "t/a", "/./a"] {
+            assert_eq!(create(op::CREATE, path, 0), refused(ErrorCode::NoNode), "{path}");
+        }
+        for path in ["", "a", "//a", "/.", "/t\0/a"] {
+            assert_eq!(create(op::CREATE, path, 0), refused(ErrorCode::BadArguments), "{path}");
+        }
+    }
+
+    #[test]
+    fn the_request_type_decides_whether_a_znode_is_a_container() {
+        assert_eq!(create(op::CREATE_CONTAINER, "/a", 1), create(op::CREATE_CONTAINER, "/a", 4));
+        assert_eq!(create(op::CREATE_CONTAINER, "/a", 2), refused(ErrorCode::BadArguments));
+        assert_eq!(create(op::CREATE2, "/a", 4), create(op::CREATE2, "/a", 0));
+        assert_ne!(create(op::CREATE2, "/a", 4), create(op::CREATE_CONTAINER, "/a", 4));
+    }
+
+    #[test]
+    fn a_multi_derives_the_request_type_from_the_flags() {
+        let multi = |flags| {
+            packet(op::MULTI, |writer| {
+                write_create(writer.int(op::CREATE2).bool(false).int(-1), "/a", flags);
+                writer.int(-1).bool(true).int(-1);
+            })
+        };
+        assert_ne!(multi(4), multi(0));
+        for flags in [-1, 6, 7] {
+            assert_eq!(multi(flags), Packet::Answered(Response::Done, Layout::MarshallingError));
+        }
+    }
 }
