@@ -2,12 +2,13 @@
 //!
 //! `transport` turns HTTP requests into messages, `services` turns messages into a relay's inputs, and `link` carries
 //! those to the simulated member and routes its responses back. Everything that depends on the cluster's state is
-//! decided by the model.
+//! decided by the model, which has no peer URLs, users or roles.
 
 mod errors;
 mod json;
 mod link;
 mod members;
+mod metrics;
 mod proto;
 mod services;
 mod subscription;
@@ -15,13 +16,16 @@ mod subscription;
 mod tests;
 mod transport;
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 
 use live::{Cluster, FrontEnd, Listener, OutputHandler, Relays};
 use tokio::sync::mpsc;
 
 use link::Link;
 use members::PeerUrls;
+use metrics::Counters;
+use services::auth::AuthStore;
 
 /// The release whose behaviour the model follows. Clients such as kube-apiserver choose features by it.
 const VERSION: &str = "3.6.0";
@@ -51,9 +55,14 @@ impl FrontEnd for EtcdApi {
 
     fn start(&self, cluster: Cluster, listeners: Vec<Listener>) -> OutputHandler {
         let peer_urls = Arc::new(PeerUrls::default());
+        let auth_store = Arc::new(Mutex::new(AuthStore::default()));
+        let mut counters_by_member = BTreeMap::<_, Arc<Counters>>::new();
         let mut links = Vec::new();
         for listener in listeners {
-            let Some(link) = Link::new(cluster.clone(), listener.endpoint(), peer_urls.clone()) else { continue };
+            let endpoint = listener.endpoint();
+            let counters = counters_by_member.entry(endpoint.member).or_default().clone();
+            let link = Link::new(cluster.clone(), endpoint, peer_urls.clone(), auth_store.clone(), counters);
+            let Some(link) = link else { continue };
             links.push(link.clone());
             tokio::spawn(transport::listen(listener, link));
         }

@@ -8,11 +8,13 @@ use etcd::relay::{Body, Call, Header, Input, Output, StreamKind, StreamRequest};
 use etcd::store::{Request, ResponseBody};
 use live::{Cluster, Endpoint};
 use sim::NodeId;
-use tokio::sync::{Semaphore, SemaphorePermit, broadcast, mpsc, oneshot};
+use tokio::sync::{Semaphore, SemaphorePermit, broadcast, mpsc, oneshot, watch};
 use tonic::Status;
 
 use crate::errors;
 use crate::members::PeerUrls;
+use crate::metrics::Counters;
+use crate::services::auth::AuthStore;
 use crate::subscription::{self, Delivery, Publisher, Subscriber};
 
 /// The limit on the total size of a link's unanswered calls.
@@ -40,6 +42,13 @@ pub struct Link {
     pub relay: NodeId,
     pub member: NodeId,
     pub peer_urls: Arc<PeerUrls>,
+    pub auth_store: Arc<Mutex<AuthStore>>,
+    /// Shared by all links to the member.
+    pub counters: Arc<Counters>,
+    /// The number of real connections that a crash or a network fault has closed.
+    pub lost_connections: AtomicU64,
+    /// The number of canceled Lock and Campaign calls whose keys are being removed.
+    pub running_cleanups: watch::Sender<usize>,
     routes: Mutex<HashMap<u64, Route>>,
     next_sequence: AtomicU64,
     bytes_in_flight: Semaphore,
@@ -49,12 +58,22 @@ pub struct Link {
 
 impl Link {
     /// Returns `None` for an endpoint without a relay of its own.
-    pub fn new(cluster: Cluster, endpoint: Endpoint, peer_urls: Arc<PeerUrls>) -> Option<Arc<Link>> {
+    pub fn new(
+        cluster: Cluster,
+        endpoint: Endpoint,
+        peer_urls: Arc<PeerUrls>,
+        auth_store: Arc<Mutex<AuthStore>>,
+        counters: Arc<Counters>,
+    ) -> Option<Arc<Link>> {
         Some(Arc::new(Link {
             cluster,
             relay: endpoint.relay?,
             member: endpoint.member,
             peer_urls,
+            auth_store,
+            counters,
+            lost_connections: AtomicU64::new(0),
+            running_cleanups: watch::Sender::new(0),
             routes: Mutex::default(),
             next_sequence: AtomicU64::new(1),
             bytes_in_flight: Semaphore::new(MAX_BYTES_IN_FLIGHT),
@@ -177,7 +196,12 @@ impl Caller {
     }
 
     pub async fn request(&self, request: Request) -> Result<(Header, ResponseBody), Status> {
-        self.call(Call::Store(request)).await
+        let proposal = self.link.counters.start_proposal(&request);
+        let response = self.call(Call::Store(request)).await;
+        if let Some(proposal) = proposal {
+            proposal.finish(response.as_ref().err());
+        }
+        response
     }
 
     pub fn open(&self, kind: StreamKind) -> Stream {

@@ -1,5 +1,6 @@
 //! Tests of `netsplit serve`: its arguments, the control endpoint, the gates on its sockets, and its recordings.
 
+mod etcd_services;
 pub mod served;
 
 use std::io::{BufRead as _, BufReader, ErrorKind, Read as _};

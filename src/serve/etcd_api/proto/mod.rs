@@ -1,4 +1,4 @@
-//! The messages of `etcdserverpb` and `mvccpb`, with their protobuf and JSON encodings.
+//! The messages of etcd's API, with their protobuf and JSON encodings.
 //!
 //! A `oneof` is declared as separate fields, which have the same encoding. An enum is an `int32` with a list of names.
 
@@ -40,7 +40,9 @@ macro_rules! messages {
     (@names $names:ident) => { $names };
 }
 
+pub mod auth;
 pub mod cluster;
+pub mod concurrency;
 pub mod kv;
 pub mod lease;
 pub mod maintenance;
@@ -57,7 +59,7 @@ messages! {
     /// A request without fields, or whose fields make no difference to the model.
     Empty {}
 
-    /// The response to `Compact`, `LeaseRevoke`, `Defragment` and `MoveLeader`.
+    /// A response without further fields, such as that to `Compact`.
     HeaderResponse {
         1 header: Option<ResponseHeader> [message, optional],
     }

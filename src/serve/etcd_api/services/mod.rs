@@ -1,8 +1,12 @@
 //! The RPCs: their names, and the dispatch from encoded requests to their handlers.
 
+pub mod auth;
 pub mod cluster;
+mod concurrency;
+pub mod election;
 pub mod kv;
 pub mod lease;
+mod lock;
 pub mod maintenance;
 pub mod watch;
 pub mod watches;
@@ -12,6 +16,7 @@ use prost::Message;
 use prost::bytes::Bytes;
 use tonic::Status;
 
+use self::auth::Auth;
 use crate::json::Field;
 use crate::link::Caller;
 
@@ -56,6 +61,7 @@ pub enum Method {
     Unary(Unary),
     Watch,
     LeaseKeepAlive,
+    Observe,
 }
 
 /// An RPC with one request and one response.
@@ -79,39 +85,78 @@ pub enum Unary {
     Status,
     Defragment,
     MoveLeader,
+    Lock,
+    Unlock,
+    Campaign,
+    Proclaim,
+    Leader,
+    Resign,
+    Auth(Auth),
 }
 
-/// Each method with its gRPC path after `/etcdserverpb.`, and its gateway path after `/v3/`.
+/// Each method with its gRPC path after `/`, and its gateway path after `/v3/`.
 const METHODS: &[(Method, &str, &str)] = &[
-    (Method::Unary(Unary::Range), "KV/Range", "kv/range"),
-    (Method::Unary(Unary::Put), "KV/Put", "kv/put"),
-    (Method::Unary(Unary::DeleteRange), "KV/DeleteRange", "kv/deleterange"),
-    (Method::Unary(Unary::Txn), "KV/Txn", "kv/txn"),
-    (Method::Unary(Unary::Compact), "KV/Compact", "kv/compaction"),
-    (Method::Watch, "Watch/Watch", "watch"),
-    (Method::Unary(Unary::LeaseGrant), "Lease/LeaseGrant", "lease/grant"),
-    (Method::Unary(Unary::LeaseRevoke), "Lease/LeaseRevoke", "lease/revoke"),
-    (Method::Unary(Unary::LeaseRevoke), "Lease/LeaseRevoke", "kv/lease/revoke"),
-    (Method::LeaseKeepAlive, "Lease/LeaseKeepAlive", "lease/keepalive"),
-    (Method::Unary(Unary::LeaseTimeToLive), "Lease/LeaseTimeToLive", "lease/timetolive"),
-    (Method::Unary(Unary::LeaseTimeToLive), "Lease/LeaseTimeToLive", "kv/lease/timetolive"),
-    (Method::Unary(Unary::LeaseLeases), "Lease/LeaseLeases", "lease/leases"),
-    (Method::Unary(Unary::LeaseLeases), "Lease/LeaseLeases", "kv/lease/leases"),
-    (Method::Unary(Unary::MemberAdd), "Cluster/MemberAdd", "cluster/member/add"),
-    (Method::Unary(Unary::MemberRemove), "Cluster/MemberRemove", "cluster/member/remove"),
-    (Method::Unary(Unary::MemberUpdate), "Cluster/MemberUpdate", "cluster/member/update"),
-    (Method::Unary(Unary::MemberList), "Cluster/MemberList", "cluster/member/list"),
-    (Method::Unary(Unary::MemberPromote), "Cluster/MemberPromote", "cluster/member/promote"),
-    (Method::Unary(Unary::Alarm), "Maintenance/Alarm", "maintenance/alarm"),
-    (Method::Unary(Unary::Status), "Maintenance/Status", "maintenance/status"),
-    (Method::Unary(Unary::Defragment), "Maintenance/Defragment", "maintenance/defragment"),
-    (Method::Unary(Unary::MoveLeader), "Maintenance/MoveLeader", "maintenance/transfer-leadership"),
+    (Method::Unary(Unary::Range), "etcdserverpb.KV/Range", "kv/range"),
+    (Method::Unary(Unary::Put), "etcdserverpb.KV/Put", "kv/put"),
+    (Method::Unary(Unary::DeleteRange), "etcdserverpb.KV/DeleteRange", "kv/deleterange"),
+    (Method::Unary(Unary::Txn), "etcdserverpb.KV/Txn", "kv/txn"),
+    (Method::Unary(Unary::Compact), "etcdserverpb.KV/Compact", "kv/compaction"),
+    (Method::Watch, "etcdserverpb.Watch/Watch", "watch"),
+    (Method::Unary(Unary::LeaseGrant), "etcdserverpb.Lease/LeaseGrant", "lease/grant"),
+    (Method::Unary(Unary::LeaseRevoke), "etcdserverpb.Lease/LeaseRevoke", "lease/revoke"),
+    (Method::Unary(Unary::LeaseRevoke), "etcdserverpb.Lease/LeaseRevoke", "kv/lease/revoke"),
+    (Method::LeaseKeepAlive, "etcdserverpb.Lease/LeaseKeepAlive", "lease/keepalive"),
+    (Method::Unary(Unary::LeaseTimeToLive), "etcdserverpb.Lease/LeaseTimeToLive", "lease/timetolive"),
+    (Method::Unary(Unary::LeaseTimeToLive), "etcdserverpb.Lease/LeaseTimeToLive", "kv/lease/timetolive"),
+    (Method::Unary(Unary::LeaseLeases), "etcdserverpb.Lease/LeaseLeases", "lease/leases"),
+    (Method::Unary(Unary::LeaseLeases), "etcdserverpb.Lease/LeaseLeases", "kv/lease/leases"),
+    (Method::Unary(Unary::MemberAdd), "etcdserverpb.Cluster/MemberAdd", "cluster/member/add"),
+    (Method::Unary(Unary::MemberRemove), "etcdserverpb.Cluster/MemberRemove", "cluster/member/remove"),
+    (Method::Unary(Unary::MemberUpdate), "etcdserverpb.Cluster/MemberUpdate", "cluster/member/update"),
+    (Method::Unary(Unary::MemberList), "etcdserverpb.Cluster/MemberList", "cluster/member/list"),
+    (Method::Unary(Unary::MemberPromote), "etcdserverpb.Cluster/MemberPromote", "cluster/member/promote"),
+    (Method::Unary(Unary::Alarm), "etcdserverpb.Maintenance/Alarm", "maintenance/alarm"),
+    (Method::Unary(Unary::Status), "etcdserverpb.Maintenance/Status", "maintenance/status"),
+    (Method::Unary(Unary::Defragment), "etcdserverpb.Maintenance/Defragment", "maintenance/defragment"),
+    (Method::Unary(Unary::MoveLeader), "etcdserverpb.Maintenance/MoveLeader", "maintenance/transfer-leadership"),
+    (Method::Unary(Unary::Lock), "v3lockpb.Lock/Lock", "lock/lock"),
+    (Method::Unary(Unary::Unlock), "v3lockpb.Lock/Unlock", "lock/unlock"),
+    (Method::Unary(Unary::Campaign), "v3electionpb.Election/Campaign", "election/campaign"),
+    (Method::Unary(Unary::Proclaim), "v3electionpb.Election/Proclaim", "election/proclaim"),
+    (Method::Unary(Unary::Leader), "v3electionpb.Election/Leader", "election/leader"),
+    (Method::Unary(Unary::Resign), "v3electionpb.Election/Resign", "election/resign"),
+    (Method::Observe, "v3electionpb.Election/Observe", "election/observe"),
+    (Method::Unary(Unary::Auth(Auth::Enable)), "etcdserverpb.Auth/AuthEnable", "auth/enable"),
+    (Method::Unary(Unary::Auth(Auth::Disable)), "etcdserverpb.Auth/AuthDisable", "auth/disable"),
+    (Method::Unary(Unary::Auth(Auth::Status)), "etcdserverpb.Auth/AuthStatus", "auth/status"),
+    (Method::Unary(Unary::Auth(Auth::Authenticate)), "etcdserverpb.Auth/Authenticate", "auth/authenticate"),
+    (Method::Unary(Unary::Auth(Auth::UserAdd)), "etcdserverpb.Auth/UserAdd", "auth/user/add"),
+    (Method::Unary(Unary::Auth(Auth::UserGet)), "etcdserverpb.Auth/UserGet", "auth/user/get"),
+    (Method::Unary(Unary::Auth(Auth::UserList)), "etcdserverpb.Auth/UserList", "auth/user/list"),
+    (Method::Unary(Unary::Auth(Auth::UserDelete)), "etcdserverpb.Auth/UserDelete", "auth/user/delete"),
+    (
+        Method::Unary(Unary::Auth(Auth::UserChangePassword)),
+        "etcdserverpb.Auth/UserChangePassword",
+        "auth/user/changepw",
+    ),
+    (Method::Unary(Unary::Auth(Auth::UserGrantRole)), "etcdserverpb.Auth/UserGrantRole", "auth/user/grant"),
+    (Method::Unary(Unary::Auth(Auth::UserRevokeRole)), "etcdserverpb.Auth/UserRevokeRole", "auth/user/revoke"),
+    (Method::Unary(Unary::Auth(Auth::RoleAdd)), "etcdserverpb.Auth/RoleAdd", "auth/role/add"),
+    (Method::Unary(Unary::Auth(Auth::RoleGet)), "etcdserverpb.Auth/RoleGet", "auth/role/get"),
+    (Method::Unary(Unary::Auth(Auth::RoleList)), "etcdserverpb.Auth/RoleList", "auth/role/list"),
+    (Method::Unary(Unary::Auth(Auth::RoleDelete)), "etcdserverpb.Auth/RoleDelete", "auth/role/delete"),
+    (Method::Unary(Unary::Auth(Auth::RoleGrantPermission)), "etcdserverpb.Auth/RoleGrantPermission", "auth/role/grant"),
+    (
+        Method::Unary(Unary::Auth(Auth::RoleRevokePermission)),
+        "etcdserverpb.Auth/RoleRevokePermission",
+        "auth/role/revoke",
+    ),
 ];
 
 impl Method {
     /// Finds the method of a path such as `/etcdserverpb.KV/Put`.
     pub fn from_grpc_path(path: &str) -> Option<Method> {
-        let name = path.strip_prefix("/etcdserverpb.")?;
+        let name = path.strip_prefix('/')?;
         METHODS.iter().find(|(_, known, _)| *known == name).map(|(method, ..)| *method)
     }
 
@@ -148,5 +193,12 @@ pub async fn call(method: Unary, caller: &Caller, format: Format, request: Bytes
         Unary::Status => handle!(maintenance::status),
         Unary::Defragment => handle!(maintenance::defragment),
         Unary::MoveLeader => handle!(maintenance::move_leader),
+        Unary::Lock => handle!(lock::lock),
+        Unary::Unlock => handle!(lock::unlock),
+        Unary::Campaign => handle!(election::campaign),
+        Unary::Proclaim => handle!(election::proclaim),
+        Unary::Leader => handle!(election::leader),
+        Unary::Resign => handle!(election::resign),
+        Unary::Auth(method) => auth::call(method, caller, format, request).await?,
     })
 }

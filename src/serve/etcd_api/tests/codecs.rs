@@ -43,6 +43,12 @@ fn json_input_may_use_every_form_of_the_mapping() {
     );
 }
 
+/// etcd 3.6 decodes with `protojson`, which accepts these. etcd 3.4 does not.
+#[test]
+fn an_integer_may_be_written_as_a_float() {
+    assert_eq!(from_json::<RangeRequest>(r#"{"limit":50.0}"#).limit, 50);
+}
+
 #[test]
 fn a_json_error_names_the_field() {
     for (text, message) in [
@@ -74,7 +80,8 @@ fn protobuf_uses_etcds_field_numbers() {
 fn paths_select_methods() {
     assert_eq!(Method::from_grpc_path("/etcdserverpb.KV/Put"), Some(Method::Unary(Unary::Put)));
     assert_eq!(Method::from_gateway_path("kv/lease/revoke"), Some(Method::Unary(Unary::LeaseRevoke)));
-    assert_eq!(Method::from_grpc_path("/etcdserverpb.Auth/Authenticate"), None);
+    assert_eq!(Method::from_grpc_path("/v3lockpb.Lock/Lock"), Some(Method::Unary(Unary::Lock)));
+    assert_eq!(Method::from_grpc_path("/etcdserverpb.Maintenance/Snapshot"), None);
     assert_eq!(Method::from_grpc_path("KV/Put"), None);
 }
 

@@ -1,5 +1,6 @@
 //! Tests of the parts that need no cluster.
 
+mod auth;
 mod codecs;
 mod conversions;
 mod watches;

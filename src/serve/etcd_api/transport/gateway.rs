@@ -1,4 +1,4 @@
-//! The JSON gateway under `/v3`, and `/version` and `/health`.
+//! The JSON gateway under `/v3`, and `/version`, `/health` and `/metrics`.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -12,12 +12,13 @@ use serde_json::{Value, json};
 use tonic::{Code, Status};
 
 use super::{Rpc, json_stream};
-use crate::VERSION;
 use crate::link::{Caller, Link};
 use crate::services::{Format, Method, maintenance};
+use crate::{VERSION, metrics};
 
 const JSON: &str = "application/json";
 const TEXT: &str = "text/plain; charset=utf-8";
+const PROMETHEUS_TEXT: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 pub async fn respond(link: Arc<Link>, request: Request<Body>) -> Response<Body> {
     // Browsers send `Origin` with every POST. Without this check, any website could read and write the store.
@@ -30,6 +31,7 @@ pub async fn respond(link: Arc<Link>, request: Request<Body>) -> Response<Body> 
         (None, "/version" | "/health") if request.method() != hyper::Method::GET => return method_not_allowed(),
         (None, "/version") => return version(),
         (None, "/health") => return health(link, request.uri().query().unwrap_or_default().to_owned()).await,
+        (None, "/metrics") => return response(StatusCode::OK, PROMETHEUS_TEXT, metrics::render(&link).await.into()),
         (None, _) => return response(StatusCode::NOT_FOUND, TEXT, "404 page not found\n".into()),
     };
     match method {

@@ -1,9 +1,11 @@
 //! Splits a request body into its JSON objects, as they arrive.
 
+use std::future::ready;
+
 use axum::body::Body;
 use futures_util::{StreamExt, stream};
 use prost::bytes::{Buf, Bytes, BytesMut};
-use tonic::Status;
+use tonic::{Code, Status};
 
 use crate::MAX_MESSAGE_BYTES;
 use crate::services::Messages;
@@ -59,8 +61,15 @@ impl Splitter {
     }
 }
 
-/// The objects of a request body.
+/// The objects of a request body. As in grpc-gateway, other data after an object ends the requests without an error.
 pub fn objects(body: Body) -> Messages {
+    let is_request = |(index, item): &(usize, Result<Bytes, Status>)| {
+        ready(*index == 0 || !item.as_ref().is_err_and(|error| error.code() == Code::InvalidArgument))
+    };
+    split(body).enumerate().take_while(is_request).map(|(_, item)| item).boxed()
+}
+
+fn split(body: Body) -> Messages {
     stream::try_unfold((body.into_data_stream(), Splitter::default()), |(mut chunks, mut splitter)| async move {
         loop {
             if let Some(object) = splitter.take_object()? {

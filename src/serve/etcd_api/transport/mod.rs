@@ -8,6 +8,7 @@ pub mod json_stream;
 use std::convert::Infallible;
 use std::pin::pin;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use axum::body::Body;
@@ -41,7 +42,7 @@ pub async fn listen(mut listener: Listener, link: Arc<Link>) {
 /// Serves a connection until either side closes it. A protocol error closes only this connection.
 async fn serve_connection(socket: Connection, link: Arc<Link>) {
     let mut shutdown = link.connect();
-    let mut crashed = pin!(socket.closed());
+    let (mut crashed, has_crashed) = (pin!(socket.closed()), socket.closed());
     let mut builder = auto::Builder::new(TokioExecutor::new());
     builder
         .http2()
@@ -53,16 +54,19 @@ async fn serve_connection(socket: Connection, link: Arc<Link>) {
     let service = service_fn(move |request| respond(service_link.clone(), request));
     let socket = MaskedConnection { socket, mask: AuthorityMask::default() };
     let mut connection = pin!(builder.serve_connection(TokioIo::new(socket), service));
-    loop {
+    let is_lost = loop {
         tokio::select! {
             biased;
-            () = &mut crashed => break,
+            () = &mut crashed => break true,
             signal = shutdown.recv() => match signal {
                 Ok(Shutdown::Graceful) => connection.as_mut().graceful_shutdown(),
-                Ok(Shutdown::Immediate) | Err(_) => break,
+                Ok(Shutdown::Immediate) | Err(_) => break true,
             },
-            _ = &mut connection => break,
+            _ = &mut connection => break has_crashed.now_or_never().is_some(),
         }
+    };
+    if is_lost {
+        link.lost_connections.fetch_add(1, Ordering::Relaxed);
     }
     link.disconnect();
 }
@@ -117,24 +121,18 @@ impl Rpc {
     }
 
     /// Returns the responses: a unary call's when it has succeeded, and a stream's at once.
-    async fn run(self, mut requests: Messages) -> Result<Messages, Status> {
+    async fn run(self, requests: Messages) -> Result<Messages, Status> {
         let Rpc { method, format, caller, deadline } = self;
         let responses = match method {
             Method::Watch => services::watch::watch(&caller, format, requests),
             Method::LeaseKeepAlive => services::lease::keep_alive(&caller, format, requests),
+            Method::Observe => {
+                let request = before(deadline, single_request(requests, format)).await??;
+                services::election::observe(caller, format, format.decode(request)?)
+            }
             Method::Unary(method) => {
-                let call = async {
-                    let request = match (requests.next().await, format) {
-                        (Some(request), _) => request?,
-                        (None, Format::Json) => Bytes::from_static(b"{}"),
-                        (None, Format::Protobuf) => return Err(Status::internal("grpc: missing request message")),
-                    };
-                    // Unless the body is read to its end, HTTP/2 resets the stream and HTTP/1 closes the connection.
-                    if requests.next().await.transpose()?.is_some() {
-                        return Err(Status::invalid_argument("more than one request message"));
-                    }
-                    services::call(method, &caller, format, request).await
-                };
+                let call =
+                    async { services::call(method, &caller, format, single_request(requests, format).await?).await };
                 return Ok(stream::iter([Ok(before(deadline, call).await??)]).boxed());
             }
         };
@@ -143,6 +141,22 @@ impl Rpc {
         };
         Ok(stream::try_unfold(responses, next).boxed())
     }
+}
+
+/// Reads the request of an RPC that takes only one. As in grpc-gateway, further JSON objects are ignored.
+async fn single_request(mut requests: Messages, format: Format) -> Result<Bytes, Status> {
+    let request = match (requests.next().await, format) {
+        (Some(request), _) => request?,
+        (None, Format::Json) => return Ok(Bytes::from_static(b"{}")),
+        (None, Format::Protobuf) => return Err(Status::internal("grpc: missing request message")),
+    };
+    // Unless the body is read to its end, HTTP/2 resets the stream and HTTP/1 closes the connection.
+    while requests.next().await.transpose()?.is_some() {
+        if matches!(format, Format::Protobuf) {
+            return Err(Status::invalid_argument("more than one request message"));
+        }
+    }
+    Ok(request)
 }
 
 /// Awaits a future, or drops it at the deadline.
