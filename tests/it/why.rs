@@ -184,6 +184,23 @@ fn a_default_that_allows_a_lasting_outage_is_named() {
 }
 
 #[test]
+fn a_waiter_fails_because_of_its_lost_lease_and_not_because_the_holder_unlocks() {
+    let script = "system etcd\nuntil elected\nc2 lock door\nuntil c2 ok\nc3 lock door\nrun 1s\nc1 lease revoke 2\n\
+                  run 2s\nc2 unlock door\nuntil c3 failed\n";
+    let report = report("waiter", script, &[]);
+    assert_eq!(report["cause"], "`lock door` failed (mutex: session is expired), because c1 sends `lease revoke 2`.");
+    assert!(reruns_where(&report, "decides").contains(&"c2 unlock door".to_owned()), "{report}");
+}
+
+#[test]
+fn the_related_scenario_has_the_same_requests_as_well_as_the_same_faults() {
+    let added = "system etcd\noption members 1\noption spares 1\ncrash n2\nuntil elected\nc2 member add n2\nrun 5s\n";
+    assert_eq!(report("added", added, &[])["scenario"], "added_too_early");
+    let crashed = report("crashed", "system etcd\nuntil elected\ncrash n1\ncrash n2\nrun 5s\n", &[]);
+    assert!(crashed["scenario"].is_string() && crashed["scenario"] != "added_too_early", "{crashed}");
+}
+
+#[test]
 fn zones_and_their_distance_can_be_causes() {
     let cluster = "system etcd\nzone a n1 c1\nzone b n2 n3\nrtt a b 300ms\nfire n2 election\nuntil elected\nrun 2s\n";
     let outage = report("zone", &format!("{cluster}crash b power\nrun 10s\n"), &[]);

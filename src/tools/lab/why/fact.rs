@@ -97,6 +97,8 @@ pub struct Observation {
     pub is_reversible: bool,
     /// Whether the operation has not completed yet.
     pub is_pending: bool,
+    /// Whether the operation returned an error.
+    pub has_failed: bool,
     /// The node that `description` is about, if it does not name it.
     pub subject: String,
     pub description: Text,
@@ -363,6 +365,7 @@ fn observe_operation(view: &OperationView) -> Observation {
         key: format!("{outcome:?} {}", without_numbers(response)),
         duration,
         is_pending: *outcome == Outcome::Pending,
+        has_failed: *outcome == Outcome::Failed,
         description,
         conditional,
         ..Observation::default()

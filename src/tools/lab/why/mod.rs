@@ -115,6 +115,8 @@ struct Analysis<'a> {
     run: OriginalRun,
     experiment: Experiment,
     explanation: Explanation,
+    /// The causes without which a failed operation gets no response. They only revealed the failure.
+    triggers: Vec<Cause>,
     on_progress: &'a mut dyn FnMut(&Explanation) -> bool,
 }
 
@@ -131,7 +133,7 @@ impl<'a> Analysis<'a> {
             blockers: blockers::blockers(&run, &experiment),
             ..Explanation::default()
         };
-        Analysis { run, experiment, explanation, on_progress }
+        Analysis { run, experiment, explanation, triggers: Vec::new(), on_progress }
     }
 
     fn find_causes(&mut self) -> Result<(), Cancelled> {
@@ -192,6 +194,9 @@ impl<'a> Analysis<'a> {
     /// Re-runs without `causes`, and records the result if it is informative.
     fn test(&mut self, causes: &[&Cause]) -> Result<Effect, Cancelled> {
         let (effect, observation) = self.experiment.run_without(causes);
+        if self.experiment.now.has_failed && observation.is_pending {
+            self.triggers.extend(causes.iter().copied().cloned());
+        }
         let is_informative = match causes[0].kind {
             // Of course an operation is not invoked without the workload that invokes it.
             CauseKind::Request => observation.key != fact::NOT_INVOKED_KEY,
@@ -268,7 +273,10 @@ impl<'a> Analysis<'a> {
         let decisive: Vec<&[Cause]> = self.decisive().collect();
         // The description of a cluster-wide outage already includes its reason.
         let is_self_explanatory = self.experiment.fact == Fact::Service && self.run.frame.cluster_outage().is_some();
-        let mut causes = if is_self_explanatory { Vec::new() } else { main_causes(&decisive) };
+        let is_trigger = |set: &&[Cause]| set.iter().all(|cause| self.triggers.contains(cause));
+        let (triggers, others): (Vec<&[Cause]>, Vec<&[Cause]>) = decisive.iter().copied().partition(is_trigger);
+        let named = if others.is_empty() { triggers } else { others };
+        let mut causes = if is_self_explanatory { Vec::new() } else { main_causes(&named) };
         if matches!(self.experiment.fact, Fact::Handover { .. }) {
             causes.retain(|cause| cause.kind != CauseKind::Default);
             causes.extend(decisive.iter().copied().flatten().filter(|cause| cause.kind == CauseKind::Default).cloned());
