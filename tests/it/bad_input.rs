@@ -1,15 +1,20 @@
-//! Feeds ten thousand mutated scripts and links to the parsers, and plays those that parse. Nothing may panic.
+//! Feeds ten thousand mutated scripts and links to the parsers, and plays those that parse. Nothing may panic. Junk and
+//! oversized files are refused at a stated limit.
 
+use std::io::Write as _;
 use std::panic::catch_unwind;
 
 use catalogue::SYSTEMS;
 use engine::play::play_with_limit;
 use engine::script::Script;
 use engine::system::RecordOptions;
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use sim::random::{below, fold};
 use sim::{Span, Time};
 use worker_api::share;
 
+use crate::command_line::{netsplit, write_script};
 use crate::released::code_lines;
 use crate::search_size;
 
@@ -167,4 +172,43 @@ fn mutated_links_are_rejected_with_a_hint() {
         }
     }
     assert!(rejected > 5_000, "{rejected}");
+}
+
+/// Runs a subcommand on a file that starts with `content` and is padded with zeros to `length`. Returns its error.
+fn refusal(command: &str, content: &[u8], length: u64) -> String {
+    let path = write_script(&format!("oversized-{command}"), "");
+    let mut file = std::fs::File::create(&path).expect("a temporary file");
+    file.write_all(content).and_then(|()| file.set_len(length.max(content.len() as u64))).expect("it can be written");
+    let output = netsplit(&[command, &path]);
+    std::fs::remove_file(&path).expect("it can be removed");
+    let error = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(output.status.code() == Some(2) && error.len() < 1_000, "{:?}: {error:.1000}", output.status);
+    error
+}
+
+/// `start`, followed by this many MiB of zeros, as concatenated gzip members.
+fn gzipped_zeros(start: &[u8], mebibytes: usize) -> Vec<u8> {
+    let gzip = |bytes: &[u8]| {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        encoder.write_all(bytes).and_then(|()| encoder.finish()).expect("in memory")
+    };
+    [gzip(start), gzip(&vec![0; 1 << 20]).repeat(mebibytes)].concat()
+}
+
+#[test]
+fn check_refuses_junk_by_its_start_and_a_large_file_by_its_length() {
+    let junk = "no history starts in the first 8 MiB";
+    assert!(refusal("check", b"junk", 100 << 20).contains(junk));
+    assert!(refusal("check", &gzipped_zeros(b"", 2_000), 0).contains(junk));
+    assert!(refusal("check", &vec![b'x'; 1 << 20], 0).contains(":1:1: error: unrecognised file format"));
+    assert!(refusal("check", b"{:process 0", (1 << 30) + 1).contains("the history is larger than 1024 MiB"));
+}
+
+#[test]
+fn play_refuses_a_large_file_also_after_decompression() {
+    let too_large = "the file is larger than 1 MiB";
+    assert!(refusal("play", b"system raft\n", 100 << 20).contains(too_large));
+    assert!(refusal("play", &gzipped_zeros(b"system raft\n", 2_000), 0).contains(too_large));
+    let session = b"system etcd\noption external_clients 1\n";
+    assert!(refusal("play", session, (128 << 20) + 1).contains("the recorded session is larger than 128 MiB"));
 }

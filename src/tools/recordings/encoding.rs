@@ -1,21 +1,23 @@
 //! Decodes the bytes of a file into text.
 
 use std::borrow::Cow;
-use std::io::Read;
+use std::io::{self, BufRead, Read};
 
-use flate2::read::MultiGzDecoder;
+use flate2::bufread::MultiGzDecoder;
 use text::{Diagnostic, Text, text};
 use worker_api::{decode_utf16, normalize_line_ends};
 
-/// The parsed history takes many times as much memory, and wasm has less of it.
-const MAX_DECOMPRESSED_BYTES: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
+/// The size limit of a history, also after decompression. The parsed history takes many times as much memory, and wasm
+/// has less of it.
+pub const MAX_HISTORY_BYTES: u64 = if usize::BITS < 64 { 1 << 27 } else { 1 << 30 };
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark, either of which may be gzipped. Lines end in LF afterwards.
 ///
 /// # Errors
 /// The first line that is not UTF-8, or why the file cannot be decompressed.
 pub fn decode(bytes: Vec<u8>) -> Result<String, Diagnostic> {
-    let bytes = if bytes.starts_with(&[0x1f, 0x8b]) { decompress(&bytes)? } else { bytes };
+    let bytes = if bytes.starts_with(&GZIP_MAGIC) { decompress(&bytes, MAX_HISTORY_BYTES)? } else { bytes };
     if let Some(text) = decode_utf16(&bytes) {
         return Ok(normalized(text.into()).into_owned());
     }
@@ -32,21 +34,30 @@ pub(crate) fn normalized(text: Cow<'_, str>) -> Cow<'_, str> {
     if text.contains('\r') || text.starts_with('\u{feff}') { normalize_line_ends(&text).into() } else { text }
 }
 
-fn decompress(bytes: &[u8]) -> Result<Vec<u8>, Diagnostic> {
-    let mut output = Vec::new();
-    let read = MultiGzDecoder::new(bytes).take(MAX_DECOMPRESSED_BYTES + 1).read_to_end(&mut output);
-    read.map_err(|error| {
+/// Reads `source`, and decompresses it if it is gzipped.
+pub fn decompressed<'a>(mut source: impl BufRead + 'a) -> Box<dyn Read + 'a> {
+    // An error of `fill_buf` recurs at the first read.
+    let is_gzipped = source.fill_buf().is_ok_and(|start| start.starts_with(&GZIP_MAGIC));
+    if is_gzipped { Box::new(MultiGzDecoder::new(source)) } else { Box::new(source) }
+}
+
+/// Measures the content first, so that content above the limit takes no memory.
+fn decompress(bytes: &[u8], limit: u64) -> Result<Vec<u8>, Diagnostic> {
+    let corrupt = |error: io::Error| {
         Diagnostic::new(
             text!("cannot decompress the file: {error}", error = Text::verbatim(error.to_string())),
             "is the file truncated?",
         )
-    })?;
-    if output.len() as u64 > MAX_DECOMPRESSED_BYTES {
+    };
+    let size = io::copy(&mut decompressed(bytes).take(limit + 1), &mut io::sink()).map_err(corrupt)?;
+    if size > limit {
         return Err(Diagnostic::new(
-            "the decompressed history is too large to check",
+            text!("the file is larger than {size} MiB after decompression", size = limit >> 20),
             "check a part of it, such as a prefix or a single key",
         ));
     }
+    let mut output = Vec::with_capacity(size as usize);
+    decompressed(bytes).read_to_end(&mut output).map_err(corrupt)?;
     Ok(output)
 }
 
@@ -57,7 +68,7 @@ mod tests {
     use flate2::Compression;
     use flate2::write::GzEncoder;
 
-    use super::decode;
+    use super::{decode, decompress};
 
     #[test]
     fn gzip_is_decompressed() {
@@ -72,5 +83,15 @@ mod tests {
         );
         let half = decode(compressed[..compressed.len() / 2].to_vec()).expect_err("half of it is missing");
         assert!(half.message.contains("decompress") && !half.hint.is_empty(), "{half:?}");
+    }
+
+    #[test]
+    fn the_size_limit_applies_after_decompression() {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        encoder.write_all(&vec![b' '; (1 << 20) + 1]).expect("in memory");
+        let compressed = encoder.finish().expect("in memory");
+        assert_eq!(decompress(&compressed, (1 << 20) + 1).map(|bytes| bytes.len()), Ok((1 << 20) + 1));
+        let error = decompress(&compressed, 1 << 20).expect_err("one byte too many");
+        assert_eq!(error.message, "the file is larger than 1 MiB after decompression");
     }
 }

@@ -57,13 +57,13 @@ use text::Diagnostic;
 pub use worker_api::history::Format;
 
 pub use self::assumption::DecisiveAssumption;
-pub use self::encoding::decode;
+pub use self::encoding::{MAX_HISTORY_BYTES, decode, decompressed};
 pub use self::infer_model::infer_model;
 pub use self::initial::NilReads;
 use self::initial::Overrides;
 pub use self::nemesis::Fault;
 pub use self::options::{default_initial, parse_initial, resolve_names};
-pub use self::parse::{ParsedHistory, parse};
+pub use self::parse::{DETECTION_BYTES, ParsedHistory, check_start, parse};
 #[expect(deprecated, reason = "these are the deprecated names")]
 pub use self::released::{Judgement, Kind, Ruling, judge, premises, read};
 

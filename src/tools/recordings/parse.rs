@@ -4,9 +4,30 @@ use std::borrow::Cow;
 
 use checkers::history::HistoryEntry;
 use text::{Diagnostic, Text, text};
+use worker_api::decode_utf16;
 
 use crate::options::format_hint;
 use crate::{Fault, Format, History, calls, drain, edn, encoding, jepsen_log, json_lines, nemesis};
+
+/// The length of a file's start that [`check_start`] needs. A Jepsen log has the output of its set-up before the history.
+pub const DETECTION_BYTES: u64 = 8 << 20;
+
+/// Rejects a large file that is no history, given its first [`DETECTION_BYTES`] after decompression. A shorter file is
+/// left to [`parse`].
+///
+/// # Errors
+/// No history of any format begins in `start`.
+pub fn check_start(start: &[u8]) -> Result<(), Diagnostic> {
+    if (start.len() as u64) < DETECTION_BYTES {
+        return Ok(());
+    }
+    let text = decode_utf16(start).map_or_else(|| String::from_utf8_lossy(start), Cow::from);
+    if detect_format(&encoding::normalized(text)).is_some() {
+        return Ok(());
+    }
+    let size = DETECTION_BYTES >> 20;
+    Err(Diagnostic::new(text!("unrecognised file format: no history starts in the first {size} MiB"), format_hint()))
+}
 
 /// Returns the format, and the offset at which the history starts, after any title or comments.
 fn detect_format(text: &str) -> Option<(Format, usize)> {

@@ -1,9 +1,8 @@
 //! `netsplit check`: whether a recorded history is linearizable.
 
+mod input;
 mod session;
 
-use std::fs::File;
-use std::io::Read;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
@@ -16,8 +15,6 @@ use worker_api::history::CheckOptions;
 use crate::error::BadInput;
 use crate::terminal::{BAD, GOOD, UNDECIDED, print, styled, time_limit_bar};
 
-/// The parsed history takes many times as much memory as the file.
-const MAX_FILE_BYTES: u64 = 1 << 30;
 const EXIT_UNKNOWN: u8 = 3;
 
 #[derive(Args)]
@@ -62,7 +59,7 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
         recordings::parse_initial(text, kind)
             .map_err(|diagnostic| BadInput::of(format!("--initial {text}"), diagnostic))?;
     }
-    let text = recordings::decode(read_bytes(&args.file)?).map_err(bad)?;
+    let text = input::read(&args.file, args.format.is_some())?;
     if engine::script::is_recording(text.as_bytes()) {
         return session::check(args, &text);
     }
@@ -80,7 +77,7 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
     });
     let report = recordings::file::check_file_with(&text, &options, nil_reads, &mut keep_going);
     drop(progress);
-    let report = report.map_err(|diagnostic| BadInput::in_file(&args.file, &text, diagnostic))?;
+    let report = report.map_err(|diagnostic| input::error_in(&args.file, &text, diagnostic))?;
     let FileReport { parsed: ParsedHistory { history, faults, format }, kind, report, conflict, assumption, notes } =
         report;
     let seconds = start.elapsed().as_secs_f64();
@@ -126,22 +123,6 @@ fn exit_code(verdict: Verdict) -> ExitCode {
         Verdict::Violated => ExitCode::FAILURE,
         Verdict::Unknown => ExitCode::from(EXIT_UNKNOWN),
     }
-}
-
-fn read_bytes(file: &str) -> Result<Vec<u8>, BadInput> {
-    let unreadable = |error: std::io::Error| BadInput::io("read", file, &error);
-    let mut bytes = Vec::new();
-    let read = |from: &mut dyn Read, bytes: &mut Vec<u8>| from.take(MAX_FILE_BYTES + 1).read_to_end(bytes);
-    if file == "-" {
-        read(&mut std::io::stdin().lock(), &mut bytes).map_err(unreadable)?;
-    } else {
-        read(&mut File::open(file).map_err(unreadable)?, &mut bytes).map_err(unreadable)?;
-    }
-    if bytes.len() as u64 > MAX_FILE_BYTES {
-        let message = format!("the history is larger than the limit of {MAX_FILE_BYTES} bytes");
-        return Err(BadInput::new(file, message, "check a part of it: a prefix, or one key"));
-    }
-    Ok(bytes)
 }
 
 fn violation_json(history: &History, violation: &HistoryViolation) -> Json {

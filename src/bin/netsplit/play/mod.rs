@@ -1,5 +1,6 @@
 //! `netsplit play`: runs a script and prints its transcript.
 
+mod size;
 mod teaching;
 
 use std::path::Path;
@@ -30,6 +31,7 @@ pub struct PlayArgs {
 }
 
 pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, BadInput> {
+    [&run.script].into_iter().chain(challenge).try_for_each(|path| size::check_size(path))?;
     if let Some(job) = teaching::Job::of(&run.script, challenge.as_deref()) {
         if run.has_overrides() {
             let message = "a chapter or a challenge runs only with its own settings";

@@ -35,7 +35,9 @@ impl Job {
         if extension.eq_ignore_ascii_case("md") {
             return Some(Job::CheckChapter(argument.to_owned()));
         }
-        let is_challenge = extension == "challenge" || read_text(argument).is_ok_and(|text| is_challenge(&text));
+        // A pipe can be read only once, and a device may have no end.
+        let has_goal = || Path::new(argument).is_file() && read_text(argument).is_ok_and(|text| is_challenge(&text));
+        let is_challenge = extension == "challenge" || has_goal();
         is_challenge.then(|| Job::CheckChallenge(argument.to_owned()))
     }
 

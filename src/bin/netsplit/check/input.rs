@@ -1,0 +1,55 @@
+//! Reads a history file. Junk is refused by its start, and an oversized file by its length.
+
+use std::fs::File;
+use std::io::{self, Read};
+
+use engine::script::is_recording;
+use recordings::{DETECTION_BYTES, MAX_HISTORY_BYTES};
+use text::Diagnostic;
+
+use crate::error::BadInput;
+
+/// An error does not quote a longer line, because laying it out takes half a second per megabyte.
+const MAX_QUOTED_BYTES: usize = 256 << 10;
+
+/// Reads and decodes a file, or standard input for `-`. With `has_format`, the history may start anywhere in it.
+pub fn read(path: &str, has_format: bool) -> Result<String, BadInput> {
+    let unreadable = |error: io::Error| BadInput::io("read", path, &error);
+    let bad = |diagnostic| BadInput::of(path, diagnostic);
+    let too_large = || {
+        let message = format!("the history is larger than {} MiB", MAX_HISTORY_BYTES >> 20);
+        BadInput::new(path, message, "check a part of it, such as a prefix or a single key")
+    };
+    let source: Box<dyn Read> = if path == "-" {
+        Box::new(io::stdin().lock())
+    } else {
+        let file = File::open(path).map_err(unreadable)?;
+        if file.metadata().map_err(unreadable)?.len() > MAX_HISTORY_BYTES {
+            return Err(too_large());
+        }
+        Box::new(file)
+    };
+    let (mut source, mut bytes) = (source.take(MAX_HISTORY_BYTES + 1), Vec::new());
+    source.by_ref().take(DETECTION_BYTES).read_to_end(&mut bytes).map_err(unreadable)?;
+    let mut start = Vec::new();
+    // A gzip stream may be cut off here. If it is corrupt, `decode` says so.
+    let _incomplete = recordings::decompressed(&bytes[..]).take(DETECTION_BYTES).read_to_end(&mut start);
+    if !has_format && !is_recording(&start) {
+        recordings::check_start(&start).map_err(bad)?;
+    }
+    source.read_to_end(&mut bytes).map_err(unreadable)?;
+    if bytes.len() as u64 > MAX_HISTORY_BYTES {
+        return Err(too_large());
+    }
+    recordings::decode(bytes).map_err(bad)
+}
+
+/// Like [`BadInput::in_file`], for a text whose lines may be very long.
+pub fn error_in(path: &str, text: &str, diagnostic: Diagnostic) -> BadInput {
+    let line = diagnostic.line.checked_sub(1).and_then(|index| text.lines().nth(index as usize));
+    if line.is_some_and(|line| line.len() <= MAX_QUOTED_BYTES) {
+        BadInput::in_file(path, text, diagnostic)
+    } else {
+        BadInput::of(path, diagnostic)
+    }
+}
