@@ -4,19 +4,20 @@ use catalogue::{PROFILES, SYSTEMS};
 use engine::script::Script;
 use engine::system::RecordOptions;
 use lab::assess::html::Renderer;
-use lab::assess::{Assessment, Failure, JobResult, Recovery, Report, Row, Severity};
+use lab::assess::{Assessment, Failure, JobResult, Recovery, Report, Row, Severity, SweepRun, Verdict};
 use serde_json::{Value, json};
 use sim::{Span, Time};
 use text::Catalog;
-use worker_api::assess::{AssessSpec, Job, SweepSpec};
+use worker_api::assess::{Answers, AssessSpec, Job, SweepSpec};
 use worker_api::frame::Outcome;
 use worker_api::share;
 
+use crate::chinese::Audit;
 use crate::command_line::{json, netsplit, write_script};
 
 /// Plans a report with one seed and only some failures.
 fn plan(script: &str, failures: &[Failure]) -> Assessment {
-    let spec = AssessSpec { script: script.to_owned(), seeds: 1, sweep: None };
+    let spec = AssessSpec { script: script.to_owned(), seeds: 1, sweep: None, answers: Answers::default() };
     let mut assessment = Assessment::from_spec(SYSTEMS, PROFILES, &spec).expect("a valid cluster");
     assert!(failures.iter().all(|failure| assessment.failures.contains(failure)), "{:?}", assessment.failures);
     assessment.failures = failures.to_vec();
@@ -30,6 +31,22 @@ fn run(assessment: &Assessment) -> Vec<JobResult> {
 fn critical_findings(report: &Report) -> Vec<String> {
     let critical = report.findings().into_iter().filter(|finding| finding.severity == Severity::Critical);
     critical.map(|finding| finding.text.to_string()).collect()
+}
+
+/// At most five findings, worst first, each with an assumption and a next step; and all texts have a translation.
+fn assert_summary_can_be_forwarded(report: &Report) {
+    let (key, others) = report.key_findings();
+    assert!((1..=5).contains(&key.len()) && key.is_sorted_by_key(|finding| finding.severity), "{key:?}");
+    assert!(key.iter().all(|finding| finding.details().len() == 2), "{key:?}");
+    assert!(others.iter().all(|other| other.severity >= key[key.len() - 1].severity), "{others:?}");
+    let mut texts = [report.summary(), report.assumptions(), vec![report.verdict_text()]].concat();
+    for finding in key.into_iter().chain(others) {
+        texts.extend([Some(finding.text), finding.assumption, finding.next_step].into_iter().flatten());
+    }
+    texts.extend(report.sweep.iter().flat_map(|row| row.warnings.clone()));
+    let mut audit = Audit::new(&[report.cluster().system.name()]);
+    audit.check(&texts, "the report", &Default::default());
+    assert_eq!(audit.findings(), [""; 0]);
 }
 
 /// Plays a row's link as the page does, and derives its outage and its failed requests from the client history.
@@ -72,6 +89,7 @@ fn every_system_survives_a_power_loss_and_its_link_replays_to_the_reported_numbe
             assert_link_replays(&report, row, &["c1", "c2", "c3"]);
             assert_eq!(row.lost_locks().total, if row.workload.locks.is_some() { 3 } else { 0 }, "{}", profile.system);
         }
+        assert_summary_can_be_forwarded(&report);
         let outage = report.rows[0].outage(100).expect("an outage");
         let timeout = (profile.failure_timeout)(&assessment.cluster.settings);
         assert!(outage.length > Span(timeout.0 / 2) && !outage.lasts_until_repair, "{}: {outage:?}", profile.system);
@@ -129,7 +147,7 @@ fn writes_that_a_seeded_bug_loses_are_found() {
     let results = run(&assessment);
     let report = Report::new(&assessment, &results);
     assert!(report.rows[0].lost_writes() > Some(0) && !report.passes(), "{:?}", report.rows[0].runs);
-    assert!(critical_findings(&report).iter().any(|finding| finding.contains("acknowledged writes were lost")));
+    assert!(critical_findings(&report).iter().any(|finding| finding.starts_with("Acknowledged writes were lost")));
 }
 
 #[test]
@@ -138,13 +156,14 @@ fn a_cluster_without_a_leader_fails_instead_of_passing_with_no_runs() {
     let results = run(&assessment);
     let report = Report::new(&assessment, &results);
     assert_eq!((report.rows[0].runs.len(), report.rows[0].skipped, report.passes()), (0, 1, false));
-    assert_eq!(report.verdict().as_deref(), Some("The cluster elects no leader, even without a failure."));
+    assert_eq!(report.verdict_text(), "The cluster elects no leader, even without a failure.");
 }
 
 #[test]
 fn a_sweep_trades_failover_time_for_needless_elections() {
     let sweep = SweepSpec { range: "election_timeout=400ms..3s".to_owned(), pause: Span::seconds(2) };
-    let spec = AssessSpec { script: "system etcd\n".to_owned(), seeds: 1, sweep: Some(sweep) };
+    let spec =
+        AssessSpec { script: "system etcd\n".to_owned(), seeds: 1, sweep: Some(sweep), answers: Answers::default() };
     let assessment = Assessment::from_spec(SYSTEMS, PROFILES, &spec).expect("a valid sweep");
     let results = [assessment.run(Job::Sweep { seed: 1 })];
     let report = Report::new(&assessment, &results);
@@ -159,6 +178,151 @@ fn a_sweep_trades_failover_time_for_needless_elections() {
     let parts = Renderer { report: &report, site: "", catalog: &catalog, language_tag: "zh-Hans" }.parts();
     assert_eq!((parts.sweep.len(), parts.current_value), (7, 3));
     assert!(parts.document.contains("etcd 建议选举超时") && parts.document.contains("当前值"));
+}
+
+/// Plans a sweep, and a single failure.
+fn plan_sweep(script: &str, range: &str, seeds: u32) -> Assessment {
+    let sweep = Some(SweepSpec { range: range.to_owned(), pause: Span::seconds(1) });
+    let spec = AssessSpec { script: script.to_owned(), seeds, sweep, answers: Answers::default() };
+    let mut assessment = Assessment::from_spec(SYSTEMS, PROFILES, &spec).expect("a valid sweep");
+    assessment.failures = vec![Failure::LeaderCrash];
+    assessment
+}
+
+/// The results of seed 1, with a sweep in which no value has a needless election, so that only the rules can exclude one.
+fn results_without_elections(assessment: &Assessment) -> [JobResult; 2] {
+    let run = SweepRun { failover: Some(Span::seconds(2)), elections: 0, observed: Span::seconds(60) };
+    let values = &assessment.sweep.as_ref().expect("a sweep").values;
+    let runs = values.iter().map(|value| value.settings.is_ok().then_some(run)).collect();
+    [assessment.run(Job::Failures { workload: 0, seed: 1 }), JobResult::Sweep(runs)]
+}
+
+#[test]
+fn a_recommended_value_outlasts_the_pauses_has_no_side_effect_and_cites_only_advice_that_exists() {
+    let cases = [
+        ("system zookeeper", "", Some("2s"), false),
+        ("system zab\noption voters 3", "", Some("2s"), false),
+        ("system consul", "", Some("2"), false),
+        ("system etcd", "", Some("1.5s"), true),
+        ("system etcd", "election_timeout=8s..20s", None, false),
+        ("system etcd", "ttl=2s..20s", None, false),
+        ("# Missing input: tuning.env\nsystem etcd", "", None, false),
+    ];
+    for (script, range, expected, fits_advice) in cases {
+        let assessment = plan_sweep(script, range, 1);
+        let results = results_without_elections(&assessment);
+        let report = Report::new(&assessment, &results);
+        assert_eq!(report.recommended().map(|row| row.value.text.as_str()), expected, "{script} {range}");
+        let says_so = report.findings().iter().any(|finding| finding.text.contains("fits the product's advice"));
+        assert_eq!(says_so, fits_advice, "{script} {range}");
+        assert_summary_can_be_forwarded(&report);
+        if script == "system zookeeper" {
+            let row = report.sweep.iter().find(|row| row.value.text == "400ms").expect("a value");
+            let remarks = "Cuts initLimit from 20s to 4s, and the default maxSessionTimeout from 40s to 8s. \
+                           Changes the clients' session timeout from 10s to 8s";
+            assert_eq!(row.remarks(), remarks);
+        }
+    }
+}
+
+#[test]
+fn a_partial_report_gives_its_sample_size_and_neither_passes_nor_recommends() {
+    let assessment = plan_sweep("system etcd", "", 3);
+    let results = results_without_elections(&assessment);
+    let report = Report::new(&assessment, &results);
+    assert_eq!(report.verdict(), Verdict::Incomplete);
+    assert!(report.verdict_text().contains("1 of 3 runs") && report.sweep_method().contains("so far: 1 of 3"));
+    assert!(report.recommended().is_none() && report.findings().iter().all(|finding| finding.next_step.is_none()));
+    assert!(report.sweep.iter().all(|row| row.failover(50).is_some() && row.worst_failover().is_none()));
+
+    let fatal = plan("system etcd\nzone a n1 n2\nzone b n3\n", &[Failure::ZoneLoss("a".into())]);
+    assert_eq!(Report::new(&fatal, &[]).verdict_text(), "The cluster does not survive the loss of one zone.");
+}
+
+#[test]
+fn no_pass_rests_on_what_the_files_leave_open() {
+    let cases = [
+        ("# Unknown size: voters 3", Verdict::Undetermined, "No verdict: the files do not give the number of servers"),
+        ("# Unknown size: voters 5", Verdict::Survives, "any one server, in every run"),
+        ("# Unknown zones: n2 n3\nzone a n1", Verdict::Undetermined, "the zones of n2, n3 (assign them in Options"),
+        ("# Unknown zones: n1 n2 n3\nzone a n1\nzone b n2\nzone c n3", Verdict::Survives, "any one server or zone"),
+        ("# Servers not simulated: 2", Verdict::Undetermined, "servers left out: 2"),
+        ("# Missing input: tuning.env", Verdict::Undetermined, "the input lacks tuning.env"),
+        (
+            "# Refused setting: tickTime (zoo.cfg:2)",
+            Verdict::Fails,
+            "would refuse to start: correct tickTime (zoo.cfg:2)",
+        ),
+    ];
+    for (lines, verdict, text) in cases {
+        let assessment = plan(&format!("system raft\noption voters 3\n{lines}\n"), &[Failure::LeaderCrash]);
+        let results = run(&assessment);
+        let report = Report::new(&assessment, &results);
+        assert!(report.verdict() == verdict && report.verdict_text().contains(text), "{}", report.verdict_text());
+        assert_eq!(report.cluster().title, "");
+        assert_summary_can_be_forwarded(&report);
+    }
+}
+
+#[test]
+fn servers_on_one_host_fail_together_under_their_own_names() {
+    let script = "system nacos\noption storage mysql\n# Member names: n1=ada n2=bo\n# Same host: n1 mysql n9\n\
+                  # Same host: n2 n1\n# Unknown zones: n1 n2 n3\n";
+    let mut assessment = Assessment::new(plan(script, &[]).cluster, 1, None);
+    assessment.failures.retain(|failure| failure.id() == "host_loss");
+    let results = run(&assessment);
+    let report = Report::new(&assessment, &results);
+    assert_eq!((report.verdict(), report.rows[0].recovery()), (Verdict::Fails, Some(Recovery::None)));
+    let verdict =
+        "The cluster does not survive the loss of one host. Also, the files do not give the zones of ada, bo, n3";
+    assert!(report.verdict_text().starts_with(verdict), "{}", report.verdict_text());
+    let (key, _) = report.key_findings();
+    assert_eq!(key[0].text, "Losing the host of ada, bo loses quorum: it runs 2 of 3 voters.");
+    assert!(key[1].text.starts_with("The database is a single point") && key[1].text.ends_with("a host with ada."));
+    assert_link_replays(&report, &report.rows[0], &["c1", "c2", "c3"]);
+    assert_summary_can_be_forwarded(&report);
+}
+
+#[test]
+fn the_summary_has_the_failed_requests_and_the_ttl_that_lost_locks_rest_on() {
+    let assessment = plan("system etcd\noption ttl 4s\n", &[Failure::LeaderPause]);
+    let results = run(&assessment);
+    let (key, _) = Report::new(&assessment, &results).key_findings();
+    assert!(key[0].text.starts_with("Requests failed under 1 of the failures"), "{key:?}");
+    assert_eq!(key[1].assumption.as_deref(), Some("The clients' leases have a TTL of 4s."));
+}
+
+#[test]
+fn the_command_line_names_the_flags_that_fill_the_gaps_and_exits_3_without_them() {
+    let script = "# Imported\n# Unknown size: voters 3\n# Unknown zones: n1 n2 n3\n# Ignored: data-dir, <name>\n\
+                  system raft\noption voters 3\n";
+    let (path, html) = (write_script("assess-gaps", script), write_script("assess-gaps-html", ""));
+    let assess = |flags: &[&str]| {
+        let output = netsplit(&[&["assess", &path, "--seeds", "1"], flags].concat());
+        let text = String::from_utf8(output.stdout).expect("text");
+        (output.status.code(), text.lines().next().unwrap_or_default().to_owned(), text)
+    };
+    let (code, verdict, text) = assess(&["--html", &html]);
+    assert!(
+        code == Some(3) && verdict.contains("`--option voters=N`") && verdict.contains("`--zones a,b,c`"),
+        "{text}"
+    );
+    assert!(text.contains("data-dir, <name>."), "{text}");
+    assert!(std::fs::read_to_string(html).expect("the HTML file").contains("data-dir, &lt;name&gt;."));
+    let (code, verdict, _) = assess(&["--option", "voters=3", "--zones", "none"]);
+    assert_eq!((code, verdict.as_str()), (Some(0), "The cluster survived the loss of any one server, in every run."));
+    let (code, verdict, _) = assess(&["--option", "voters=3", "--zones", "a,a,a"]);
+    assert_eq!((code, verdict.as_str()), (Some(1), "The cluster does not survive the loss of one zone."));
+}
+
+#[test]
+fn a_server_that_a_flag_adds_to_imported_zones_gets_no_invented_zone() {
+    let script = "# Imported\n# Member names: n1=ada\nsystem raft\noption voters 1\nzone a n1\n";
+    let path = write_script("assess-added", script);
+    let (report, code) = json(&["assess", &path, "--seeds", "1", "--json", "--option", "voters=3"]);
+    assert_eq!((code, &report["result"], &report["survives"]), (Some(3), &json!("undetermined"), &json!(false)));
+    assert!(report["verdict"].as_str().is_some_and(|verdict| verdict.contains("the zones of n2, n3")), "{report}");
+    assert_eq!(report["members"][0], json!({"node": "n1", "name": "ada"}));
 }
 
 fn chinese_table(name: &str) -> String {
@@ -191,7 +355,9 @@ fn the_command_line_reports_in_three_formats_and_exits_by_survival() {
 
 #[test]
 fn invalid_input_exits_2_with_a_hint() {
-    let cases: [(&[&str], &str); 5] = [
+    let cases: [(&[&str], &str); 7] = [
+        (&["etcd/opening", "--zones", "a,b"], "one zone for each of n1, n2, n3"),
+        (&["etcd/opening", "--zones", "a,b n1,c"], "invalid zone name `b n1`"),
         (&["swim/opening"], "etcd, zookeeper, consul, nacos, raft, zab"),
         (&["consul/opening", "--sweep", "election_timeout=1s..5s"], "raft_multiplier=1..10"),
         (&["etcd/opening", "--sweep", "election_timeout=5s..1s"], "from a lower to a higher value"),

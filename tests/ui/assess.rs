@@ -17,6 +17,7 @@ async fn a_report_fills_in_stops_and_links_to_its_worst_runs() {
     page.click("button", "Stop").await;
     page.wait_until("the workers have stopped", |page| page.count("dialog [aria-busy=true]") == 0).await;
     assert!(page.text().contains("runs per failure so far") && page.has("button", "Continue"), "{}", page.text());
+    assert!(page.text().contains("Runs per value so far") && !page.text().contains("Next step"), "{}", page.text());
     page.assert_controls_are_named();
 
     page.wait_for_text("election_timeout 1s: failover takes").await;
@@ -35,4 +36,23 @@ async fn a_report_fills_in_stops_and_links_to_its_worst_runs() {
     page.wait_for_text("Zone a is lost: worst run").await;
     page.wait_until("the run opens at the outage", |page| playhead.is_some_and(|at| (page.clock() - at).abs() < 0.001))
         .await;
+}
+
+#[wasm_bindgen_test]
+async fn a_report_asks_for_what_the_files_leave_open_and_a_tried_value_can_be_applied() {
+    let script = "# Imported\n# Unknown size: members 3\n# Unknown zones: n1 n2 n3\n# Member names: n1=ada n2=bo n3=cy\n\
+                  system etcd\nrun 3s";
+    let page = Page::open_run(&link(script, "3s")).await;
+    page.choose_from_menu("Assess").await;
+    page.wait_for_text("No verdict: the files do not give the number of servers").await;
+    page.click("button", "Confirm the size").await;
+    page.wait_for_text("No verdict: the files do not give the zones of ada, bo, cy").await;
+    page.click("button", "Skip zones").await;
+    page.wait_for_text("election_timeout 1s: failover takes").await;
+    page.all("slider")[0].focus().await;
+    page.press("ArrowRight").await;
+    page.click("button", "Apply to the cluster").await;
+    page.wait_for_text("option election_timeout 1.5s").await;
+    assert!(!page.has("button", "Skip zones"), "{}", page.text());
+    page.press("Escape").await;
 }

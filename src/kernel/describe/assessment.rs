@@ -24,10 +24,33 @@ pub struct AssessmentProfile {
     /// `None` if any majority of the voters is a quorum.
     pub is_quorum: Option<QuorumRule>,
     pub tuning: Tuning,
+    /// How clients deal with a server that does not answer, as a sentence without a full stop.
+    pub clients: fn(&Settings) -> Text,
+    /// Accompanies a finding about lost locks. `None` if no workload has locks.
+    pub lost_locks: Option<fn(&Settings) -> Guidance>,
+    /// A weakness that follows from the settings, and that no failure of the report shows.
+    pub risk: fn(&Settings) -> Option<Risk>,
     /// The manual page and section that compare the model with the product: `systems/etcd#conformance`.
     pub evidence: &'static str,
     /// The model's assumptions that affect a report, as sentences without a full stop.
     pub assumptions: &'static [&'static str],
+}
+
+/// What a finding rests on and what to do about it, as sentences without a full stop.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Guidance {
+    pub assumption: Text,
+    pub next_step: Text,
+}
+
+/// See [`AssessmentProfile::risk`].
+#[derive(Clone, Debug)]
+pub struct Risk {
+    /// A sentence without a full stop.
+    pub consequence: Text,
+    pub guidance: Guidance,
+    /// The role of the node outside the cluster that the risk is about, such as a database.
+    pub dependency: Option<&'static str>,
 }
 
 /// Whether these voters are a quorum.
@@ -65,4 +88,11 @@ pub struct Tuning {
     pub source: &'static str,
     /// Returns how the settings depart from the advice, given the longest round-trip time between servers.
     pub check: fn(&Settings, Span) -> Option<Text>,
+    /// Whether the product itself advises this value, given that round-trip time. False if it gives no rule.
+    pub is_advised: fn(&Settings, Span) -> bool,
+    /// What else changes for the worse if the first settings become the second, which differ only in this option. A value
+    /// with side effects is never recommended.
+    pub side_effects: fn(&Settings, &Settings) -> Vec<Text>,
+    /// The option's value as it is written in the product's configuration.
+    pub product_setting: fn(&Settings) -> String,
 }

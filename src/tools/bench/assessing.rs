@@ -2,7 +2,7 @@
 
 use catalogue::{PROFILES, SYSTEMS};
 use lab::assess::{Assessment, JobResult, Report};
-use worker_api::assess::{AssessSpec, DEFAULT_SEEDS};
+use worker_api::assess::{Answers, AssessSpec, DEFAULT_SEEDS};
 
 use super::{Clock, Measurement, Unit};
 
@@ -11,7 +11,8 @@ const CLUSTER: &str = "system etcd\noption members 5\nzone a n1 n2\nzone b n3 n4
 
 /// Five etcd members in three zones: 14 failures with 50 seeds each.
 pub fn report_time(clock: Clock<'_>) -> Measurement {
-    let spec = AssessSpec { script: CLUSTER.to_owned(), seeds: DEFAULT_SEEDS, sweep: None };
+    let spec =
+        AssessSpec { script: CLUSTER.to_owned(), seeds: DEFAULT_SEEDS, sweep: None, answers: Answers::default() };
     let started = clock();
     let assessment = Assessment::from_spec(SYSTEMS, PROFILES, &spec).expect("the cluster is valid");
     let results: Vec<JobResult> = assessment.jobs().into_iter().map(|job| assessment.run(job)).collect();

@@ -17,6 +17,16 @@ pub struct AssessSpec {
     /// The number of runs per failure, and per value of the sweep.
     pub seeds: u32,
     pub sweep: Option<SweepSpec>,
+    pub answers: Answers,
+}
+
+/// The user's answers to what configuration files leave open.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Answers {
+    /// The script's number of servers is right, although the files do not give it.
+    pub confirms_size: bool,
+    /// The loss of a zone is not to be assessed.
+    pub skips_zones: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,8 +67,12 @@ pub enum AssessReply {
 pub struct RenderedReport {
     /// All jobs of the report, in the order in which to run them.
     pub jobs: Vec<Job>,
-    /// The HTML before and after the sweep's chart.
-    pub sections: [String; 2],
+    /// The HTML of the verdict, of what comes between it and the sweep's chart, and of the rest.
+    pub sections: [String; 3],
+    /// Whether the verdict waits for the number of servers.
+    pub needs_size: bool,
+    /// Whether the verdict waits for the servers' zones.
+    pub needs_zones: bool,
     pub sweep: Vec<RenderedValue>,
     /// The index in `sweep` of the cluster's own value.
     pub current_value: u32,

@@ -1,6 +1,6 @@
 //! A resilience report as JSON.
 
-use lab::assess::{Outage, Recovery, Report, Row, Share, Sweep, SweepRow, WorstRun};
+use lab::assess::{Finding, Outage, Recovery, Report, Row, Share, Sweep, SweepRow, WorstRun};
 use serde_json::{Value, json};
 use sim::Span;
 use text::{Catalog, Text};
@@ -9,19 +9,31 @@ use crate::millis;
 
 pub fn report(report: &Report, site: &str) -> Value {
     let cluster = report.cluster();
-    let finding =
-        |finding: &lab::assess::Finding| json!({"severity": finding.severity.id(), "text": finding.text.as_str()});
+    let member = |(node, name)| json!({"node": node, "name": name});
     json!({
         "system": cluster.system.name(),
         "cluster": cluster.setup_script(1),
         "seeds": report.assessment.seeds,
         "survives": report.passes(),
-        "verdict": report.verdict().as_deref(),
+        "result": report.verdict().id(),
+        "verdict": report.verdict_text().as_str(),
+        "members": cluster.members().map(member).collect::<Value>(),
+        "summary": report.key_findings().0.iter().map(finding).collect::<Value>(),
         "findings": report.findings().iter().map(finding).collect::<Value>(),
         "failures": report.rows.iter().map(|row| failure(report, row, site)).collect::<Value>(),
         "sweep": report.assessment.sweep.as_ref().map(|plan| sweep(report, plan)),
         "assumptions": texts(&report.assumptions()),
+        "ignored": cluster.deployment.ignored,
         "conformance": report.evidence(site).1,
+    })
+}
+
+fn finding(finding: &Finding) -> Value {
+    json!({
+        "severity": finding.severity.id(),
+        "text": finding.text.as_str(),
+        "assumption": finding.assumption.as_deref(),
+        "next_step": finding.next_step.as_deref(),
     })
 }
 
@@ -95,6 +107,7 @@ fn sweep(report: &Report, sweep: &Sweep) -> Value {
         "option": sweep.option,
         "pause_ms": millis(sweep.pause.0),
         "values": report.sweep.iter().map(value).collect::<Value>(),
+        "recommended": report.recommended().map(|row| &row.value.text),
         "advice": texts(&report.advice()),
         "advice_source": report.cluster().profile.tuning.source,
     })

@@ -2,6 +2,7 @@
 
 mod json;
 mod table;
+mod zones;
 
 use std::fs::File;
 use std::io::Write as _;
@@ -12,10 +13,11 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use lab::assess::html::Renderer;
-use lab::assess::{Assessment, Cluster, JobResult, Report, Sweep, base_settings};
+use lab::assess::{Assessment, Cluster, Interface, JobResult, Report, Sweep, Verdict, base_settings};
 use netsplit::parallel_fuzz::jobs;
 use text::Catalog;
-use worker_api::assess::{DEFAULT_PAUSE, DEFAULT_SEEDS, SweepSpec};
+use worker_api::assess::{Answers, DEFAULT_PAUSE, DEFAULT_SEEDS, SweepSpec};
+use worker_api::deployment::Deployment;
 
 use crate::error::BadInput;
 use crate::run::{Overrides, duration, read_inputs};
@@ -23,10 +25,12 @@ use crate::terminal::{print, progress_bar};
 
 /// How often the results so far are shown.
 const REFRESH_INTERVAL: Duration = Duration::from_millis(250);
+const EXIT_UNDETERMINED: u8 = 3;
 
 #[derive(Args)]
 #[command(
-    after_help = "Exit codes: 0 the loss of any single server or zone is survived; 1 it is not; 2 invalid input."
+    after_help = "Exit codes: 0 the loss of any single server, host or zone is survived; 1 it is not; 2 invalid input; \
+                  3 the files leave the size, the zones or a setting open."
 )]
 pub struct AssessArgs {
     /// The configuration files of one cluster, a script with its options and zones, or SYSTEM/SCENARIO
@@ -34,6 +38,9 @@ pub struct AssessArgs {
     files: Vec<String>,
     #[command(flatten)]
     overrides: Overrides,
+    /// The zone of each server, in order, such as `a,a,b`; or `none` to run no zone failure
+    #[arg(long, value_name = "ZONES")]
+    zones: Option<String>,
     /// Run each failure, and each value of the sweep, with this many seeds
     #[arg(long, value_name = "N", default_value_t = DEFAULT_SEEDS, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     seeds: u32,
@@ -73,7 +80,11 @@ pub fn assess(args: &AssessArgs) -> Result<ExitCode, BadInput> {
         let renderer = Renderer { report: &report, site: &args.site, catalog: &Catalog::default(), language_tag: "en" };
         file.write_all(renderer.document().as_bytes()).map_err(|error| BadInput::io("write", path, &error))?;
     }
-    Ok(if report.passes() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(match report.verdict() {
+        Verdict::Survives => ExitCode::SUCCESS,
+        Verdict::Fails => ExitCode::FAILURE,
+        Verdict::Undetermined | Verdict::Incomplete => ExitCode::from(EXIT_UNDETERMINED),
+    })
 }
 
 fn plan(args: &AssessArgs) -> Result<Assessment, BadInput> {
@@ -82,11 +93,32 @@ fn plan(args: &AssessArgs) -> Result<Assessment, BadInput> {
     if input.imported.is_some() {
         script.statements.clear();
     }
-    let bad = |diagnostic| BadInput::in_file(origin, &script.source, diagnostic);
+    let source = script.source.clone();
+    let bad = |diagnostic| BadInput::in_file(origin, &source, diagnostic);
     let (system, mut settings) = base_settings(catalogue::SYSTEMS, &script).map_err(bad)?;
+    let roster = system.roster(&settings);
     args.overrides.apply(system, &mut settings)?;
-    let mut cluster = Cluster::new(catalogue::PROFILES, system, settings, &script).map_err(bad)?;
-    cluster.notes.extend(input.imported.into_iter().flat_map(|imported| imported.import.assumptions));
+    if input.imported.is_some() || Deployment::parse(&source) != Deployment::default() {
+        script.source += &zones::unassign_added_servers(system, &mut settings, &roster).to_string();
+    }
+    let skips_zones = args.zones.as_deref() == Some(zones::NONE);
+    let zones = args.zones.as_deref().filter(|_| !skips_zones);
+    zones.map_or(Ok(()), |zones| zones::assign(system, &mut settings, zones))?;
+    let size_flag = Deployment::parse(&source).unknown_size.map(|size| format!("{}=", size.option));
+    let confirms_size =
+        size_flag.is_some_and(|flag| args.overrides.options.iter().any(|given| given.starts_with(&flag)));
+    let answers = Answers { confirms_size, skips_zones };
+    let mut cluster =
+        Cluster::new(catalogue::PROFILES, system, settings, &script, answers, Interface::CommandLine).map_err(bad)?;
+    if let Some(imported) = input.imported {
+        cluster.notes.extend(imported.import.assumptions);
+        if zones.is_some() || !args.overrides.options.is_empty() {
+            cluster.notes.push(
+                "Where `--option` or `--zones` differs from the files or from these assumptions, the flag was used"
+                    .into(),
+            );
+        }
+    }
     let pause = args.pause.as_deref().map_or(Ok(DEFAULT_PAUSE), |pause| duration("pause", pause))?;
     let sweep = |range: &String| {
         Sweep::new(&cluster, &SweepSpec { range: range.clone(), pause })

@@ -1,6 +1,6 @@
 //! A resilience report as text.
 
-use lab::assess::{Report, Row, Severity, SweepRow};
+use lab::assess::{Finding, Report, Row, Severity, SweepRow, Verdict};
 use text::{Catalog, Text};
 
 use crate::terminal::{BAD, GOOD, HEADING, UNDECIDED, columns, styled};
@@ -12,17 +12,13 @@ const HEADINGS: [[&str; 10]; 2] = [
 ];
 
 pub fn report(report: &Report, site: &str) -> String {
-    let mut text = format!("{}\n\n{}\n", summary(report), verdict(report));
-    for finding in report.findings() {
-        let glyph = match finding.severity {
-            Severity::Critical => styled(BAD, finding.severity.glyph()),
-            Severity::Warning => styled(UNDECIDED, finding.severity.glyph()),
-            Severity::Note => finding.severity.glyph().to_owned(),
-        };
-        text += &format!("  {glyph} {}\n", finding.text);
+    let (key, others) = report.key_findings();
+    let mut text = format!("{}\n{}\n\n{}{}", verdict(report), summary(report), findings(&key), tables(report));
+    if !others.is_empty() {
+        text += &(heading("Further findings") + &findings(&others));
     }
-    text += &tables(report);
     text += &sweep(report);
+    text.extend(report.ignored_settings().map(|ignored| format!("{}  {ignored}\n", heading("Ignored settings"))));
     let (evidence, url) = report.evidence(site);
     text += &format!("{}{}  - {evidence}: {url}\n", heading("Assumptions"), list(&report.assumptions()));
     text += &heading("Worst runs (open one with `netsplit open LINK`)");
@@ -45,7 +41,26 @@ fn summary(report: &Report) -> String {
 }
 
 fn verdict(report: &Report) -> String {
-    styled(if report.passes() { GOOD } else { BAD }, report.verdict().unwrap_or_default())
+    let style = match report.verdict() {
+        Verdict::Survives => GOOD,
+        Verdict::Fails => BAD,
+        Verdict::Undetermined | Verdict::Incomplete => UNDECIDED,
+    };
+    styled(style, report.verdict_text())
+}
+
+fn findings(findings: &[Finding]) -> String {
+    let mut text = String::new();
+    for finding in findings {
+        let glyph = match finding.severity {
+            Severity::Critical => styled(BAD, finding.severity.glyph()),
+            Severity::Warning => styled(UNDECIDED, finding.severity.glyph()),
+            Severity::Note => finding.severity.glyph().to_owned(),
+        };
+        text += &format!("  {glyph} {}\n", finding.text);
+        text.extend(finding.details().iter().map(|(label, detail)| format!("      {:<11} {detail}\n", label.as_str())));
+    }
+    text
 }
 
 fn heading(title: &str) -> String {
@@ -81,7 +96,7 @@ fn sweep(report: &Report) -> String {
     format!(
         "{}{}\n\n{}{}{}  - Source: {}\n",
         heading(&format!("Is {} right?", sweep.option)),
-        sweep.method(),
+        report.sweep_method(),
         columns("", &lines),
         heading("Tuning advice"),
         list(&report.advice()),

@@ -23,7 +23,13 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
         ],
         source: "https://raft.github.io/raft.pdf",
         check: check_election_timeout,
+        is_advised: |_, _| false,
+        side_effects: |_, _| Vec::new(),
+        product_setting: |settings| format!("option election_timeout {}", settings.text("election_timeout")),
     },
+    clients: |_| text!("Clients use one server at a time, and leave it only when its connection fails"),
+    lost_locks: None,
+    risk: |_| None,
     evidence: "systems/raft#validation",
     assumptions: &["A client uses one server, and moves to the next only when its connection fails"],
 };

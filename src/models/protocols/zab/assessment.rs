@@ -1,9 +1,14 @@
 //! The facts for a resilience report.
 
 use describe::assessment::{AssessmentProfile, SteadyWorkload, Tuning};
+use sim::Settings;
+use text::{Text, text};
 
 use crate::config::{Config, ESTABLISHED};
 use crate::members::Members;
+
+/// The default `maxSessionTimeout`, in ticks (`ZooKeeperServer.setMaxSessionTimeout`).
+const MAX_SESSION_TICKS: u64 = 20;
 
 pub const PROFILE: AssessmentProfile = AssessmentProfile {
     system: "zab",
@@ -23,7 +28,25 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
         ],
         source: "https://zookeeper.apache.org/doc/current/zookeeperAdmin.html",
         check: |_, _| None,
+        is_advised: |_, _| false,
+        side_effects: |current, tried| shortened_limits(current, tried).into_iter().collect(),
+        product_setting: |settings| format!("tickTime={}", settings.span("tick_time").0 / 1_000),
     },
+    clients: |_| {
+        text!("Clients use one server at a time, and leave it when its connection fails or a request times out")
+    },
+    lost_locks: None,
+    risk: |_| None,
     evidence: "systems/zab#validation",
     assumptions: &["A client uses one server, and moves to the next when its connection fails or a request times out"],
 };
+
+/// Says how a shorter tick shortens the other limits that are counted in ticks.
+pub fn shortened_limits(current: &Settings, tried: &Settings) -> Option<Text> {
+    let [old_tick, new_tick] = [current, tried].map(|settings| settings.span("tick_time"));
+    let [old_init, new_init] = [old_tick, new_tick].map(|tick| tick.times(current.number("init_limit")));
+    let [old_cap, new_cap] = [old_tick, new_tick].map(|tick| tick.times(MAX_SESSION_TICKS));
+    (new_tick < old_tick).then(|| {
+        text!("Cuts initLimit from {old_init} to {new_init}, and the default maxSessionTimeout from {old_cap} to {new_cap}")
+    })
+}

@@ -1,7 +1,7 @@
 //! The facts for a resilience report.
 
-use describe::assessment::{AssessmentProfile, SteadyWorkload, Tuning};
-use sim::Span;
+use describe::assessment::{AssessmentProfile, Guidance, Risk, SteadyWorkload, Tuning};
+use sim::{Settings, Span};
 use text::text;
 
 use crate::config::Config;
@@ -27,7 +27,28 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
         check: |_, rtt| {
             (rtt > MAX_RTT).then(|| text!("A round trip of {rtt} exceeds the 50 ms that Consul allows in a datacenter"))
         },
+        is_advised: |settings, rtt| settings.number("raft_multiplier") == 1 && rtt <= MAX_RTT,
+        side_effects: |_, _| Vec::new(),
+        product_setting: |settings| format!("performance {{ raft_multiplier = {} }}", settings.text("raft_multiplier")),
     },
+    clients: |settings| {
+        let timeout = settings.span("request_timeout");
+        text!(
+            "An agent keeps its server until a request fails, gossip removes the server, or {timeout} pass without a response"
+        )
+    },
+    lost_locks: Some(|settings| {
+        let (ttl, retries) = (settings.span("session_ttl"), settings.number("monitor_retries"));
+        Guidance {
+            assumption: text!(
+                "Sessions have a TTL of {ttl}, and a lock holder tolerates {retries} errors (MonitorRetries)"
+            ),
+            next_step: text!(
+                "Raise both MonitorRetries and the session TTL. Test them with the options `monitor_retries` and `session_ttl`"
+            ),
+        }
+    }),
+    risk: dead_server_cleanup,
     evidence: "systems/consul#conformance",
     assumptions: &[
         "Each client is an agent that uses one server until a request fails or gossip removes that server",
@@ -35,3 +56,19 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
     ],
     ..raft::assessment::PROFILE
 };
+
+/// Three voters become two, of which neither can fail.
+fn dead_server_cleanup(settings: &Settings) -> Option<Risk> {
+    let min_quorum = settings.number("min_quorum");
+    let can_shrink = settings.number("servers") == 3 && min_quorum < 3 && settings.is("cleanup_dead_servers", "on");
+    can_shrink.then(|| Risk {
+        consequence: text!(
+            "Autopilot removes a dead server, which leaves two voters. If one of those fails too, restarting the first server does not restore quorum"
+        ),
+        guidance: Guidance {
+            assumption: text!("`cleanup_dead_servers` is on and `min_quorum` is {min_quorum}; the runs have only single failures"),
+            next_step: text!("Set `min_quorum` to 3, or run five servers"),
+        },
+        dependency: None,
+    })
+}

@@ -1,7 +1,7 @@
 //! The facts for a resilience report.
 
-use describe::assessment::{AssessmentProfile, SteadyWorkload, Tuning};
-use sim::Span;
+use describe::assessment::{AssessmentProfile, Guidance, Risk, SteadyWorkload, Tuning};
+use sim::{Settings, Span};
 use text::text;
 
 /// Nacos raises a shorter election timeout to this (`JRaftServer.init`).
@@ -35,7 +35,25 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
             (settings.span("election_timeout") < MIN_ELECTION_TIMEOUT)
                 .then(|| text!("A real Nacos server raises an election timeout below 5 s to 5 s"))
         },
+        is_advised: |_, _| false,
+        side_effects: |_, _| Vec::new(),
+        product_setting: |settings| {
+            let millis = settings.span("election_timeout").0 / 1_000;
+            format!("nacos.core.protocol.raft.data.election_timeout_ms={millis}")
+        },
     },
+    clients: |settings| {
+        let timeout = settings.span("request_timeout");
+        text!("Clients are connected to one server at a time, and wait {timeout} for a response")
+    },
+    lost_locks: Some(|settings| Guidance {
+        assumption: text!(
+            "Clients use the lock as redesigned after Nacos 3.1, with a TTL of {ttl}",
+            ttl = settings.span("lock_ttl")
+        ),
+        next_step: text!("If you use this lock, make the work under it safe to overlap with that of the next holder"),
+    }),
+    risk: single_database,
     evidence: "systems/nacos#validation",
     assumptions: &[
         "An ephemeral registration succeeds once one server has it; when subscribers see it is not measured",
@@ -44,3 +62,17 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
     ],
     ..raft::assessment::PROFILE
 };
+
+/// The scenario `database_down` shows the consequence.
+fn single_database(settings: &Settings) -> Option<Risk> {
+    settings.is("storage", "mysql").then(|| Risk {
+        consequence: text!(
+            "The database is a single point of failure: without it, no configuration can be published and no server can start, although reads and the registry keep working"
+        ),
+        guidance: Guidance {
+            assumption: text!("The database is one server; Nacos' files do not show whether it is replicated"),
+            next_step: text!("Give the database a standby with automatic failover, and restart no Nacos server while it is down"),
+        },
+        dependency: Some("mysql"),
+    })
+}

@@ -3,11 +3,11 @@
 use sim::{NodeId, Span};
 use text::{Text, text};
 
+use super::Report;
 use super::experiment::RESTART_DOWNTIME;
 use super::findings::sentence;
 use super::format::duration;
 use super::sweep::PAUSE_GAP;
-use super::{Report, Sweep};
 
 /// Below this many runs, p99 is the maximum.
 const RUNS_FOR_P99: usize = 100;
@@ -20,16 +20,30 @@ impl Report<'_> {
         let mut parts = vec![text!("{system}, voters: {count}")];
         for zone in cluster.zones() {
             let servers = cluster.servers().filter(|id| cluster.zone_of(*id) == Some(zone.as_str()));
-            let servers = Text::list(servers.map(|id| Text::data(cluster.name(id))));
+            let servers = cluster.own_names(servers);
             parts.push(text!("zone {zone} ({servers})", zone = Text::verbatim(&zone)));
         }
+        if cluster.zones().is_empty() && !cluster.deployment.names.is_empty() {
+            parts.push(text!("members: {names}", names = cluster.own_names(cluster.servers())));
+        }
         let (done, seeds) = (self.seeds_done(), self.assessment.seeds);
+        // One workload may be ahead of another.
+        let most = self.rows.iter().map(|row| row.runs.len() + row.skipped).max().unwrap_or_default();
         parts.push(if done == seeds as usize {
             text!("runs per failure: {seeds}")
         } else {
+            let done = Text::data(if most > done { format!("{done}–{most}") } else { done.to_string() });
             text!("runs per failure so far: {done} of {seeds}")
         });
         parts
+    }
+
+    /// The names of the settings in the files that the runs do not use, in a sentence.
+    pub fn ignored_settings(&self) -> Option<Text> {
+        let ignored = &self.cluster().deployment.ignored;
+        let names = Text::list(ignored.iter().map(Text::verbatim));
+        (!ignored.is_empty())
+            .then(|| text!("The model has no counterpart for these, so they affect no result: {names}."))
     }
 
     pub fn assumptions(&self) -> Vec<Text> {
@@ -67,6 +81,11 @@ impl Report<'_> {
         if self.seeds_done() < RUNS_FOR_P99 {
             texts.push(text!("With fewer than 100 runs, p99 is the worst run."));
         }
+        let renamed = cluster.members().filter(|(node, name)| node != name);
+        let renamed: Vec<Text> = renamed.map(|(node, name)| Text::verbatim(format!("{node} = {name}"))).collect();
+        if !renamed.is_empty() {
+            texts.push(text!("Scripts and linked runs number the members: {names}.", names = Text::list(renamed)));
+        }
         let own = cluster.profile.assumptions.iter().map(|assumption| Text::from(*assumption));
         texts.extend(own.chain(cluster.notes.iter().cloned()).map(sentence));
         texts
@@ -87,19 +106,27 @@ impl Report<'_> {
     pub fn advice(&self) -> Vec<Text> {
         self.cluster().profile.tuning.advice.iter().map(|advice| sentence(Text::from(*advice))).collect()
     }
-}
 
-impl Sweep {
-    /// How the sweep's two measures are defined.
-    pub fn method(&self) -> Text {
-        if self.pause == Span::ZERO {
-            return text!(
-                "Failover is the time from the leader's power loss to a new leader. Needless elections are those that latency, jitter and packet loss cause while no server fails."
-            );
-        }
-        let (pause, gap) = (duration(self.pause), duration(PAUSE_GAP));
-        text!(
-            "Failover is the time from the leader's power loss to a new leader. Needless elections are counted while no server fails, but the leader pauses every {gap} for a random time of up to {pause}."
-        )
+    /// How the sweep's two measures are defined, and the number of its runs. Empty without a sweep.
+    pub fn sweep_method(&self) -> Text {
+        let Some(sweep) = &self.assessment.sweep else { return Text::default() };
+        let (pause, gap) = (duration(sweep.pause), duration(PAUSE_GAP));
+        let elections = if sweep.pause == Span::ZERO {
+            text!("Needless elections are those that latency, jitter and packet loss cause while no server fails")
+        } else {
+            text!(
+                "Needless elections are counted while no server fails, but the leader pauses every {gap} for a random time of up to {pause}"
+            )
+        };
+        let (done, seeds) = (self.sweep_seeds_done(), self.assessment.seeds);
+        let sample = if done == seeds as usize {
+            text!("Runs per value: {seeds}, separate from those of the failures above")
+        } else {
+            text!(
+                "Runs per value so far: {done} of {seeds}. Until all are done, the medians are rough, and no worst case or recommendation is given"
+            )
+        };
+        let failover = text!("Failover is the time from the leader's power loss to a new leader");
+        sentence(Text::sentences([failover, elections, sample]))
     }
 }

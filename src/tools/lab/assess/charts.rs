@@ -92,13 +92,14 @@ impl Renderer<'_> {
                 base - PANEL_HEIGHT - 18.0
             );
         }
-        let longest = rows.iter().filter_map(|row| row.failover(100)).max().unwrap_or_default().0.max(1);
+        let whisker = |row: &SweepRow| row.worst_failover().or(row.failover(50));
+        let longest = rows.iter().filter_map(whisker).max().unwrap_or_default().0.max(1);
         let failover_y = |span: Span| FAILOVER_BASE - PANEL_HEIGHT * span.0 as f64 / longest as f64;
         let most = rows.iter().filter_map(SweepRow::elections_per_hour).fold(1.0, f64::max);
         let mut previous = None;
         for (index, row) in rows.iter().enumerate() {
             let x = center(index);
-            let point = row.failover(50).zip(row.failover(100));
+            let point = row.failover(50).zip(whisker(row));
             if let Some((median, worst)) = point {
                 let (y, top) = (failover_y(median), failover_y(worst));
                 let (from_x, from_y) = previous.unwrap_or((x, y));

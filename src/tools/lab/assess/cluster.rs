@@ -6,6 +6,8 @@ use engine::system::{self, Settings, System, Systems};
 use sim::{NodeId, NodeKind, Roster, Span};
 use text::{Text, text};
 use worker_api::Diagnostic;
+use worker_api::assess::Answers;
+use worker_api::deployment::Deployment;
 
 /// Enough for one client to be on a failed server, and the others elsewhere.
 const MIN_WRITERS: usize = 3;
@@ -22,6 +24,13 @@ pub fn base_settings(systems: Systems, script: &Script) -> Result<(&'static dyn 
     Ok((system, settings))
 }
 
+/// Where a report is requested, which decides whether it names flags or controls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Interface {
+    CommandLine,
+    Page,
+}
+
 pub struct Cluster {
     pub system: &'static dyn System,
     pub profile: &'static AssessmentProfile,
@@ -30,6 +39,10 @@ pub struct Cluster {
     pub title: String,
     /// Where the assessed cluster differs from the user's description, as sentences without a full stop.
     pub notes: Vec<Text>,
+    /// What the configuration files say besides the settings, and what they leave open that the user has not supplied.
+    pub deployment: Deployment,
+    pub(super) interface: Interface,
+    pub(super) skips_zones: bool,
     pub(super) roster: Roster<()>,
     /// The clients that run the workload. Every zone has one outside it.
     pub(super) writers: Vec<NodeId>,
@@ -62,7 +75,7 @@ impl Timing {
 }
 
 impl Cluster {
-    /// `script` gives only the title; its commands are not run.
+    /// `script` gives only the title and the deployment; its commands are not run.
     ///
     /// # Errors
     /// The system has no profile.
@@ -71,6 +84,8 @@ impl Cluster {
         system: &'static dyn System,
         mut settings: Settings,
         script: &Script,
+        answers: Answers,
+        interface: Interface,
     ) -> Result<Cluster, Diagnostic> {
         let profile = profiles.iter().find(|profile| profile.system == system.name()).ok_or_else(|| {
             let names = Text::list(profiles.iter().map(|profile| Text::verbatim(profile.system)));
@@ -96,8 +111,23 @@ impl Cluster {
         let (roster, mut timing) = (system.roster(&settings), Timing::new((profile.failure_timeout)(&settings)));
         // Several workloads share the number of requests, so that a report takes about the same time.
         timing.interval = timing.interval.times(profile.workloads.len() as u64);
-        let title = script.title.clone();
-        let mut cluster = Cluster { system, profile, settings, title, notes, roster, writers: Vec::new(), timing };
+        // In a script without a title, the first comment may belong to the deployment.
+        let has_title = Deployment::parse(&format!("# {}", script.title)) == Deployment::default();
+        let mut cluster = Cluster {
+            system,
+            profile,
+            settings,
+            title: if has_title { script.title.clone() } else { String::new() },
+            notes,
+            // Its names are printed to a terminal.
+            deployment: Deployment::parse(&script.source.replace(|char: char| char.is_control() && char != '\n', " ")),
+            interface,
+            skips_zones: answers.skips_zones,
+            roster,
+            writers: Vec::new(),
+            timing,
+        };
+        cluster.close_gaps(answers);
         cluster.place_writers();
         Ok(cluster)
     }
@@ -139,6 +169,16 @@ impl Cluster {
         self.roster.name(id)
     }
 
+    /// The members' own names, or else those of the nodes, as a list.
+    pub(super) fn own_names(&self, ids: impl IntoIterator<Item = NodeId>) -> Text {
+        Text::list(ids.into_iter().map(|id| Text::verbatim(self.deployment.name_of(self.name(id)))))
+    }
+
+    /// Each server's name in scripts, and its own.
+    pub fn members(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.servers().map(|id| self.name(id)).map(|node| (node, self.deployment.name_of(node)))
+    }
+
     pub(super) fn servers(&self) -> impl Iterator<Item = NodeId> {
         self.roster.of_kind(NodeKind::Server)
     }
@@ -158,6 +198,24 @@ impl Cluster {
     pub(super) fn zones(&self) -> Vec<String> {
         let names = self.settings.topology.zones().iter().map(|zone| zone.name.clone());
         names.filter(|zone| self.servers().any(|id| self.zone_of(id) == Some(zone.as_str()))).collect()
+    }
+
+    /// The zones whose loss is assessed.
+    pub(super) fn assessed_zones(&self) -> Vec<String> {
+        if self.skips_zones { Vec::new() } else { self.zones() }
+    }
+
+    /// The servers of each host that has several. Groups that overlap are one host.
+    pub(super) fn shared_hosts(&self) -> Vec<Vec<NodeId>> {
+        let mut hosts: Vec<Vec<NodeId>> = self.servers().map(|id| vec![id]).collect();
+        for nodes in &self.deployment.shared_hosts {
+            let is_named = |id: &NodeId| nodes.iter().any(|node| node == self.name(*id));
+            let mut merged: Vec<NodeId> = hosts.extract_if(.., |host| host.iter().any(is_named)).flatten().collect();
+            merged.sort();
+            hosts.extend((!merged.is_empty()).then_some(merged));
+        }
+        hosts.retain(|host| host.len() > 1);
+        hosts
     }
 
     pub(super) fn zone_of(&self, id: NodeId) -> Option<&str> {
@@ -184,6 +242,8 @@ impl Cluster {
     pub fn setup_script(&self, seed: u32) -> String {
         let mut settings = self.settings.clone();
         settings.seed = seed.into();
-        system::setup_script(self.system, &settings)
+        // The ignored settings would only make links longer.
+        let deployment = Deployment { ignored: Vec::new(), ..self.deployment.clone() };
+        format!("{}{deployment}", system::setup_script(self.system, &settings))
     }
 }

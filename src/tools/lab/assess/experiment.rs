@@ -95,7 +95,7 @@ impl Experiment<'_> {
         let failed_at = self.runner.now();
         match &fault {
             Some(fault) => {
-                self.runner.execute(&fault.inject)?;
+                fault.inject.lines().try_for_each(|line| self.runner.execute(line))?;
                 self.run_for(timing.duration);
             }
             None => self.restart_in_turn(),
@@ -105,7 +105,7 @@ impl Experiment<'_> {
         let recovery = self.wait_for_recovery(if can_recover { timing.duration } else { Span::ZERO });
         let repaired_at = self.runner.now();
         if let Some(fault) = &fault {
-            self.runner.execute(&fault.repair)?;
+            fault.repair.lines().try_for_each(|line| self.runner.execute(line))?;
             // A node that returns can disrupt the cluster a second time.
             self.run_for(timing.step);
         }

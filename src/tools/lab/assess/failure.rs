@@ -15,6 +15,11 @@ pub enum Failure {
     LeaderPowerLoss,
     LeaderPause,
     FollowerLoss,
+    /// The servers on one host, and their own names.
+    HostLoss {
+        servers: Vec<NodeId>,
+        names: Text,
+    },
     ZoneLoss(String),
     ZoneIsolation(String),
     LinkCut,
@@ -25,6 +30,7 @@ pub enum Failure {
 
 /// A failure in one run.
 pub(super) struct Fault {
+    /// One or more lines, like `repair`.
     pub inject: String,
     pub repair: String,
     /// The nodes that the rest of the cluster has to do without.
@@ -37,8 +43,10 @@ impl Failure {
         let has_followers = cluster.voters().len() > 1;
         let mut failures = vec![Failure::LeaderCrash, Failure::LeaderPowerLoss, Failure::LeaderPause];
         failures.extend(has_followers.then_some(Failure::FollowerLoss));
-        failures.extend(cluster.zones().into_iter().map(Failure::ZoneLoss));
-        failures.extend(cluster.zones().into_iter().map(Failure::ZoneIsolation));
+        let host_loss = |servers: Vec<NodeId>| Failure::HostLoss { names: cluster.own_names(servers.clone()), servers };
+        failures.extend(cluster.shared_hosts().into_iter().map(host_loss));
+        failures.extend(cluster.assessed_zones().into_iter().map(Failure::ZoneLoss));
+        failures.extend(cluster.assessed_zones().into_iter().map(Failure::ZoneIsolation));
         if has_followers {
             failures.extend([Failure::LinkCut, Failure::OneWayCut]);
         }
@@ -53,6 +61,7 @@ impl Failure {
             Failure::LeaderPowerLoss => "leader_power_loss",
             Failure::LeaderPause => "leader_pause",
             Failure::FollowerLoss => "follower_loss",
+            Failure::HostLoss { .. } => "host_loss",
             Failure::ZoneLoss(_) => "zone_loss",
             Failure::ZoneIsolation(_) => "zone_isolation",
             Failure::LinkCut => "link_cut",
@@ -75,6 +84,7 @@ impl Failure {
             Failure::LeaderPowerLoss => text!("Leader loses power"),
             Failure::LeaderPause => text!("Leader is paused"),
             Failure::FollowerLoss => text!("Follower is lost"),
+            Failure::HostLoss { names, .. } => text!("Host of {names} is lost"),
             Failure::ZoneLoss(zone) => text!("Zone {zone} is lost", zone = Text::verbatim(zone)),
             Failure::ZoneIsolation(zone) => text!("Zone {zone} is isolated", zone = Text::verbatim(zone)),
             Failure::LinkCut => text!("One link is cut"),
@@ -90,6 +100,7 @@ impl Failure {
             Failure::LeaderPowerLoss => text!("The leader's host goes silent and loses its unsynced writes"),
             Failure::LeaderPause => text!("The leader's process is suspended, and its connections stay open"),
             Failure::FollowerLoss => text!("A voting follower loses power; the seeds take turns among the followers"),
+            Failure::HostLoss { .. } => text!("The servers that share an address or a machine lose power together"),
             Failure::ZoneLoss(_) => text!("Every node in the zone loses power"),
             Failure::ZoneIsolation(_) => text!("Every link that leaves the zone is cut"),
             Failure::LinkCut => text!("The link between the leader and one follower is cut"),
@@ -103,9 +114,20 @@ impl Failure {
         }
     }
 
-    /// Whether this is the loss of a single node or zone, which a cluster must survive to pass.
+    /// Whether this is the loss of a single node, host or zone, which a cluster must survive to pass.
     pub fn is_single_loss(&self) -> bool {
         !matches!(self, Failure::LinkCut | Failure::OneWayCut | Failure::SlowDisk | Failure::RollingRestart)
+    }
+
+    /// Whether this loss can leave the cluster without a quorum.
+    pub(super) fn loses_quorum(&self, cluster: &Cluster) -> bool {
+        match self {
+            Failure::HostLoss { servers, .. } => !cluster.has_quorum_without(servers),
+            Failure::ZoneLoss(zone) | Failure::ZoneIsolation(zone) => {
+                !cluster.has_quorum_without(&cluster.nodes_in(zone))
+            }
+            _ => self.is_single_loss() && cluster.voters().iter().any(|id| !cluster.has_quorum_without(&[*id])),
+        }
     }
 
     /// Returns `None` for a rolling restart, which is a procedure rather than one fault.
@@ -124,6 +146,12 @@ impl Failure {
                 let follower = indispensable.filter(|_| seed == 1).unwrap_or(follower_at(seed));
                 let name = cluster.name(follower);
                 (format!("crash {name} power"), format!("restart {name}"), vec![follower])
+            }
+            Failure::HostLoss { servers, .. } => {
+                let names = || servers.iter().map(|id| cluster.name(*id));
+                let crash: Vec<String> = names().map(|name| format!("crash {name} power")).collect();
+                let restart: Vec<String> = names().map(|name| format!("restart {name}")).collect();
+                (crash.join("\n"), restart.join("\n"), servers.clone())
             }
             Failure::ZoneLoss(zone) => {
                 (format!("crash {zone} power"), format!("restart {zone}"), cluster.nodes_in(zone))

@@ -6,7 +6,7 @@ use text::{Catalog, Text, escape_markup, text};
 use worker_api::assess::{RenderedReport, RenderedValue};
 
 use super::format::{duration, number};
-use super::{Recovery, Report, Row, Sweep, SweepRow};
+use super::{Finding, Recovery, Report, Row, Sweep, SweepRow, Verdict};
 
 const STYLE: &str = include_str!("report.css");
 /// The colours and the frame that the page otherwise provides.
@@ -29,7 +29,7 @@ impl Renderer<'_> {
     /// The parts that the page arranges around its controls.
     pub fn parts(&self) -> RenderedReport {
         let report = self.report;
-        let (before, after) = (self.before_chart(), self.after_chart());
+        let (verdict, before, after) = (self.verdict(), self.before_chart(), self.after_chart());
         let mut values = Vec::new();
         if let Some(sweep) = &report.assessment.sweep {
             values.extend(report.sweep.iter().enumerate().map(|(index, row)| RenderedValue {
@@ -41,15 +41,17 @@ impl Renderer<'_> {
         }
         RenderedReport {
             jobs: report.assessment.jobs(),
-            document: self.assemble(&before, &after),
-            sections: [format!("<style>{STYLE}</style>{before}"), after],
+            document: self.assemble(&(verdict.clone() + &before), &after),
+            sections: [format!("<style>{STYLE}</style>{verdict}"), before, after],
+            needs_size: report.cluster().deployment.unknown_size.is_some(),
+            needs_zones: !report.cluster().deployment.unknown_zones.is_empty(),
             sweep: values,
             current_value: report.sweep.iter().position(|row| row.value.is_current).unwrap_or_default() as u32,
         }
     }
 
     pub fn document(&self) -> String {
-        self.assemble(&self.before_chart(), &self.after_chart())
+        self.assemble(&(self.verdict() + &self.before_chart()), &self.after_chart())
     }
 
     fn assemble(&self, before: &str, after: &str) -> String {
@@ -93,23 +95,41 @@ impl Renderer<'_> {
         self.report.assessment.sweep.as_ref().filter(|_| !self.report.sweep.is_empty())
     }
 
-    fn before_chart(&self) -> String {
+    fn verdict(&self) -> String {
         let report = self.report;
         let summary: Vec<String> = report.summary().iter().map(|part| self.text(part)).collect();
-        let mut html = format!("<p class=\"summary\">{}</p>", summary.join(" · "));
-        if let Some(verdict) = report.verdict() {
-            let (class, glyph) = if report.passes() { ("passes", "✓") } else { ("critical", "✕") };
-            let verdict = self.text(&verdict);
-            let _infallible =
-                write!(html, "<p class=\"outcome {class}\"><i aria-hidden=\"true\">{glyph}</i>{verdict}</p>");
-        }
-        html.push_str("<ul class=\"findings\">");
-        for finding in report.findings() {
+        let (class, glyph) = match report.verdict() {
+            Verdict::Survives => ("passes", "✓"),
+            Verdict::Fails => ("critical", "✕"),
+            Verdict::Undetermined => ("undetermined", "?"),
+            Verdict::Incomplete => ("incomplete", "…"),
+        };
+        format!(
+            "<p class=\"summary\">{}</p><p class=\"outcome {class}\"><i aria-hidden=\"true\">{glyph}</i><span>{}</span></p>",
+            summary.join(" · "),
+            self.prose(&report.verdict_text())
+        )
+    }
+
+    fn findings(&self, findings: &[Finding]) -> String {
+        let mut html = String::from("<ul class=\"findings\">");
+        for finding in findings {
             let (class, glyph, text) = (finding.severity.id(), finding.severity.glyph(), self.prose(&finding.text));
             let _infallible =
-                write!(html, "<li class=\"{class}\"><i aria-hidden=\"true\">{glyph}</i><span>{text}</span></li>");
+                write!(html, "<li class=\"{class}\"><i aria-hidden=\"true\">{glyph}</i><div><p>{text}</p>");
+            for (label, detail) in finding.details() {
+                let _infallible =
+                    write!(html, "<p class=\"detail\"><b>{}</b> {}</p>", self.text(&label), self.prose(detail));
+            }
+            html.push_str("</div></li>");
         }
-        html.push_str("</ul>");
+        html + "</ul>"
+    }
+
+    fn before_chart(&self) -> String {
+        let report = self.report;
+        let (key, others) = report.key_findings();
+        let mut html = self.findings(&key);
         for rows in report.tables() {
             let title = match rows[0].workload.title {
                 "" => text!("Results by failure"),
@@ -117,9 +137,12 @@ impl Renderer<'_> {
             };
             html += &[self.heading(&title), self.table(rows), self.outage_chart(rows)].concat();
         }
+        if !others.is_empty() {
+            html += &[self.heading(&text!("Further findings")), self.findings(&others)].concat();
+        }
         if let Some(sweep) = self.sweep() {
             html += &self.heading(&text!("Is `{option}` right?", option = Text::verbatim(sweep.option)));
-            let _infallible = write!(html, "<p class=\"method\">{}</p>", self.text(&sweep.method()));
+            let _infallible = write!(html, "<p class=\"method\">{}</p>", self.text(&report.sweep_method()));
         }
         html
     }
@@ -168,10 +191,16 @@ impl Renderer<'_> {
     /// The measurements at one value, in a sentence.
     fn readout(&self, sweep: &Sweep, row: &SweepRow) -> String {
         let setting = Text::verbatim(format!("{} {}", sweep.option, row.value.text));
-        let measured = match (row.failover(50), row.failover(100), row.elections_per_hour()) {
+        let measured = match (row.failover(50), row.worst_failover(), row.elections_per_hour()) {
             (Some(median), Some(worst), Some(rate)) => {
                 let (median, worst, rate) = (duration(median), duration(worst), number(rate));
                 text!("`{setting}`: failover takes {median} (worst {worst}), with {rate} needless elections per hour.")
+            }
+            (Some(median), None, Some(rate)) => {
+                let (median, rate) = (duration(median), number(rate));
+                text!(
+                    "`{setting}`: failover takes {median} in the runs so far, with {rate} needless elections per hour."
+                )
             }
             _ => text!("`{setting}`: no failover was measured."),
         };
@@ -189,6 +218,9 @@ impl Renderer<'_> {
         for failure in failures {
             let (failure, description) = (failure.title(), failure.description());
             descriptions.push(text!("{failure}: {description}.", description = description.lowercased()));
+        }
+        if let Some(ignored) = report.ignored_settings() {
+            html += &[self.heading(&text!("Ignored settings")), self.list(&[ignored])].concat();
         }
         let _infallible = write!(
             html,

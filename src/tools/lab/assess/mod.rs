@@ -6,7 +6,9 @@
 //! - `cluster` prepares the user's settings, and `failure` lists the failures that apply to them.
 //! - `experiment` runs one failure from a shared start-up, and `requests` measures what its clients saw.
 //! - `sweep` varies one option.
-//! - `report`, `findings` and `assumptions` turn results into numbers and sentences, and [`html`] renders those.
+//! - `gaps` lists what the user's files leave open.
+//! - `report` turns results into numbers; `verdict`, `findings`, `recommendation` and `assumptions` into sentences; and
+//!   [`html`] renders those.
 
 mod assumptions;
 mod charts;
@@ -15,11 +17,14 @@ mod experiment;
 mod failure;
 mod findings;
 mod format;
+mod gaps;
 pub mod html;
+mod recommendation;
 mod report;
 mod requests;
 mod runner;
 mod sweep;
+mod verdict;
 
 use describe::assessment::AssessmentProfile;
 use engine::script::Script;
@@ -28,13 +33,14 @@ use serde::{Deserialize, Serialize};
 use worker_api::Diagnostic;
 use worker_api::assess::{AssessSpec, Job};
 
-pub use self::cluster::{Cluster, base_settings};
+pub use self::cluster::{Cluster, Interface, base_settings};
 pub use self::experiment::Measurement;
 pub use self::failure::Failure;
 pub use self::findings::{Finding, Severity};
 pub use self::report::{Report, Row, SweepRow, WorstRun};
 pub use self::requests::{Outage, Recovery, Share};
 pub use self::sweep::{Sweep, SweepRun};
+pub use self::verdict::Verdict;
 
 /// The sweep's first seeds run early, so that its chart does not wait for all failures.
 const EARLY_SWEEP_SEEDS: u32 = 3;
@@ -62,6 +68,8 @@ impl Assessment {
         Assessment { failures: Failure::all(&cluster), cluster, seeds, sweep }
     }
 
+    /// Plans a report for the page.
+    ///
     /// # Errors
     /// The script or the sweep is invalid, or the system has no profile.
     pub fn from_spec(
@@ -71,7 +79,7 @@ impl Assessment {
     ) -> Result<Assessment, Diagnostic> {
         let script = Script::parse(&spec.script)?;
         let (system, settings) = base_settings(systems, &script)?;
-        let cluster = Cluster::new(profiles, system, settings, &script)?;
+        let cluster = Cluster::new(profiles, system, settings, &script, spec.answers, Interface::Page)?;
         let sweep = spec.sweep.as_ref().map(|sweep| Sweep::new(&cluster, sweep)).transpose()?;
         Ok(Assessment::new(cluster, spec.seeds, sweep))
     }

@@ -1,7 +1,7 @@
 //! Summarizes the runs of each failure and of each value of the sweep.
 
 use describe::assessment::SteadyWorkload;
-use sim::{NodeId, Span, Time};
+use sim::{NodeId, Settings, Span, Time};
 use text::{Catalog, Text, text};
 use worker_api::frame::Position;
 use worker_api::share;
@@ -46,8 +46,10 @@ pub struct SweepRow<'a> {
     pub runs: Vec<SweepRun>,
     /// The number of seeds that were tried.
     pub seeds: usize,
-    /// How the value departs from the product's advice.
-    pub warning: Option<Text>,
+    /// Whether more seeds are planned.
+    pub is_partial: bool,
+    /// How the value departs from the product's advice, and its side effects.
+    pub warnings: Vec<Text>,
 }
 
 impl<'a> Report<'a> {
@@ -73,10 +75,16 @@ impl<'a> Report<'a> {
         });
         let seeds = jobs.clone().count();
         let values = assessment.sweep.iter().filter(|_| seeds > 0).flat_map(|sweep| &sweep.values);
+        let tuning = cluster.profile.tuning;
+        let is_tuning = assessment.sweep.as_ref().is_some_and(|sweep| sweep.option == tuning.option);
+        let warnings = |tried: &Settings| {
+            let side_effects = if is_tuning { (tuning.side_effects)(&cluster.settings, tried) } else { Vec::new() };
+            (tuning.check)(tried, cluster.longest_rtt()).into_iter().chain(side_effects).collect::<Vec<Text>>()
+        };
         let sweep_row = |(column, value): (usize, &'a SweepValue)| {
-            let check = |settings| (cluster.profile.tuning.check)(settings, cluster.longest_rtt());
+            let warnings = value.settings.as_ref().map(warnings).unwrap_or_default();
             let runs = jobs.clone().filter_map(|runs| *runs.get(column)?).collect();
-            SweepRow { value, runs, seeds, warning: value.settings.as_ref().ok().and_then(check) }
+            SweepRow { value, runs, seeds, is_partial: seeds < assessment.seeds as usize, warnings }
         };
         Report { assessment, rows, sweep: values.enumerate().map(sweep_row).collect() }
     }
@@ -92,9 +100,15 @@ impl<'a> Report<'a> {
         counts.min().filter(|_| self.rows.len() == all_rows).unwrap_or_default()
     }
 
-    /// Whether the cluster survived the loss of every single node and zone, in every run so far.
-    pub fn passes(&self) -> bool {
-        self.rows.iter().all(|row| !row.failure.is_single_loss() || row.is_survived())
+    /// The number of seeds with which the sweep has been run.
+    pub fn sweep_seeds_done(&self) -> usize {
+        self.sweep.first().map_or(0, |row| row.seeds)
+    }
+
+    /// Whether every planned run is in the report.
+    pub fn is_complete(&self) -> bool {
+        let seeds = self.assessment.seeds as usize;
+        self.seeds_done() == seeds && (self.assessment.sweep.is_none() || self.sweep_seeds_done() == seeds)
     }
 
     /// The rows of each workload.
@@ -252,7 +266,7 @@ impl SweepRow<'_> {
         let cell = |value: Option<String>| Text::data(value.as_deref().unwrap_or("–"));
         [
             cell(self.failover(50).map(duration)),
-            cell(self.failover(100).map(duration)),
+            cell(self.worst_failover().map(duration)),
             cell(self.elections_per_hour().map(number)),
             self.remarks(),
         ]
@@ -263,6 +277,11 @@ impl SweepRow<'_> {
         let mut failovers: Vec<Span> = self.runs.iter().filter_map(|run| run.failover).collect();
         failovers.sort();
         percentile(&failovers, percent)
+    }
+
+    /// `None` while runs are missing, because the worst of a few runs says little.
+    pub fn worst_failover(&self) -> Option<Span> {
+        self.failover(100).filter(|_| !self.is_partial)
     }
 
     /// The number of seeds in which no leader was elected, at the start or after the failure.
@@ -283,6 +302,6 @@ impl SweepRow<'_> {
         }
         let (count, total) = (self.leaderless_runs(), self.seeds);
         let leaderless = (count > 0).then(|| text!("No leader was elected in {count} of {total} runs"));
-        Text::sentences(leaderless.into_iter().chain(self.warning.clone()))
+        Text::sentences(leaderless.into_iter().chain(self.warnings.iter().cloned()))
     }
 }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use describe::Span;
 use futures_util::future::try_join_all;
 use worker_api::assess::{
-    AssessReply, AssessRequest, AssessSpec, DEFAULT_PAUSE, DEFAULT_SEEDS, Job, RenderedReport, SweepSpec,
+    Answers, AssessReply, AssessRequest, AssessSpec, DEFAULT_PAUSE, DEFAULT_SEEDS, Job, RenderedReport, SweepSpec,
 };
 use worker_api::{Diagnostic, Reply, Request, decode, encode};
 use yew::Callback;
@@ -37,6 +37,7 @@ pub struct AssessState {
     overrides: String,
     /// The longest pause of the leader in the sweep.
     pub pause: Span,
+    answers: Answers,
     is_chinese: bool,
     results: Vec<(Job, Vec<u8>)>,
     pub report: Option<Rc<RenderedReport>>,
@@ -64,7 +65,11 @@ impl Assessor {
         self.on_change.replace(Some(on_change));
         self.restart(|state| {
             if state.origin != script || state.error.is_some() {
-                *state = AssessState { origin: script.to_owned(), pause: DEFAULT_PAUSE, ..AssessState::default() };
+                // The user's answers still hold after a tried value has been applied.
+                let is_same_cluster = without_options(&state.origin).eq(without_options(script));
+                let (pause, answers) =
+                    if is_same_cluster { (state.pause, state.answers) } else { (DEFAULT_PAUSE, Answers::default()) };
+                *state = AssessState { origin: script.to_owned(), pause, answers, ..AssessState::default() };
             }
             (state.is_chinese, state.is_stale) = (is_chinese, true);
         });
@@ -90,8 +95,17 @@ impl Assessor {
 
     /// Starts over with another value of an option.
     pub fn set_option(self: &Rc<Self>, name: &str, value: &str) {
+        self.start_over(|state| state.overrides = format!("option {name} {value}\n"));
+    }
+
+    /// Starts over with a further answer to what the configuration files leave open.
+    pub fn answer(self: &Rc<Self>, change: impl FnOnce(&mut Answers)) {
+        self.start_over(|state| change(&mut state.answers));
+    }
+
+    fn start_over(self: &Rc<Self>, change: impl FnOnce(&mut AssessState)) {
         self.restart(|state| {
-            state.overrides = format!("option {name} {value}\n");
+            change(state);
             state.results.clear();
             (state.report, state.is_stopped, state.is_stale) = (None, false, true);
         });
@@ -174,7 +188,16 @@ impl Assessor {
     }
 }
 
+fn without_options(script: &str) -> impl Iterator<Item = &str> {
+    script.lines().filter(|line| !line.starts_with("option "))
+}
+
 impl AssessState {
+    /// Whether the report is on a tried value instead of the cluster's own.
+    pub fn has_override(&self) -> bool {
+        !self.overrides.is_empty()
+    }
+
     /// The numbers of finished jobs and of all jobs.
     pub fn progress(&self) -> (usize, usize) {
         (self.results.len(), self.report.as_ref().map_or(0, |report| report.jobs.len()))
@@ -190,6 +213,7 @@ impl AssessState {
             script: format!("{}{}", self.origin, self.overrides),
             seeds: DEFAULT_SEEDS,
             sweep: Some(SweepSpec { range: String::new(), pause: self.pause }),
+            answers: self.answers,
         }
     }
 

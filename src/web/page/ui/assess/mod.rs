@@ -53,6 +53,7 @@ pub fn setup_script(view: &View) -> AttrValue {
             }
         }
     }
+    let _infallible = write!(script, "{}", run.deployment);
     script.into()
 }
 
@@ -112,11 +113,33 @@ pub fn Assess(props: &AssessProps) -> Html {
             if let Some(report) = state.report.as_ref() {
                 <div class="resilience">
                     <div>{ rendered(&report.sections[0]) }</div>
-                    <SweepControls strings={props.strings} report={report.clone()} pause={state.pause} />
+                    { gap_controls(props, report) }
                     <div>{ rendered(&report.sections[1]) }</div>
+                    <SweepControls strings={props.strings} report={report.clone()} pause={state.pause} has_override={state.has_override()} on_intent={props.on_intent.clone()} />
+                    <div>{ rendered(&report.sections[2]) }</div>
                 </div>
             }
         </>
+    }
+}
+
+/// The buttons that supply what the configuration files leave open. The verdict names them.
+fn gap_controls(props: &AssessProps, report: &RenderedReport) -> Html {
+    let own = AssessStrings::of(props.strings);
+    let confirm_size = |_| assessor().answer(|answers| answers.confirms_size = true);
+    let skip_zones = |_| assessor().answer(|answers| answers.skips_zones = true);
+    html! {
+        if report.needs_size || report.needs_zones {
+            <div class="assess-gaps">
+                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Settings).on_click(&props.on_intent)}>{ props.strings.options }</button>
+                if report.needs_size {
+                    <button class="button-outlined" onclick={confirm_size}>{ own.confirm_size }</button>
+                }
+                if report.needs_zones {
+                    <button class="button-outlined" onclick={skip_zones}>{ own.skip_zones }</button>
+                }
+            </div>
+        }
     }
 }
 
@@ -130,6 +153,9 @@ struct SweepProps {
     strings: &'static Strings,
     report: Rc<RenderedReport>,
     pause: Span,
+    /// Whether the report's current value is a tried one.
+    has_override: bool,
+    on_intent: Callback<Intent>,
 }
 
 /// The sweep's chart, with sliders for the value and for the pauses.
@@ -146,7 +172,9 @@ fn SweepControls(props: &SweepProps) -> Html {
     let preview_pause = move |event: InputEvent| pause.set(position(&event));
     let apply_pause = move |event: Event| assessor().set_pause(Span::millis(PAUSES_MS[position(&event)]));
     let (name, text) = (value.option.clone(), value.value.clone());
-    let apply_value = move |_| assessor().set_option(&name, &text);
+    let apply_value = Intent::ChangeSetting(format!("option {name} {text}")).on_click(&props.on_intent);
+    let try_value = move |_| assessor().set_option(&name, &text);
+    let is_current = index == report.current_value as usize;
     html! {
         <div>
             <div class="assess-sliders">
@@ -154,7 +182,8 @@ fn SweepControls(props: &SweepProps) -> Html {
                     <input type="range" max={(report.sweep.len() - 1).to_string()} value={index.to_string()} aria-label={value.option.clone()} aria-valuetext={value.value.clone()} oninput={choose} /></label>
                 <label><span>{ own.pause }<b>{ &pause_text }</b></span>
                     <input type="range" max={(PAUSES_MS.len() - 1).to_string()} value={pause_index.to_string()} aria-label={own.pause} aria-valuetext={pause_text.clone()} oninput={preview_pause} onchange={apply_pause} /></label>
-                <button class="button-outlined" disabled={!value.is_valid || index == report.current_value as usize} onclick={apply_value}>{ own.assess_with }</button>
+                <button class="button-outlined" disabled={!value.is_valid || is_current} onclick={try_value}>{ own.assess_with }</button>
+                <button class="button-outlined" disabled={!value.is_valid || is_current && !props.has_override} onclick={apply_value}>{ own.apply }</button>
             </div>
             <div>{ rendered(&value.chart) }</div>
         </div>

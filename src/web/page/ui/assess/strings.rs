@@ -18,6 +18,9 @@ string_table! {
         save: "Save as HTML", "保存为 HTML";
         pause: "Longest leader pause", "Leader 最长停顿";
         assess_with: "Assess with this value", "用此值重新评估";
+        apply: "Apply to the cluster", "应用到集群";
+        confirm_size: "Confirm the size", "确认节点数";
+        skip_zones: "Skip zones", "跳过可用区";
         choose_system: "Choose a system", "选择系统";
     }
 }
