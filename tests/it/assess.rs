@@ -189,12 +189,11 @@ fn plan_sweep(script: &str, range: &str, seeds: u32) -> Assessment {
     assessment
 }
 
-/// The results of seed 1, with a sweep in which no value has a needless election, so that only the rules can exclude one.
-fn results_without_elections(assessment: &Assessment) -> [JobResult; 2] {
+/// One seed in which no value has a needless election, so that only the rules can exclude one.
+fn sweep_without_elections(assessment: &Assessment) -> JobResult {
     let run = SweepRun { failover: Some(Span::seconds(2)), elections: 0, observed: Span::seconds(60) };
     let values = &assessment.sweep.as_ref().expect("a sweep").values;
-    let runs = values.iter().map(|value| value.settings.is_ok().then_some(run)).collect();
-    [assessment.run(Job::Failures { workload: 0, seed: 1 }), JobResult::Sweep(runs)]
+    JobResult::Sweep(values.iter().map(|value| value.settings.is_ok().then_some(run)).collect())
 }
 
 #[test]
@@ -202,6 +201,7 @@ fn a_recommended_value_outlasts_the_pauses_has_no_side_effect_and_cites_only_adv
     let cases = [
         ("system zookeeper", "", Some("2s"), false),
         ("system zab\noption voters 3", "", Some("2s"), false),
+        ("system zookeeper\noption tick_time 100ms", "", Some("400ms"), false),
         ("system consul", "", Some("2"), false),
         ("system etcd", "", Some("1.5s"), true),
         ("system etcd", "election_timeout=8s..20s", None, false),
@@ -210,7 +210,7 @@ fn a_recommended_value_outlasts_the_pauses_has_no_side_effect_and_cites_only_adv
     ];
     for (script, range, expected, fits_advice) in cases {
         let assessment = plan_sweep(script, range, 1);
-        let results = results_without_elections(&assessment);
+        let results = [JobResult::Failures { workload: 0, runs: vec![None] }, sweep_without_elections(&assessment)];
         let report = Report::new(&assessment, &results);
         assert_eq!(report.recommended().map(|row| row.value.text.as_str()), expected, "{script} {range}");
         let says_so = report.findings().iter().any(|finding| finding.text.contains("fits the product's advice"));
@@ -228,7 +228,7 @@ fn a_recommended_value_outlasts_the_pauses_has_no_side_effect_and_cites_only_adv
 #[test]
 fn a_partial_report_gives_its_sample_size_and_neither_passes_nor_recommends() {
     let assessment = plan_sweep("system etcd", "", 3);
-    let results = results_without_elections(&assessment);
+    let results = [assessment.run(Job::Failures { workload: 0, seed: 1 }), sweep_without_elections(&assessment)];
     let report = Report::new(&assessment, &results);
     assert_eq!(report.verdict(), Verdict::Incomplete);
     assert!(report.verdict_text().contains("1 of 3 runs") && report.sweep_method().contains("so far: 1 of 3"));
@@ -254,9 +254,10 @@ fn no_pass_rests_on_what_the_files_leave_open() {
             "would refuse to start: correct tickTime (zoo.cfg:2)",
         ),
     ];
+    let plan_with = |lines: &str| plan(&format!("system zab\noption voters 3\n{lines}\n"), &[Failure::LeaderCrash]);
+    let results = run(&plan_with(""));
     for (lines, verdict, text) in cases {
-        let assessment = plan(&format!("system raft\noption voters 3\n{lines}\n"), &[Failure::LeaderCrash]);
-        let results = run(&assessment);
+        let assessment = plan_with(lines);
         let report = Report::new(&assessment, &results);
         assert!(report.verdict() == verdict && report.verdict_text().contains(text), "{}", report.verdict_text());
         assert_eq!(report.cluster().title, "");
@@ -295,7 +296,7 @@ fn the_summary_has_the_failed_requests_and_the_ttl_that_lost_locks_rest_on() {
 #[test]
 fn the_command_line_names_the_flags_that_fill_the_gaps_and_exits_3_without_them() {
     let script = "# Imported\n# Unknown size: voters 3\n# Unknown zones: n1 n2 n3\n# Ignored: data-dir, <name>\n\
-                  system raft\noption voters 3\n";
+                  system zab\noption voters 3\n";
     let (path, html) = (write_script("assess-gaps", script), write_script("assess-gaps-html", ""));
     let assess = |flags: &[&str]| {
         let output = netsplit(&[&["assess", &path, "--seeds", "1"], flags].concat());
@@ -317,7 +318,7 @@ fn the_command_line_names_the_flags_that_fill_the_gaps_and_exits_3_without_them(
 
 #[test]
 fn a_server_that_a_flag_adds_to_imported_zones_gets_no_invented_zone() {
-    let script = "# Imported\n# Member names: n1=ada\nsystem raft\noption voters 1\nzone a n1\n";
+    let script = "# Imported\n# Member names: n1=ada\nsystem zab\noption voters 1\nzone a n1\n";
     let path = write_script("assess-added", script);
     let (report, code) = json(&["assess", &path, "--seeds", "1", "--json", "--option", "voters=3"]);
     assert_eq!((code, &report["result"], &report["survives"]), (Some(3), &json!("undetermined"), &json!(false)));

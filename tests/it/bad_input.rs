@@ -199,6 +199,7 @@ fn gzipped_zeros(start: &[u8], mebibytes: usize) -> Vec<u8> {
 fn check_refuses_junk_by_its_start_and_a_large_file_by_its_length() {
     let junk = "no history starts in the first 8 MiB";
     assert!(refusal("check", b"junk", 100 << 20).contains(junk));
+    assert!(refusal("check", b"[{[{[{", 100 << 20).contains(junk));
     assert!(refusal("check", &gzipped_zeros(b"", 2_000), 0).contains(junk));
     assert!(refusal("check", &vec![b'x'; 1 << 20], 0).contains(":1:1: error: unrecognised file format"));
     assert!(refusal("check", b"{:process 0", (1 << 30) + 1).contains("the history is larger than 1024 MiB"));

@@ -13,6 +13,9 @@ use super::options::example;
 use super::parse::Events;
 
 const MAX_DEPTH: u32 = 100;
+/// The reader takes up to 50 times as much memory as an entry that does not end.
+const MAX_ENTRY_BYTES: usize = 16 << 20;
+
 fn entry_hint() -> Text {
     let example = Text::verbatim("{:process 0, :type :invoke, :f :read, :value nil}");
     text!("an entry looks like {example}; :type is :invoke, :ok, :fail or :info")
@@ -217,8 +220,16 @@ impl<'t> Forms<'t> {
                 }
                 _ => {
                     let position = self.position;
-                    let (form, after) = edn::read(rest).map_err(|error| diagnostic(&error, position))?;
-                    self.advance(rest.len() - after.len());
+                    let end = (0..=MAX_ENTRY_BYTES.min(rest.len())).rfind(|end| rest.is_char_boundary(*end));
+                    let window = &rest[..end.unwrap_or_default()];
+                    let (form, after) = edn::read(window).map_err(|error| match error.code {
+                        Code::UnexpectedEOF if window.len() < rest.len() => position.error(
+                            text!("the entry is larger than {size} MiB", size = MAX_ENTRY_BYTES >> 20),
+                            text!("check for a missing bracket or quote in it"),
+                        ),
+                        _ => diagnostic(&error, position),
+                    })?;
+                    self.advance(window.len() - after.len());
                     return Ok(Some((form, position)));
                 }
             }
@@ -277,7 +288,13 @@ fn diagnostic(error: &Error, start: SourcePosition) -> Diagnostic {
 
 #[cfg(test)]
 mod tests {
-    use super::value;
+    use super::{MAX_ENTRY_BYTES, parse, value};
+
+    #[test]
+    fn an_entry_that_does_not_end_is_refused_at_the_limit() {
+        let error = parse(&format!("\n{{:value \"{}", "é".repeat(MAX_ENTRY_BYTES / 2))).err().expect("too large");
+        assert_eq!((error.line, error.message.as_str()), (2, "the entry is larger than 16 MiB"));
+    }
 
     #[test]
     fn values_are_parsed_or_rejected_with_a_position() {

@@ -13,16 +13,19 @@ use crate::{Fault, Format, History, calls, drain, edn, encoding, jepsen_log, jso
 pub const DETECTION_BYTES: u64 = 8 << 20;
 
 /// Rejects a large file that is no history, given its first [`DETECTION_BYTES`] after decompression. A shorter file is
-/// left to [`parse`].
+/// left to [`parse`]. The format is detected if it is `None`.
 ///
 /// # Errors
 /// No history of any format begins in `start`.
-pub fn check_start(start: &[u8]) -> Result<(), Diagnostic> {
+pub fn check_start(start: &[u8], format: Option<Format>) -> Result<(), Diagnostic> {
     if (start.len() as u64) < DETECTION_BYTES {
         return Ok(());
     }
     let text = decode_utf16(start).map_or_else(|| String::from_utf8_lossy(start), Cow::from);
-    if detect_format(&encoding::normalized(text)).is_some() {
+    let text = encoding::normalized(text);
+    let format = format.or_else(|| detect_format(&text).map(|(format, _)| format));
+    // In the other formats, an entry ends with a brace.
+    if format.is_some_and(|format| format == Format::JepsenLog || text.contains('}')) {
         return Ok(());
     }
     let size = DETECTION_BYTES >> 20;
@@ -37,7 +40,8 @@ fn detect_format(text: &str) -> Option<(Format, usize)> {
         let offset = line.as_ptr() as usize - text.as_ptr() as usize;
         Some((detect_format_at(line.trim(), &text[offset..])?, offset))
     });
-    detected.or_else(|| text.lines().any(jepsen_log::is_operation_line).then_some((Format::JepsenLog, 0)))
+    let is_log = || text.contains(':') && text.lines().any(jepsen_log::is_operation_line);
+    detected.or_else(|| is_log().then_some((Format::JepsenLog, 0)))
 }
 
 /// `text` is the rest of the file, starting with the line `first`.

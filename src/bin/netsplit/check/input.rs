@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Read};
 
 use engine::script::is_recording;
-use recordings::{DETECTION_BYTES, MAX_HISTORY_BYTES};
+use recordings::{DETECTION_BYTES, Format, MAX_HISTORY_BYTES};
 use text::Diagnostic;
 
 use crate::error::BadInput;
@@ -12,8 +12,8 @@ use crate::error::BadInput;
 /// An error does not quote a longer line, because laying it out takes half a second per megabyte.
 const MAX_QUOTED_BYTES: usize = 256 << 10;
 
-/// Reads and decodes a file, or standard input for `-`. With `has_format`, the history may start anywhere in it.
-pub fn read(path: &str, has_format: bool) -> Result<String, BadInput> {
+/// Reads and decodes a file, or standard input for `-`. `format` is the one that the user gave.
+pub fn read(path: &str, format: Option<Format>) -> Result<String, BadInput> {
     let unreadable = |error: io::Error| BadInput::io("read", path, &error);
     let bad = |diagnostic| BadInput::of(path, diagnostic);
     let too_large = || {
@@ -34,8 +34,8 @@ pub fn read(path: &str, has_format: bool) -> Result<String, BadInput> {
     let mut start = Vec::new();
     // A gzip stream may be cut off here. If it is corrupt, `decode` says so.
     let _incomplete = recordings::decompressed(&bytes[..]).take(DETECTION_BYTES).read_to_end(&mut start);
-    if !has_format && !is_recording(&start) {
-        recordings::check_start(&start).map_err(bad)?;
+    if !is_recording(&start) {
+        recordings::check_start(&start, format).map_err(bad)?;
     }
     source.read_to_end(&mut bytes).map_err(unreadable)?;
     if bytes.len() as u64 > MAX_HISTORY_BYTES {

@@ -54,12 +54,13 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
     let bad = |diagnostic| BadInput::of(args.file.clone(), diagnostic);
     let options =
         CheckOptions { model: args.model.clone(), format: args.format.clone(), initial: args.initial.clone() };
-    if let (Some(kind), Some(text)) = (recordings::resolve_names(&options).map_err(bad)?.0, &options.initial) {
+    let (kind, format) = recordings::resolve_names(&options).map_err(bad)?;
+    if let (Some(kind), Some(text)) = (kind, &options.initial) {
         // Report an error in the flag as such, not as a position in the file.
         recordings::parse_initial(text, kind)
             .map_err(|diagnostic| BadInput::of(format!("--initial {text}"), diagnostic))?;
     }
-    let text = input::read(&args.file, args.format.is_some())?;
+    let text = input::read(&args.file, format)?;
     if engine::script::is_recording(text.as_bytes()) {
         return session::check(args, &text);
     }

@@ -19,7 +19,9 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
     tuning: Tuning {
         side_effects: |current, tried| {
             let (old, new) = (granted_timeout(current), granted_timeout(tried));
-            let session = (old != new).then(|| text!("Changes the clients' session timeout from {old} to {new}"));
+            let requested = current.span("session_timeout").0;
+            let is_further_off = new.0.abs_diff(requested) > old.0.abs_diff(requested);
+            let session = is_further_off.then(|| text!("Changes the clients' session timeout from {old} to {new}"));
             zab::assessment::shortened_limits(current, tried).into_iter().chain(session).collect()
         },
         ..zab::assessment::PROFILE.tuning

@@ -43,7 +43,7 @@ impl Report<'_> {
         let ignored = &self.cluster().deployment.ignored;
         let names = Text::list(ignored.iter().map(Text::verbatim));
         (!ignored.is_empty())
-            .then(|| text!("The model has no counterpart for these, so they affect no result: {names}."))
+            .then(|| text!("The runs do not use these, because the model has no counterpart for them: {names}."))
     }
 
     pub fn assumptions(&self) -> Vec<Text> {

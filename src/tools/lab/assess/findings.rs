@@ -312,7 +312,7 @@ impl<'a> Report<'a> {
             text!(
                 "{failure}: clients waited up to {worst} (median {median}), the longest of the failures that always ended without an operator"
             ),
-            text!("Followers wait at least {timeout} for a silent leader, and a restart takes no time to load data"),
+            text!("The timeout for a silent leader is {timeout}, and a restart takes no time to load data"),
             Text::sentences([text!("Make sure that applications can wait {worst}"), self.compare_values()]),
         ))
     }

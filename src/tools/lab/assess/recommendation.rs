@@ -42,7 +42,7 @@ impl<'a> Report<'a> {
         let (option, value) = (Text::verbatim(sweep.option), Text::verbatim(&row.value.text));
         let failover = duration(row.failover(50)?);
         let result = text!(
-            "`{option} {value}` is the lowest value tried that outlasts the pauses without a side effect: it had no needless election, and a median failover of {failover}"
+            "`{option} {value}` is recommended, with a median failover of {failover}. It is the lowest value tried that outlasts the pauses and has no side effect, and from which on there was no needless election"
         );
         let advised = (tuning.is_advised)(settings, rtt).then(|| text!("It fits the product's advice"));
         let (pause, rtt, setting) =
