@@ -267,7 +267,7 @@ fn no_pass_rests_on_what_the_files_leave_open() {
 
 #[test]
 fn servers_on_one_host_fail_together_under_their_own_names() {
-    let script = "system nacos\noption storage mysql\n# Member names: n1=ada n2=bo\n# Same host: n1 mysql n9\n\
+    let script = "system nacos\noption storage mysql\n# Member names: n1=kv1 n2=kv2\n# Same host: n1 mysql n9\n\
                   # Same host: n2 n1\n# Unknown zones: n1 n2 n3\n";
     let mut assessment = Assessment::new(plan(script, &[]).cluster, 1, None);
     assessment.failures.retain(|failure| failure.id() == "host_loss");
@@ -275,11 +275,11 @@ fn servers_on_one_host_fail_together_under_their_own_names() {
     let report = Report::new(&assessment, &results);
     assert_eq!((report.verdict(), report.rows[0].recovery()), (Verdict::Fails, Some(Recovery::None)));
     let verdict =
-        "The cluster does not survive the loss of one host. Also, the files do not give the zones of ada, bo, n3";
+        "The cluster does not survive the loss of one host. Also, the files do not give the zones of kv1, kv2, n3";
     assert!(report.verdict_text().starts_with(verdict), "{}", report.verdict_text());
     let (key, _) = report.key_findings();
-    assert_eq!(key[0].text, "Losing the host of ada, bo loses quorum: it runs 2 of 3 voters.");
-    assert!(key[1].text.starts_with("The database is a single point") && key[1].text.ends_with("a host with ada."));
+    assert_eq!(key[0].text, "Losing the host of kv1, kv2 loses quorum: it runs 2 of 3 voters.");
+    assert!(key[1].text.starts_with("The database is a single point") && key[1].text.ends_with("a host with kv1."));
     assert_link_replays(&report, &report.rows[0], &["c1", "c2", "c3"]);
     assert_summary_can_be_forwarded(&report);
 }
@@ -318,12 +318,12 @@ fn the_command_line_names_the_flags_that_fill_the_gaps_and_exits_3_without_them(
 
 #[test]
 fn a_server_that_a_flag_adds_to_imported_zones_gets_no_invented_zone() {
-    let script = "# Imported\n# Member names: n1=ada\nsystem zab\noption voters 1\nzone a n1\n";
+    let script = "# Imported\n# Member names: n1=kv1\nsystem zab\noption voters 1\nzone a n1\n";
     let path = write_script("assess-added", script);
     let (report, code) = json(&["assess", &path, "--seeds", "1", "--json", "--option", "voters=3"]);
     assert_eq!((code, &report["result"], &report["survives"]), (Some(3), &json!("undetermined"), &json!(false)));
     assert!(report["verdict"].as_str().is_some_and(|verdict| verdict.contains("the zones of n2, n3")), "{report}");
-    assert_eq!(report["members"][0], json!({"node": "n1", "name": "ada"}));
+    assert_eq!(report["members"][0], json!({"node": "n1", "name": "kv1"}));
 }
 
 fn chinese_table(name: &str) -> String {

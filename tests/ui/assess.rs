@@ -40,13 +40,13 @@ async fn a_report_fills_in_stops_and_links_to_its_worst_runs() {
 
 #[wasm_bindgen_test]
 async fn a_report_asks_for_what_the_files_leave_open_and_a_tried_value_can_be_applied() {
-    let script = "# Imported\n# Unknown size: members 3\n# Unknown zones: n1 n2 n3\n# Member names: n1=ada n2=bo n3=cy\n\
+    let script = "# Imported\n# Unknown size: members 3\n# Unknown zones: n1 n2 n3\n# Member names: n1=kv1 n2=kv2 n3=kv3\n\
                   system etcd\nrun 3s";
     let page = Page::open_run(&link(script, "3s")).await;
     page.choose_from_menu("Assess").await;
     page.wait_for_text("No verdict: the files do not give the number of servers").await;
     page.click("button", "Confirm the size").await;
-    page.wait_for_text("No verdict: the files do not give the zones of ada, bo, cy").await;
+    page.wait_for_text("No verdict: the files do not give the zones of kv1, kv2, kv3").await;
     page.click("button", "Skip zones").await;
     page.wait_for_text("election_timeout 1s: failover takes").await;
     page.all("slider")[0].focus().await;

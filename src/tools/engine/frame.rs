@@ -115,6 +115,7 @@ pub(super) fn node_frame<P: Describe>(run: &Run<P>, id: NodeId, leader: Option<N
     NodeFrame {
         id,
         name: member.name.clone(),
+        own_name: None,
         kind: member.kind,
         health: match host.health {
             WorldHealth::Up => Health::Up,

@@ -11,6 +11,7 @@ use crate::selection::node_name;
 /// Describes a node for screen readers, as in `n3, primary, epoch 4`.
 pub fn node_description(node: &NodeFrame, strings: &Strings) -> String {
     let mut parts = vec![node.name.clone()];
+    parts.extend(node.own_name.clone());
     // Avoid saying "down" twice: the health is appended below.
     if !node.view.label.is_empty() && node.view.label != strings.down {
         parts.push(node.view.full_label().to_string());

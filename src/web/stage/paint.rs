@@ -247,6 +247,7 @@ mod tests {
         let node = |id: u16| NodeFrame {
             id: NodeId(id),
             name: format!("n{}", id + 1),
+            own_name: None,
             kind: NodeKind::Server,
             health: if id % 7 == 3 { Health::Crashed } else { Health::Up },
             view: NodeView {

@@ -65,6 +65,8 @@ impl Position {
 pub struct NodeFrame {
     pub id: NodeId,
     pub name: String,
+    /// Its name in the configuration files from which the cluster was imported.
+    pub own_name: Option<String>,
     pub kind: NodeKind,
     pub health: Health,
     /// The protocol's description of the node. While the node is down, it reflects only the disk.
@@ -327,6 +329,7 @@ impl Frame {
         let node = |id: u16| NodeFrame {
             id: NodeId(id),
             name: if id < servers { format!("n{}", id + 1) } else { format!("c{}", id - servers + 1) },
+            own_name: None,
             kind: if id < servers { NodeKind::Server } else { NodeKind::Client },
             health: Health::Up,
             view: Default::default(),

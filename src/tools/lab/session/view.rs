@@ -35,6 +35,11 @@ impl OpenRun {
         if let Some(slow_messages) = self.live.as_ref().and_then(|live| live.slow_messages.as_ref()) {
             slow_messages.apply(&mut frame);
         }
+        for (name, own_name) in &self.branch().deployment.names {
+            if let Some(node) = frame.nodes.iter_mut().find(|node| node.name == *name) {
+                node.own_name = Some(own_name.clone());
+            }
+        }
         for operation in &mut frame.operations {
             operation.request = abbreviate(&operation.request);
         }
