@@ -1,9 +1,10 @@
-//! Unmodified `etcdctl` and kazoo against `netsplit serve`. `cargo xtask test` installs them and runs these tests.
+//! Unmodified `etcdctl` and kazoo against `netsplit serve` and `netsplit test`. `cargo xtask test` installs them and runs these tests.
 
 use std::env;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{Child, Command, Output, Stdio};
 
+use crate::command_line::json;
 use crate::live::served::Served;
 
 /// A child process that is killed when it is dropped.
@@ -89,4 +90,21 @@ fn kazoo_keeps_its_session_through_a_leader_crash() {
     python.args(["-c", include_str!("real_clients/kazoo_session.py"), &cluster.endpoints, &control]);
     let output = python.output().expect("cannot run Python; put python3 on the PATH or name it in NETSPLIT_PYTHON");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+}
+
+/// The example with which docs/examples.md starts.
+#[test]
+#[ignore = "needs kazoo; `cargo xtask test` installs it and runs this test"]
+fn netsplit_test_finds_that_kazoos_counter_adds_twice_after_a_lost_reply() {
+    let python = env::var("NETSPLIT_PYTHON").unwrap_or_else(|_| "python3".to_owned());
+    let example = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/faults/kazoo_counter.py");
+    let folder = env::temp_dir().join(format!("netsplit-{}-kazoo-counter", std::process::id()));
+    let flags =
+        ["--json", "--jobs", "2", "--repeat", "2", "--only", "lose-reply", "--output", folder.to_str().unwrap()];
+    let (report, code) = json(&[&["test", "zookeeper"], &flags[..], &["--", &python, example]].concat());
+    let failure = &report["failure"];
+    assert_eq!(failure["faults"][0]["fault"], "lose-reply c1 setData /counter #1", "{report}");
+    assert_eq!((code, &failure["repeated_failures"]), (Some(1), &2.into()), "{report}");
+    let output = std::fs::read_to_string(failure["output"].as_str().expect("a path")).unwrap();
+    assert!(output.contains("the counter is 2"), "{output}");
 }

@@ -14,6 +14,8 @@ use crate::error::BadInput;
 use crate::run::find_system;
 use crate::terminal::{HEADING, columns, print, styled};
 
+const MESSAGES_PER_ROW: usize = 6;
+
 #[derive(Args)]
 pub struct ListArgs {
     /// Show everything about this system
@@ -40,7 +42,7 @@ fn overview() -> String {
     };
     let rows: Vec<_> = SYSTEMS.iter().map(row).collect();
     columns("", &rows)
-        + "\n`netsplit list SYSTEM` shows its commands, options, invariants, seeded bugs and scenarios.\n"
+        + "\n`netsplit list SYSTEM` shows its commands, options, messages, invariants, seeded bugs and scenarios.\n"
 }
 
 fn details(system: &dyn System) -> String {
@@ -57,12 +59,15 @@ fn details(system: &dyn System) -> String {
     let scenarios = system.scenarios().iter();
     let scenarios =
         scenarios.map(|(name, text)| vec![format!("{}/{name}", system.name()), system::title(text, name).to_string()]);
-    let sections: [(&str, Vec<Vec<String>>); 8] = [
+    let messages = system.message_names().chunks(MESSAGES_PER_ROW);
+    let messages = messages.map(|names| names.iter().map(|name| (*name).to_owned()).collect());
+    let sections: [(&str, Vec<Vec<String>>); 9] = [
         ("Commands", pairs(commands)),
         ("Workloads (workload c1 NAME every TIME)", workloads.collect()),
         ("Options and their defaults (option NAME VALUE)", options(system.options())),
         ("Network and disk options", options(NETWORK_OPTIONS)),
         ("Milestones (until NAME)", pairs(milestones)),
+        ("Messages (crash n1 before NAME, drop n1 -> n2 NAME)", messages.collect()),
         ("Properties (expect NAME holds)", pairs(properties)),
         ("Seeded bugs (flaw NAME)", bugs.collect()),
         ("Scenarios", scenarios.collect()),
@@ -93,6 +98,7 @@ fn as_json(systems: &[&dyn System]) -> String {
                 "asks": pairs(actions),
                 "commands": pairs(commands),
                 "milestones": pairs(milestones),
+                "messages": system.message_names(),
                 "expects": properties.iter().map(|(name, means)| json!({
                     "word": released(name), "property_name": name, "means": means,
                 })).collect::<Vec<_>>(),

@@ -15,6 +15,7 @@ mod run;
 mod scorecard;
 mod serve;
 mod terminal;
+mod test;
 mod trace;
 mod why;
 
@@ -35,7 +36,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[derive(Parser)]
 #[command(
     version,
-    after_help = "Exit codes: 0 success; 1 an expectation or invariant was violated; 2 invalid input; 3 `check` ran out of time."
+    after_help = "Exit codes: 0 success; 1 an expectation or invariant was violated; 2 invalid input; 3 no verdict: `check` ran out of time, or `test` could not test the command."
 )]
 struct Cli {
     #[command(subcommand)]
@@ -48,6 +49,8 @@ enum Command {
     Open(open::OpenArgs),
     /// Run a simulated etcd or ZooKeeper cluster in real time, for real clients
     Serve(serve::ServeArgs),
+    /// Run a command under many faults of etcd or ZooKeeper, and report the smallest set that makes it fail
+    Test(test::TestArgs),
     /// List the systems, or the commands, options, invariants and scenarios of one system
     List(list::ListArgs),
     /// Convert the configuration files of an etcd, Consul, Nacos or ZooKeeper cluster into a script
@@ -89,6 +92,7 @@ fn main() -> ExitCode {
     let outcome = match Cli::parse().command {
         Command::Open(args) => open::open(&args),
         Command::Serve(args) => serve::serve(&args),
+        Command::Test(args) => test::test(&args),
         Command::Import(args) => import::import(&args),
         Command::List(args) => list::list(&args),
         Command::Play(args) => play::play(&args),

@@ -11,13 +11,14 @@ mod members;
 mod proto;
 mod services;
 mod subscription;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod transport;
 
 use std::sync::Arc;
 
-use live::{Cluster, FrontEnd, Listener, OutputHandler, Relays};
+use live::{Cluster, FrontEnd, Listener, MessageNames, OutputHandler, Relays};
 use tokio::sync::mpsc;
 
 use link::Link;
@@ -45,6 +46,10 @@ impl FrontEnd for EtcdApi {
         Relays::PerApplication
     }
 
+    fn messages(&self) -> &'static MessageNames {
+        &summary::MESSAGES
+    }
+
     fn default_options(&self) -> &'static [(&'static str, &'static str)] {
         &[("clients", "0")]
     }
@@ -53,7 +58,7 @@ impl FrontEnd for EtcdApi {
         let peer_urls = Arc::new(PeerUrls::default());
         let mut links = Vec::new();
         for listener in listeners {
-            let Some(link) = Link::new(cluster.clone(), listener.endpoint(), peer_urls.clone()) else { continue };
+            let link = Link::new(cluster.clone(), listener.endpoint(), peer_urls.clone());
             links.push(link.clone());
             tokio::spawn(transport::listen(listener, link));
         }

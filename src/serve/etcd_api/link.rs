@@ -48,11 +48,10 @@ pub struct Link {
 }
 
 impl Link {
-    /// Returns `None` for an endpoint without a relay of its own.
-    pub fn new(cluster: Cluster, endpoint: Endpoint, peer_urls: Arc<PeerUrls>) -> Option<Arc<Link>> {
-        Some(Arc::new(Link {
+    pub fn new(cluster: Cluster, endpoint: Endpoint, peer_urls: Arc<PeerUrls>) -> Arc<Link> {
+        Arc::new(Link {
             cluster,
-            relay: endpoint.relay?,
+            relay: endpoint.relay,
             member: endpoint.member,
             peer_urls,
             routes: Mutex::default(),
@@ -60,7 +59,7 @@ impl Link {
             bytes_in_flight: Semaphore::new(MAX_BYTES_IN_FLIGHT),
             connections: AtomicUsize::new(0),
             shutdown: broadcast::Sender::new(4),
-        }))
+        })
     }
 
     /// Counts a new real connection. Call [`Link::disconnect`] when it has closed.
@@ -83,7 +82,7 @@ impl Link {
     }
 
     fn send(&self, input: &Input) {
-        self.cluster.send(self.relay, input.to_string());
+        self.cluster.send(self.relay, input.to_string(), || crate::summary::summarize(input, self));
     }
 
     fn routes(&self) -> MutexGuard<'_, HashMap<u64, Route>> {

@@ -6,9 +6,9 @@ use std::time::{Instant, SystemTime};
 use sim::{Health, NodeId, Protocol, Roster, Settings, Time, World};
 use tokio::sync::{oneshot, watch};
 
-use crate::Endpoint;
 use crate::gate::Status;
 use crate::runner::{Request, Runner};
+use crate::{Advertised, Endpoint, MessageNames, RequestSummary};
 
 /// A handle to a live cluster. Cloning is cheap.
 #[derive(Clone)]
@@ -25,7 +25,13 @@ pub(crate) struct ClusterInfo {
     pub roster: Roster<()>,
     pub members: Vec<NodeId>,
     pub relays: Vec<NodeId>,
+    /// The first of `relays`.
+    pub applications: Vec<NodeId>,
     pub endpoints: Vec<Endpoint>,
+    pub advertised: Option<Advertised>,
+    pub messages: &'static MessageNames,
+    /// Whether requests are logged, for `netsplit test`.
+    pub logs_requests: bool,
     /// Simulated time zero, on both clocks of the host.
     pub started: (Instant, SystemTime),
     pub warn: fn(&str),
@@ -36,13 +42,23 @@ impl ClusterInfo {
     pub fn now(&self) -> Time {
         Time(self.started.0.elapsed().as_micros() as u64)
     }
+
+    pub fn advertised_address(&self, endpoint: &Endpoint) -> String {
+        let Some(Advertised { host, first_port }) = &self.advertised else { return endpoint.address.to_string() };
+        let index = self.endpoints.iter().position(|other| other == endpoint).unwrap_or_default();
+        let port = first_port.map_or(endpoint.address.port().into(), |first| usize::from(first) + index);
+        format!("{host}:{port}")
+    }
 }
 
 impl Cluster {
     /// Gives a relay an input: a script line without the node's name. Inputs are executed in order. The queue is unbounded,
     /// so the caller must limit its requests in flight.
-    pub fn send(&self, relay: NodeId, input: String) {
-        let _stopped = self.requests.send(Request::Input { relay, input });
+    ///
+    /// `summarize` returns `None` for an input that is not a request, such as a ping. Only `netsplit test` calls it.
+    pub fn send(&self, relay: NodeId, input: String, summarize: impl FnOnce() -> Option<RequestSummary>) {
+        let summary = self.info.logs_requests.then(summarize).flatten();
+        let _stopped = self.requests.send(Request::Input { relay, input, summary });
     }
 
     pub fn settings(&self) -> &Settings {
@@ -60,6 +76,16 @@ impl Cluster {
 
     pub fn relays(&self) -> &[NodeId] {
         &self.info.relays
+    }
+
+    /// The relays that have endpoints.
+    pub fn applications(&self) -> &[NodeId] {
+        &self.info.applications
+    }
+
+    /// The `HOST:PORT` that clients are told to use for an endpoint.
+    pub fn advertised_address(&self, endpoint: &Endpoint) -> String {
+        self.info.advertised_address(endpoint)
     }
 
     /// All endpoints, ordered by relay and then by member.

@@ -46,7 +46,7 @@ impl Connection {
         self.peer_address
     }
 
-    /// Assigns a relay of the pool, whose faults apply from now on.
+    /// Assigns a relay of the pool. From now on its faults apply, in addition to the application's.
     pub fn set_relay(&mut self, relay: NodeId) {
         self.gate.set_relay(relay);
     }

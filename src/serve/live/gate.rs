@@ -58,31 +58,26 @@ impl Status {
         }
     }
 
-    /// Whether a member's links to all of `relays` are cut in one direction.
-    fn is_cut(&self, member: NodeId, relays: &[NodeId], direction: Direction) -> bool {
-        relays.iter().all(|relay| {
-            let (from, to) = if direction == Direction::Request { (*relay, member) } else { (member, *relay) };
-            self.cuts[usize::from(from.0)][usize::from(to.0)]
-        })
+    fn is_cut(&self, member: NodeId, relay: NodeId, direction: Direction) -> bool {
+        let (from, to) = if direction == Direction::Request { (relay, member) } else { (member, relay) };
+        self.cuts[usize::from(from.0)][usize::from(to.0)]
     }
 
-    /// Whether connection attempts are refused: the process is dead, and a client can reach its host. `pool` stands in for
-    /// an endpoint without a relay.
-    pub fn refuses(&self, endpoint: &Endpoint, pool: &[NodeId]) -> bool {
-        let relays = if endpoint.relay.is_some() { endpoint.relay.as_slice() } else { pool };
-        let is_cut = |direction| self.is_cut(endpoint.member, relays, direction);
+    /// Whether connection attempts are refused: the process is dead, and the application can reach its host.
+    pub fn refuses(&self, endpoint: &Endpoint) -> bool {
+        let is_cut = |direction| self.is_cut(endpoint.member, endpoint.relay, direction);
         self.health(endpoint.member) == Health::Crashed && !is_cut(Direction::Request) && !is_cut(Direction::Response)
     }
 
-    fn passage(&self, member: Process, relay: Option<Process>, pool: &[NodeId], direction: Direction) -> Passage {
-        let relays = relay.as_ref().map_or(pool, |relay| std::slice::from_ref(&relay.node));
-        let is_cut = |direction| self.is_cut(member.node, relays, direction);
+    /// A fault of either relay applies.
+    fn passage(&self, member: Process, relays: [Process; 2], direction: Direction) -> Passage {
+        let is_cut = |direction| relays.iter().any(|relay| self.is_cut(member.node, relay.node, direction));
         let is_up = |process: Process| self.health(process.node) == Health::Up;
-        if relay.is_some_and(|relay| self.is_known_dead(relay)) {
+        if relays.into_iter().any(|relay| self.is_known_dead(relay)) {
             Passage::Closed
         } else if self.is_known_dead(member) {
             if is_cut(Direction::Response) { Passage::Blocked } else { Passage::Closed }
-        } else if is_up(member) && relay.is_none_or(is_up) && !is_cut(direction) {
+        } else if is_up(member) && relays.into_iter().all(is_up) && !is_cut(direction) {
             Passage::Open
         } else {
             Passage::Blocked
@@ -112,19 +107,21 @@ pub(crate) enum Passage {
     Closed,
 }
 
-/// The gate of one connection. Until it has a relay, it is cut only if the whole pool is cut off from the member.
+/// The gate of one connection.
 #[derive(Clone)]
 pub(crate) struct Gate {
     cluster: Cluster,
     member: Process,
-    relay: Option<Process>,
+    application: Process,
+    /// The application's own relay, unless a pool has assigned another.
+    relay: Process,
 }
 
 impl Gate {
     pub fn new(cluster: &Cluster, endpoint: &Endpoint) -> Gate {
         let status = cluster.status.borrow();
-        let (member, relay) = (status.process(endpoint.member), endpoint.relay.map(|relay| status.process(relay)));
-        Gate { cluster: cluster.clone(), member, relay }
+        let (member, relay) = (status.process(endpoint.member), status.process(endpoint.relay));
+        Gate { cluster: cluster.clone(), member, application: relay, relay }
     }
 
     pub fn member(&self) -> NodeId {
@@ -132,11 +129,11 @@ impl Gate {
     }
 
     pub fn set_relay(&mut self, relay: NodeId) {
-        self.relay = Some(self.cluster.status.borrow().process(relay));
+        self.relay = self.cluster.status.borrow().process(relay);
     }
 
     pub fn passage(&self, direction: Direction) -> Passage {
-        self.cluster.status.borrow().passage(self.member, self.relay, self.cluster.relays(), direction)
+        self.cluster.status.borrow().passage(self.member, [self.application, self.relay], direction)
     }
 
     /// Resolves at the first change of the status after this call.
@@ -168,14 +165,15 @@ mod tests {
     use super::*;
 
     const MEMBER: NodeId = NodeId(0);
-    const POOL: [NodeId; 2] = [NodeId(1), NodeId(2)];
+    const APPLICATION: NodeId = NodeId(1);
+    const POOLED: NodeId = NodeId(2);
 
     /// The passage of requests and of responses, for a connection that was accepted before `change`.
-    fn passages(relay: Option<NodeId>, change: impl Fn(&mut Status)) -> [Passage; 2] {
+    fn passages(relay: NodeId, change: impl Fn(&mut Status)) -> [Passage; 2] {
         let mut status = Status::new(3);
-        let (member, relay) = (status.process(MEMBER), relay.map(|relay| status.process(relay)));
+        let (member, relays) = (status.process(MEMBER), [APPLICATION, relay].map(|relay| status.process(relay)));
         change(&mut status);
-        [Direction::Request, Direction::Response].map(|direction| status.passage(member, relay, &POOL, direction))
+        [Direction::Request, Direction::Response].map(|direction| status.passage(member, relays, direction))
     }
 
     fn go_down(status: &mut Status, then: Health) {
@@ -184,17 +182,18 @@ mod tests {
     }
 
     #[test]
-    fn a_cut_blocks_one_direction_of_one_relay() {
-        let cut = |status: &mut Status| status.cuts[1][0] = true;
-        assert_eq!(passages(Some(POOL[0]), cut), [Blocked, Open]);
-        assert_eq!(passages(Some(POOL[1]), cut), [Open, Open]);
-        assert_eq!(passages(None, cut), [Open, Open]);
-        assert_eq!(passages(None, |status| status.cuts[0] = vec![true; 3]), [Open, Blocked]);
+    fn a_cut_blocks_one_direction_of_one_relay_or_of_a_whole_application() {
+        let cut = |status: &mut Status| status.cuts[2][0] = true;
+        assert_eq!(passages(POOLED, cut), [Blocked, Open]);
+        assert_eq!(passages(APPLICATION, cut), [Open, Open]);
+        for relay in [APPLICATION, POOLED] {
+            assert_eq!(passages(relay, |status| status.cuts[0][1] = true), [Open, Blocked]);
+        }
     }
 
     #[test]
     fn a_client_learns_of_a_crash_only_from_a_reachable_host() {
-        let relay = Some(POOL[0]);
+        let relay = APPLICATION;
         assert_eq!(passages(relay, |status| status.health[0] = Health::Paused), [Blocked; 2]);
         assert_eq!(passages(relay, |status| go_down(status, Health::Crashed)), [Closed; 2]);
         assert_eq!(passages(relay, |status| go_down(status, Health::PowerLost)), [Blocked; 2]);

@@ -11,13 +11,16 @@
 //!   runtime, and reaches that thread through a [`Cluster`] handle.
 //! - A [`Connection`] passes bytes only while the simulated link does, so that faults reach the sockets.
 //! - Every command is recorded with its position (`recording`), so a session is a script.
+//! - For `netsplit test`, `injector` starts faults at chosen requests.
 //! - [`Server`] starts all of this, and the HTTP endpoint that controls it (`control`).
 
 mod cluster;
 mod connection;
 mod control;
+mod failpoint;
 mod front_end;
 mod gate;
+mod injector;
 mod job;
 mod listener;
 mod recording;
@@ -27,6 +30,6 @@ mod validation;
 
 pub use cluster::Cluster;
 pub use connection::Connection;
-pub use front_end::{Endpoint, FrontEnd, OutputHandler, Relays};
+pub use front_end::{Endpoint, FrontEnd, MessageNames, OutputHandler, Relays, RequestSummary};
 pub use listener::Listener;
-pub use server::{Server, Setup, StartError};
+pub use server::{Advertised, Server, Setup, StartError};

@@ -92,7 +92,7 @@ impl Port {
                 barrier = barriers.recv() => Some(barrier?),
                 () = self.accept_all() => None,
             };
-            let refuses = status.borrow_and_update().refuses(&self.endpoint, self.cluster.relays());
+            let refuses = status.borrow_and_update().refuses(&self.endpoint);
             self.set_refusing(refuses);
             if let Some(barrier) = barrier {
                 let _cancelled = barrier.send(());

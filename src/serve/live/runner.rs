@@ -11,11 +11,12 @@ use engine::{Engine, LiveChanges, MilestoneCounts};
 use sim::{NoEffect, NodeId, Span, Time};
 use tokio::sync::{oneshot, watch};
 
-use crate::OutputHandler;
 use crate::cluster::ClusterInfo;
 use crate::gate::Status;
+use crate::injector::Injector;
 use crate::job::{Job, JobReport, Progress};
 use crate::recording::{End, Recording, size};
+use crate::{OutputHandler, RequestSummary, failpoint, validation};
 
 /// How often the recording is published and the engine's history is discarded.
 const FLUSH_INTERVAL: Span = Span::millis(50);
@@ -27,7 +28,7 @@ const MAX_SILENT_LAG: Span = Span::millis(500);
 const LAG_WARNING_INTERVAL: Span = Span::seconds(30);
 
 pub(crate) enum Request {
-    Input { relay: NodeId, input: String },
+    Input { relay: NodeId, input: String, summary: Option<RequestSummary> },
     Call(Box<dyn FnOnce(&mut Runner) + Send>),
     Stop,
 }
@@ -36,6 +37,7 @@ pub(crate) struct Runner {
     pub engine: Box<dyn Engine>,
     pub info: Arc<ClusterInfo>,
     pub recording: Recording,
+    pub injector: Injector,
     /// Whether the engine computes the trace hash.
     is_hashing: bool,
     status: watch::Sender<Status>,
@@ -54,6 +56,7 @@ impl Runner {
         engine: Box<dyn Engine>,
         info: Arc<ClusterInfo>,
         recording: Recording,
+        injector: Injector,
         is_hashing: bool,
         status: watch::Sender<Status>,
         on_output: OutputHandler,
@@ -62,6 +65,7 @@ impl Runner {
             engine,
             info,
             recording,
+            injector,
             is_hashing,
             status,
             on_output,
@@ -94,7 +98,13 @@ impl Runner {
         self.publish();
         for request in first.into_iter().chain(requests.try_iter()).take(MAX_REQUESTS_PER_TURN) {
             match request {
-                Request::Input { relay, input } => self.execute_input(relay, input),
+                Request::Input { relay, input, summary } => {
+                    self.execute_input(relay, input);
+                    if let Some(summary) = summary {
+                        self.injector.observe(relay, &summary, &self.info.roster, self.engine.position().time);
+                        self.inject_due_fault();
+                    }
+                }
                 Request::Call(call) => call(self),
                 Request::Stop => return false,
             }
@@ -117,6 +127,7 @@ impl Runner {
             let stop = self.next_deadline().map_or(now, |deadline| deadline.min(now));
             if self.engine.next_event_time().is_some_and(|next| next <= stop) {
                 self.engine.step();
+                self.inject_due_fault();
                 if self.jobs.iter().any(|job| job.is_ready(&*self.engine)) {
                     self.poll_jobs();
                 }
@@ -127,6 +138,14 @@ impl Runner {
                 return;
             }
             self.poll_jobs();
+        }
+    }
+
+    fn inject_due_fault(&mut self) {
+        let Some(lines) = self.injector.take_due(&*self.engine, &self.info.roster) else { return };
+        match validation::parse_lines(&lines) {
+            Ok(script) => self.start_job(script, None),
+            Err(error) => (self.info.warn)(&format!("a fault was dropped: {}", error.message)),
         }
     }
 
@@ -238,7 +257,10 @@ impl Runner {
         let failure = loop {
             match job.poll(&*self.engine) {
                 Progress::Execute(mut command) => {
-                    let outcome = self.engine.resolve_roles(&mut command).and_then(|()| self.execute(&command));
+                    let outcome = self.engine.resolve_roles(&mut command).and_then(|()| {
+                        failpoint::resolve_answer(&mut command, &self.info);
+                        self.execute(&command)
+                    });
                     job.command_done(outcome.err().map(|reason| reason.to_string()));
                 }
                 Progress::Waiting => return self.jobs.push(job),

@@ -6,35 +6,50 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, mpsc};
 use std::thread::{self, JoinHandle};
-use std::time::{Instant, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use axum::Router;
+use engine::Engine;
 use engine::script::Script;
 use engine::system::{self, RecordOptions, System};
-use sim::{NodeId, NodeKind, Settings};
+use fault_search::{Fault, Log};
+use sim::{NodeId, NodeKind, Settings, Span, Time};
 use text::Diagnostic;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 
 use crate::cluster::ClusterInfo;
-use crate::control::Control;
+use crate::control::{Control, OwnHosts};
 use crate::gate::Status;
+use crate::injector::Injector;
 use crate::listener::listen;
 use crate::recording::Recording;
 use crate::runner::{Request, Runner};
-use crate::{Cluster, Endpoint, FrontEnd, Listener, Relays, validation};
+use crate::{Cluster, Endpoint, FrontEnd, Listener, validation};
+
+/// The limit on the simulated time that `netsplit test` skips while there is no leader.
+const MAX_BOOT_TIME: Span = Span::seconds(60);
+/// The time after the first election in which the remaining followers catch up.
+const CATCH_UP_TIME: Span = Span::millis(500);
 
 /// The description of a session.
 pub struct Setup {
     pub system: &'static dyn System,
     pub front_end: &'static dyn FrontEnd,
-    /// With at least one external client.
     pub settings: Settings,
+    /// The number of external clients that get endpoints: at least one, and at most all.
+    pub applications: usize,
     /// Its statements run at their times, except those about properties.
     pub script: Script,
     pub address: IpAddr,
     /// The port of the first endpoint, which the others follow; 0 picks free ports.
     pub first_port: u16,
+    pub advertised: Option<Advertised>,
+    /// Further host names that the control endpoint answers to.
+    pub allowed_hosts: Vec<String>,
+    /// Makes this a run of `netsplit test`: requests are logged, these faults are injected at their requests, and the
+    /// first election takes no wall-clock time unless the script has statements.
+    pub faults: Option<Vec<Fault>>,
     /// The ports to try for the control endpoint, in order.
     pub control_ports: Vec<u16>,
     /// Serves the other paths of the control address.
@@ -44,6 +59,15 @@ pub struct Setup {
     pub budget: usize,
     /// Shows a message to the user.
     pub warn: fn(&str),
+}
+
+/// Where clients reach the endpoints, if that is not the listening address.
+#[derive(Clone, Debug)]
+pub struct Advertised {
+    /// A name, an IPv4 address, or an IPv6 address in brackets.
+    pub host: String,
+    /// The port of the first endpoint, which the others follow. `None` keeps the listening ports.
+    pub first_port: Option<u16>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -74,12 +98,17 @@ impl Server {
         let roster = system.roster(settings);
         let members: Vec<NodeId> = roster.of_kind(NodeKind::Server).collect();
         let relays: Vec<NodeId> = roster.ids().skip(roster.len() - settings.external_clients()).collect();
-        let (endpoints, sockets) = open_endpoints(&setup, &members, &relays)?;
+        let applications = relays[..setup.applications].to_vec();
+        let (endpoints, sockets) = open_endpoints(&setup, &members, &applications)?;
         let (control_address, control_socket) = open_control_port(&setup)?;
 
         let is_hashing = setup.record_to.is_some();
         let mut engine = system.start(settings, RecordOptions { hash: is_hashing, headless: true, trace: false });
         engine.go_live();
+        if setup.faults.is_some() && script.statements.is_empty() {
+            skip_first_election(&mut *engine);
+        }
+        let skipped = Duration::from_micros(engine.position().time.0);
         let (status_sender, status) = watch::channel(Status::new(roster.len()));
         let (requests, request_receiver) = mpsc::channel();
         let info = Arc::new(ClusterInfo {
@@ -88,8 +117,12 @@ impl Server {
             roster,
             members,
             relays,
+            applications,
             endpoints,
-            started: (Instant::now(), SystemTime::now()),
+            advertised: setup.advertised.clone(),
+            messages: front_end.messages(),
+            logs_requests: setup.faults.is_some(),
+            started: (Instant::now().checked_sub(skipped).unwrap_or_else(Instant::now), SystemTime::now() - skipped),
             warn: *warn,
         });
         script.statements.retain(|(_, statement)| !validation::needs_replay(statement));
@@ -103,15 +136,18 @@ impl Server {
         let (listeners, ports): (Vec<_>, Vec<_>) =
             listeners.map(|(endpoint, socket)| Listener::spawn(cluster.clone(), *endpoint, socket)).unzip();
         let on_output = front_end.start(cluster.clone(), listeners);
+        let advertised_host = setup.advertised.iter().map(|advertised| &advertised.host);
+        let names = setup.allowed_hosts.iter().chain(advertised_host).cloned().collect();
         let control = Control {
             cluster: cluster.clone(),
             ports,
             journal: recording.subscribe(),
-            address: setup.address,
+            hosts: OwnHosts { address: setup.address, names },
             file: setup.record_to.as_ref().map(|path| path.display().to_string()),
         };
         tokio::spawn(control.serve(control_socket, setup.page.clone()));
-        let mut runner = Runner::new(engine, info, recording, is_hashing, status_sender, on_output);
+        let injector = Injector::new(setup.faults.unwrap_or_default());
+        let mut runner = Runner::new(engine, info, recording, injector, is_hashing, status_sender, on_output);
         let thread = thread::spawn(move || {
             runner.start_job(script, None);
             runner.run(&request_receiver)
@@ -137,6 +173,11 @@ impl Server {
         let _closed = self.cluster.status.clone().wait_for(|_| false).await.is_err();
     }
 
+    /// Takes the requests and the injected faults of a run of `netsplit test`.
+    pub async fn take_log(&self) -> Log {
+        self.cluster.call(|runner| std::mem::take(&mut runner.injector.log)).await.unwrap_or_default()
+    }
+
     /// Stops the cluster and finishes the recording. The ports close with the runtime.
     ///
     /// # Errors
@@ -147,17 +188,21 @@ impl Server {
     }
 }
 
+fn skip_first_election(engine: &mut dyn Engine) {
+    let step_before =
+        |engine: &mut dyn Engine, end: Time| engine.next_event_time().is_some_and(|next| next <= end) && engine.step();
+    while engine.leader().is_none() && step_before(engine, Time::ZERO + MAX_BOOT_TIME) {}
+    let end = engine.position().time + CATCH_UP_TIME;
+    while step_before(engine, end) {}
+}
+
 fn open_endpoints(
     setup: &Setup,
     members: &[NodeId],
-    relays: &[NodeId],
+    applications: &[NodeId],
 ) -> Result<(Vec<Endpoint>, Vec<TcpListener>), StartError> {
-    let relays: Vec<Option<NodeId>> = match setup.front_end.relays() {
-        Relays::PerApplication => relays.iter().copied().map(Some).collect(),
-        Relays::Pool { .. } => vec![None],
-    };
-    let pairs = relays.into_iter().flat_map(|relay| members.iter().map(move |member| (relay, *member)));
-    let open = |((relay, member), index): ((Option<NodeId>, NodeId), u16)| {
+    let pairs = applications.iter().flat_map(|relay| members.iter().map(move |member| (*relay, *member)));
+    let open = |((relay, member), index): ((NodeId, NodeId), u16)| {
         let port = if setup.first_port == 0 { Some(0) } else { setup.first_port.checked_add(index) };
         let port = port.ok_or_else(|| {
             let first = SocketAddr::new(setup.address, setup.first_port);

@@ -6,6 +6,7 @@ use engine::script::{Condition, Script, Statement};
 use text::Diagnostic;
 
 use crate::cluster::ClusterInfo;
+use crate::failpoint;
 
 /// The first words of the lines that describe a run instead of acting on it.
 const SETUP_WORDS: &[&str] =
@@ -34,7 +35,15 @@ pub(crate) fn parse_lines(text: &str) -> Result<Script, Diagnostic> {
 
 /// Checks the names in a script, and that each of its statements is possible in wall-clock time.
 pub(crate) fn validate(script: &Script, engine: &dyn Engine, info: &ClusterInfo) -> Result<(), Diagnostic> {
-    engine::play::validate_statements(engine, script)?;
+    engine::play::validate_statements(engine, script).map_err(|mut error| {
+        let statement = script.statements.iter().find(|(line, _)| *line == error.line);
+        if let Some((_, Statement::Command(Command::SetFailpoint { node, .. }))) = statement
+            && engine.validate_command(&Command::Pause { node: node.clone() }).is_ok()
+        {
+            error.hint = format!("{} (`netsplit list {}` shows all message names)", error.hint, info.system).into();
+        }
+        error
+    })?;
     for (line, statement) in &script.statements {
         if let Some(error) = refusal(statement, info) {
             return Err(
@@ -69,6 +78,7 @@ fn refusal(statement: &Statement, info: &ClusterInfo) -> Option<Diagnostic> {
                 "use a simulated client; `--option clients=1` adds one",
             ))
         }
+        Statement::Command(Command::SetFailpoint { node, before, .. }) => failpoint::refusal(node, before, info),
         _ if needs_replay(statement) => Some(Diagnostic::new(
             "properties are not checked on a live cluster",
             "`netsplit play` checks them on the recording: use --record FILE, or GET /script",

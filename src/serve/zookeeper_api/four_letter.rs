@@ -22,7 +22,7 @@ pub fn parse(start: [u8; 4]) -> Option<&'static str> {
     IMPLEMENTED.into_iter().chain(OTHERS).find(|command| command.as_bytes() == start)
 }
 
-/// The traffic on one server's port (`ServerStats`).
+/// The traffic on one server's ports (`ServerStats`).
 #[derive(Default)]
 pub struct Statistics(Mutex<Counters>);
 

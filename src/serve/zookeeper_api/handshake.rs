@@ -98,17 +98,16 @@ pub async fn serve(mut connection: Connection, member: Arc<Member>) -> io::Resul
         }
         return connection.write_all(&output).await;
     }
-    match member.pool.connect(request.handshake, connection.peer_address(), &preferences) {
+    match member.pool.connect(member.application, request.handshake, connection.peer_address(), &preferences) {
         Ok(lease) => {
-            connection.set_relay(lease.relay);
+            connection.set_relay(lease.route.relay);
             client::serve(connection, input, &request, lease, &member).await
         }
         Err(PoolFull { is_repeated }) => {
             if !is_repeated {
-                let (peer, count) = (connection.peer_address(), member.cluster.relays().len());
+                let peer = connection.peer_address();
                 member.cluster.warn(format!(
-                    "refused a connection from {peer}: all {count} external clients are in use; \
-                     raise the limit with --clients"
+                    "refused a connection from {peer}: all external clients are in use; raise the limit with --connections"
                 ));
             }
             Ok(())

@@ -15,30 +15,35 @@ mod op_code;
 mod pool;
 mod reply;
 mod request;
+mod summary;
 #[cfg(test)]
 mod tests;
 
 use std::any::Any;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use live::{Cluster, FrontEnd, Listener, OutputHandler, Relays};
+use live::{Cluster, FrontEnd, Listener, MessageNames, OutputHandler, Relays};
 use sim::{NodeId, Protocol};
+use zookeeper::relay::Command;
 use zookeeper::{Output, ZooKeeper};
 
 use crate::four_letter::Statistics;
 use crate::handshake::Passwords;
-use crate::pool::Pool;
+use crate::pool::{Pool, Route};
 
 /// The front end of `netsplit serve zookeeper`.
 pub struct ZooKeeperApi;
 
-/// The state that all connections to one server share.
+/// The state that all connections of one application to one server share.
 struct Member {
     cluster: Cluster,
     pool: Arc<Pool>,
     passwords: Passwords,
+    application: NodeId,
     port: u16,
-    statistics: Statistics,
+    /// Shared with the other applications.
+    statistics: Arc<Statistics>,
 }
 
 impl FrontEnd for ZooKeeperApi {
@@ -54,21 +59,31 @@ impl FrontEnd for ZooKeeperApi {
         Relays::Pool { default_size: 32 }
     }
 
+    fn messages(&self) -> &'static MessageNames {
+        &summary::MESSAGES
+    }
+
     fn default_options(&self) -> &'static [(&'static str, &'static str)] {
         &[("clients", "0")]
     }
 
     fn start(&self, cluster: Cluster, listeners: Vec<Listener>) -> OutputHandler {
         let sender = cluster.clone();
-        let pool = Arc::new(Pool::new(cluster.relays(), Box::new(move |relay, line| sender.send(relay, line))));
+        let send = move |route: Route, command: &Command| {
+            sender.send(route.relay, command.to_string(), || summary::summarize(command, route, sender.settings()));
+        };
+        let pool = Arc::new(Pool::new(cluster.relays(), cluster.applications(), Box::new(send)));
         let passwords = Passwords::default();
+        let mut statistics: BTreeMap<NodeId, Arc<Statistics>> = BTreeMap::new();
         for mut listener in listeners {
+            let endpoint = listener.endpoint();
             let member = Arc::new(Member {
                 cluster: cluster.clone(),
                 pool: Arc::clone(&pool),
                 passwords: passwords.clone(),
-                port: listener.endpoint().address.port(),
-                statistics: Statistics::default(),
+                application: endpoint.relay,
+                port: endpoint.address.port(),
+                statistics: Arc::clone(statistics.entry(endpoint.member).or_default()),
             });
             tokio::spawn(async move {
                 loop {

@@ -1,5 +1,6 @@
 //! Assigns relays to connections, and routes each relay's deliveries to its connection.
 //!
+//! A connection takes its application's own relay if that is free, and otherwise one that belongs to no application.
 //! A session keeps its relay when it reconnects, so it stays the same node on the page, with the same faults.
 
 use std::net::SocketAddr;
@@ -9,12 +10,20 @@ use sim::NodeId;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use zookeeper::relay::{Command, Delivery, Handshake};
 
-/// Passes a script line to a relay.
-pub type SendLine = Box<dyn Fn(NodeId, String) + Send + Sync>;
+/// Passes a command to a relay.
+pub type SendCommand = Box<dyn Fn(Route, &Command) + Send + Sync>;
+
+/// The nodes that a connection involves.
+#[derive(Clone, Copy)]
+pub struct Route {
+    pub application: NodeId,
+    pub relay: NodeId,
+    pub server: NodeId,
+}
 
 pub struct Pool {
     state: Mutex<State>,
-    send: SendLine,
+    send: SendCommand,
 }
 
 struct State {
@@ -26,6 +35,8 @@ struct State {
 
 struct Slot {
     relay: NodeId,
+    /// Whether every application may use it.
+    is_shared: bool,
     /// The session of the current or last connection.
     session: Option<u64>,
     user: Option<User>,
@@ -44,11 +55,11 @@ struct User {
 pub struct Preferences {
     /// The relays of these sessions are taken last, since their clients may come back.
     pub live_sessions: Vec<u64>,
-    /// Relays that are down or have a faulty link. A new client does not inherit a fault while it can avoid it.
+    /// Relays that are down or have a faulty link. A new client does not inherit a shared relay's fault if it can avoid it.
     pub faulty_relays: Vec<NodeId>,
 }
 
-/// Every relay has a connection.
+/// Every relay that the application may use has a connection.
 #[derive(Debug, PartialEq, Eq)]
 pub struct PoolFull {
     /// The previous connection was refused too.
@@ -58,7 +69,7 @@ pub struct PoolFull {
 /// A connection's use of a relay. Dropping it disconnects the relay.
 pub struct Lease {
     pool: Arc<Pool>,
-    pub relay: NodeId,
+    pub route: Route,
     pub connection: u64,
     /// Ends when the simulated connection has closed, or the session has moved to a newer connection.
     pub deliveries: UnboundedReceiver<Delivery>,
@@ -72,8 +83,9 @@ impl State {
 }
 
 impl Pool {
-    pub fn new(relays: &[NodeId], send: SendLine) -> Pool {
-        let slots = relays.iter().map(|&relay| Slot { relay, session: None, user: None }).collect();
+    pub fn new(relays: &[NodeId], applications: &[NodeId], send: SendCommand) -> Pool {
+        let slot = |&relay| Slot { relay, is_shared: !applications.contains(&relay), session: None, user: None };
+        let slots = relays.iter().map(slot).collect();
         Pool { state: Mutex::new(State { slots, last_connection: 0, is_refusing: false }), send }
     }
 
@@ -84,15 +96,17 @@ impl Pool {
     /// Takes a relay, and has it connect with `handshake` under a new connection number.
     pub fn connect(
         self: &Arc<Self>,
+        application: NodeId,
         handshake: Handshake,
         peer: SocketAddr,
         preferences: &Preferences,
     ) -> Result<Lease, PoolFull> {
         let State { slots, last_connection, is_refusing } = &mut *self.state();
         let is_own = |slot: &Slot| handshake.session.is_some() && slot.session == handshake.session;
-        let best = slots.iter_mut().filter(|slot| slot.user.is_none() || is_own(slot)).min_by_key(|slot| {
+        let allowed = slots.iter_mut().filter(|slot| slot.is_shared || slot.relay == application);
+        let best = allowed.filter(|slot| slot.user.is_none() || is_own(slot)).min_by_key(|slot| {
             let is_reserved = slot.session.is_some_and(|session| preferences.live_sessions.contains(&session));
-            (!is_own(slot), is_reserved, preferences.faulty_relays.contains(&slot.relay))
+            (!is_own(slot), is_reserved, slot.is_shared, preferences.faulty_relays.contains(&slot.relay))
         });
         let is_repeated = std::mem::replace(is_refusing, best.is_none());
         let slot = best.ok_or(PoolFull { is_repeated })?;
@@ -100,8 +114,9 @@ impl Pool {
         let (connection, (sender, deliveries)) = (*last_connection, unbounded_channel());
         slot.session = handshake.session;
         slot.user = Some(User { connection, server: handshake.server, peer, deliveries: sender });
-        (self.send)(slot.relay, Command::Connect(Handshake { connection, ..handshake }).to_string());
-        Ok(Lease { pool: Arc::clone(self), relay: slot.relay, connection, deliveries })
+        let route = Route { application, relay: slot.relay, server: handshake.server };
+        (self.send)(route, &Command::Connect(Handshake { connection, ..handshake }));
+        Ok(Lease { pool: Arc::clone(self), route, connection, deliveries })
     }
 
     /// Passes on a relay's delivery, unless its connection has ended.
@@ -130,10 +145,9 @@ impl Pool {
 impl Lease {
     /// Sends a command to the relay, unless it has moved on to another connection.
     pub fn send(&self, command: &Command) {
-        let line = command.to_string();
         let mut state = self.pool.state();
-        if state.slot_of(self.relay, self.connection).is_some() {
-            (self.pool.send)(self.relay, line);
+        if state.slot_of(self.route.relay, self.connection).is_some() {
+            (self.pool.send)(self.route, command);
         }
     }
 }
@@ -141,9 +155,9 @@ impl Lease {
 impl Drop for Lease {
     fn drop(&mut self) {
         let mut state = self.pool.state();
-        if let Some(slot) = state.slot_of(self.relay, self.connection) {
+        if let Some(slot) = state.slot_of(self.route.relay, self.connection) {
             slot.user = None;
-            (self.pool.send)(self.relay, Command::Disconnect.to_string());
+            (self.pool.send)(self.route, &Command::Disconnect);
         }
     }
 }

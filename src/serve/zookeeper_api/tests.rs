@@ -17,7 +17,7 @@ use zookeeper::tree::{ErrorCode, Response};
 use crate::handshake::ConnectRequest;
 use crate::jute::{self, Malformed, Writer, write_frame};
 use crate::op_code as op;
-use crate::pool::{Lease, Pool, PoolFull, Preferences};
+use crate::pool::{Lease, Pool, PoolFull, Preferences, Route};
 use crate::reply::{Encoder, Layout};
 use crate::request::{Packet, decode};
 
@@ -159,23 +159,26 @@ fn a_failed_multi_has_a_result_for_each_operation() {
 fn a_session_keeps_its_relay_and_a_full_pool_refuses() {
     let lines = Arc::new(Mutex::new(Vec::new()));
     let sent = Arc::clone(&lines);
-    let send = move |relay: NodeId, line| sent.lock().expect("not poisoned").push(format!("{} {line}", relay.0));
-    let pool = Arc::new(Pool::new(&[NodeId(3), NodeId(4)], Box::new(send)));
+    let send = move |route: Route, command: &Command| {
+        sent.lock().expect("not poisoned").push(format!("{} {command}", route.relay.0));
+    };
+    // Node 2 belongs to another application, so it stays unused.
+    let pool = Arc::new(Pool::new(&[2, 3, 4].map(NodeId), &[2, 3].map(NodeId), Box::new(send)));
     let (timeout, preferences) = (Span::seconds(4), Preferences { live_sessions: vec![9], ..Preferences::default() });
     let connect = |session| -> Result<Lease, PoolFull> {
         let (server, last_zxid_seen) = (NodeId(0), Zxid::ZERO);
         let handshake = Handshake { server, connection: 0, timeout, session, last_zxid_seen, allows_read_only: false };
-        pool.connect(handshake, ([127, 0, 0, 1], 1).into(), &preferences)
+        pool.connect(NodeId(3), handshake, ([127, 0, 0, 1], 1).into(), &preferences)
     };
     let first = connect(None).expect("a free relay");
-    pool.deliver(first.relay, first.connection, Delivery::Connected { session: Some(9), timeout });
+    pool.deliver(first.route.relay, first.connection, Delivery::Connected { session: Some(9), timeout });
     drop(first);
     let _other = connect(None).expect("a free relay");
     let mut resumed = connect(Some(9)).expect("the session's relay");
     assert_eq!(connect(None).err(), Some(PoolFull { is_repeated: false }));
     assert_eq!(connect(None).err(), Some(PoolFull { is_repeated: true }));
     let mut moved = connect(Some(9)).expect("the session's relay");
-    pool.deliver(resumed.relay, resumed.connection, Delivery::Expired);
+    pool.deliver(resumed.route.relay, resumed.connection, Delivery::Expired);
     assert!(resumed.deliveries.is_closed() && resumed.deliveries.try_recv().is_err());
     assert!(moved.deliveries.try_recv().is_err());
     resumed.send(&Command::Ping);

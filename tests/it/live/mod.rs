@@ -1,6 +1,9 @@
 //! Tests of `netsplit serve`: its arguments, the control endpoint, the gates on its sockets, and its recordings.
 
 pub mod served;
+#[cfg(unix)]
+mod test_command;
+mod zookeeper;
 
 use std::io::{BufRead as _, BufReader, ErrorKind, Read as _};
 use std::net::TcpStream;
@@ -51,6 +54,11 @@ fn invalid_arguments_are_reported_with_a_hint() {
         (&["etdc"], "did you mean `etcd`?"),
         (&["etcd", "--clients", "5000"], "--clients 5000: error"),
         (&["etcd", "--record-budget", "1GiB"], "8KiB to 128MiB"),
+        (&["etcd", "--connections", "5"], "no limit on connections"),
+        (&["etcd", "--advertise", "http://netsplit"], "without a scheme"),
+        (&["etcd", "--advertise", "0.0.0.0"], "--address sets where to listen"),
+        (&["etcd", "--advertise", "netsplit:65535"], "above 65535"),
+        (&["etcd", "--allow-host", "netsplit:80"], "expected a host name"),
         (&[&held, "--port", "0"], ":3:1: error: a live cluster cannot be held"),
         (&["etcd", "--port", &port], "--port 0 picks free ports"),
     ] {
@@ -119,6 +127,45 @@ fn foreign_hosts_and_origins_are_refused() {
     assert_eq!(status("GET /do", ""), 405);
     assert_eq!(served.state()["faults"], json!([]));
     assert_eq!(status("POST /do", &format!("Origin: http://{}\r\n", served.control)), 200);
+}
+
+#[test]
+fn the_advertised_address_is_listed_and_allowed_hosts_are_accepted() {
+    let served = Served::start("etcd", &["--clients", "2", "--advertise", "netsplit:7000", "--allow-host", "alias"]);
+    assert_eq!(served.ready["clients"]["c2"], json!(["netsplit:7003", "netsplit:7004", "netsplit:7005"]));
+    assert_eq!(served.state()["endpoints"][1]["address"], "netsplit:7001");
+    for (host, status) in [("netsplit:1", 200), ("alias", 200), ("other", 403)] {
+        assert_eq!(read_response(send(&served.control, "GET /state", &format!("Host: {host}\r\n"), "")).0, status);
+    }
+
+    let served = Served::start("etcd", &["--advertise", "netsplit"]);
+    let local = served.endpoint(0).replace("netsplit", "127.0.0.1");
+    let (_, members) = read_response(send(&local, "POST /v3/cluster/member/list", "", "{}"));
+    assert!(members.contains(&format!("\"http://{}\"", served.endpoint(0))), "{members}");
+}
+
+#[test]
+fn a_member_crashes_before_its_answer_and_impossible_crash_points_are_refused() {
+    let served = Served::start("etcd", &[]);
+    for (line, expected) in [
+        ("crash n1 before ClientRequest", "no member sends this message"),
+        ("crash leader before Events", "only to simulated clients"),
+        ("crash n1 before Write", "no member sends this message"),
+        ("pause c1 before sync", "has no disk"),
+        ("crash c1 before App", "is an external client"),
+        ("crash n1 before nothing", "netsplit list etcd"),
+    ] {
+        let (status, answer) = served.post(line);
+        assert!(status == 400 && answer["error"].to_string().contains(expected), "{line}: {answer}");
+    }
+    let leader =
+        leader_index(&served.run("crash n1 before write\npause c1 before answer\nheal\ncrash leader before answer"));
+    assert_closed(send(served.endpoint(leader), "POST /v3/kv/put", "", r#"{"key": "eA==", "value": "MQ=="}"#));
+    assert_eq!(served.state()["nodes"][leader]["health"], "crashed");
+    assert!(served.get("/script").contains(" before ClientResponse\n"));
+    let leader = leader_index(&served.run("until elected\nrun 50ms"));
+    assert_eq!(get(&served, leader, b"x"), b"1");
+    assert!(command_line::json(&["list", "etcd", "--json"]).0[0]["messages"].to_string().contains("ClientResponse"));
 }
 
 #[test]

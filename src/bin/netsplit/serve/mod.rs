@@ -1,6 +1,7 @@
 //! `netsplit serve`: runs a cluster in wall-clock time for real clients. See `docs/serve.md`.
 
-mod target;
+mod host;
+pub mod target;
 
 use std::io::{self, Write as _};
 use std::net::{IpAddr, Ipv4Addr};
@@ -14,20 +15,19 @@ use axum::middleware::{self, Next};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use clap::Args;
 use engine::script::MAX_RECORDING_BYTES;
-use live::{Server, Setup, StartError};
+use live::{Advertised, Server, Setup, StartError};
 use serde_json::{Map, Value, json};
+use sim::NodeKind;
 
-use self::target::Target;
+use self::target::{ClusterArgs, Target};
 use crate::error::BadInput;
 use crate::open::{DEFAULT_PORT, load_site, start_browser};
-use crate::run::Overrides;
 use crate::terminal::{HEADING, columns, print, styled};
 
 #[derive(Args)]
 pub struct ServeArgs {
-    /// `etcd`, `zookeeper`, or a script, SYSTEM/SCENARIO or the configuration files of such a cluster
-    #[arg(required = true, value_name = "SYSTEM|FILE|SCENARIO")]
-    targets: Vec<String>,
+    #[command(flatten)]
+    cluster: ClusterArgs,
     /// The port of the first member, which the others follow; 0 picks free ports [default: the product's client port]
     #[arg(long)]
     port: Option<u16>,
@@ -37,6 +37,12 @@ pub struct ServeArgs {
     /// The address to listen on. There is no authentication
     #[arg(long, value_name = "IP", default_value_t = IpAddr::V4(Ipv4Addr::LOCALHOST))]
     address: IpAddr,
+    /// The host that clients are told to use, and the first endpoint's port if the ports are mapped
+    #[arg(long, value_name = "HOST[:PORT]", value_parser = host::parse_advertised)]
+    advertise: Option<Advertised>,
+    /// A further host name that the page and the control endpoint answer to (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = host::parse_host)]
+    allow_host: Vec<String>,
     /// Do not open the page in a browser
     #[arg(long)]
     no_browser: bool,
@@ -52,14 +58,6 @@ pub struct ServeArgs {
     /// The size at which recording stops, also for the page and /script; at most 128MiB
     #[arg(long, value_name = "SIZE", default_value = "32MiB", value_parser = parse_budget)]
     record_budget: usize,
-    /// For etcd, the number of applications, each with its own endpoints; for ZooKeeper, the maximum number of connections
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
-    clients: Option<u16>,
-    #[command(flatten)]
-    overrides: Overrides,
-    /// Use this random seed instead of the script's
-    #[arg(long)]
-    seed: Option<u64>,
 }
 
 /// The query that makes the page follow the cluster.
@@ -77,7 +75,17 @@ fn parse_budget(text: &str) -> Result<usize, String> {
 }
 
 pub fn serve(args: &ServeArgs) -> Result<ExitCode, BadInput> {
-    let target = Target::load(args)?;
+    let target = Target::load(&args.cluster)?;
+    if let Some(Advertised { first_port: Some(port), .. }) = args.advertise {
+        let members = target.system.roster(&target.settings).of_kind(NodeKind::Server).count();
+        if usize::from(port) + members * target.applications - 1 > usize::from(u16::MAX) {
+            return Err(BadInput::new(
+                "--advertise",
+                "the last endpoint's port would be above 65535",
+                "use a lower port",
+            ));
+        }
+    }
     let site = load_site(args.site.as_deref())?;
     let page = site.map(|site| site.router("/").layer(middleware::from_fn(redirect_to_live_page)));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -87,7 +95,7 @@ pub fn serve(args: &ServeArgs) -> Result<ExitCode, BadInput> {
 async fn run(args: &ServeArgs, target: Target, page: Option<Router>) -> Result<ExitCode, BadInput> {
     let interrupted = interruption().map_err(|error| BadInput::io("handle signals", "netsplit serve", &error))?;
     let (has_page, title) = (page.is_some(), target.system.title());
-    let server = start(args, target, page)?;
+    let server = start(args, &target, page)?;
     let control = format!("http://{}", server.control_address());
     if !args.address.is_loopback() {
         warn("anyone who can reach this address can read and change the cluster, because there is no authentication");
@@ -119,17 +127,13 @@ async fn run(args: &ServeArgs, target: Target, page: Option<Router>) -> Result<E
     Ok(ExitCode::SUCCESS)
 }
 
-fn start(args: &ServeArgs, target: Target, page: Option<Router>) -> Result<Server, BadInput> {
-    let Target { system, front_end, settings, script, origin } = target;
-    let source = script.source.clone();
+fn start(args: &ServeArgs, target: &Target, page: Option<Router>) -> Result<Server, BadInput> {
     let no_page = || async { (StatusCode::NOT_FOUND, "this program was built without the page\n") };
     let setup = Setup {
-        system,
-        front_end,
-        settings,
-        script,
         address: args.address,
-        first_port: args.port.unwrap_or(front_end.default_port()),
+        first_port: args.port.unwrap_or(target.front_end.default_port()),
+        advertised: args.advertise.clone(),
+        allowed_hosts: args.allow_host.clone(),
         control_ports: match (args.control_port, args.port) {
             (Some(port), _) | (None, Some(port @ 0)) => vec![port],
             (None, _) => vec![DEFAULT_PORT, 0],
@@ -137,10 +141,10 @@ fn start(args: &ServeArgs, target: Target, page: Option<Router>) -> Result<Serve
         page: page.unwrap_or_else(|| Router::new().fallback(no_page)),
         record_to: args.record.clone(),
         budget: args.record_budget,
-        warn,
+        ..target.setup(warn)
     };
     Server::start(setup).map_err(|error| match error {
-        StartError::Script(diagnostic) => BadInput::in_file(origin, &source, diagnostic),
+        StartError::Script(diagnostic) => BadInput::in_file(&target.origin, &target.script.source, diagnostic),
         StartError::Listen(address, error) => {
             BadInput::new(address.to_string(), format!("cannot listen: {error}"), "--port 0 picks free ports")
         }
@@ -163,7 +167,7 @@ fn warn(message: &str) {
 
 /// Resolves at Ctrl-C or SIGTERM. The handlers are installed before this returns.
 #[cfg(unix)]
-fn interruption() -> io::Result<impl Future<Output = ()>> {
+pub fn interruption() -> io::Result<impl Future<Output = ()>> {
     use tokio::signal::unix::{SignalKind, signal};
 
     let (mut interrupt, mut terminate) = (signal(SignalKind::interrupt())?, signal(SignalKind::terminate())?);
@@ -176,18 +180,18 @@ fn interruption() -> io::Result<impl Future<Output = ()>> {
 }
 
 #[cfg(windows)]
-fn interruption() -> io::Result<impl Future<Output = ()>> {
+pub fn interruption() -> io::Result<impl Future<Output = ()>> {
     let mut interrupt = tokio::signal::windows::ctrl_c()?;
     Ok(async move { interrupt.recv().await.unwrap_or_default() })
 }
 
-/// The addresses of the members for each application, by the name of its node. A pool has one list, without a name.
-fn endpoint_lists(server: &Server) -> Vec<(Option<&str>, Vec<String>)> {
+/// The addresses of the members for each application, by the name of its node.
+pub fn endpoint_lists(server: &Server) -> Vec<(&str, Vec<String>)> {
     let cluster = server.cluster();
     let groups = cluster.endpoints().chunk_by(|one, other| one.relay == other.relay);
     let list = |group: &[live::Endpoint]| {
-        let addresses = group.iter().map(|endpoint| endpoint.address.to_string()).collect();
-        (group[0].relay.map(|relay| cluster.roster().name(relay)), addresses)
+        let addresses = group.iter().map(|endpoint| cluster.advertised_address(endpoint)).collect();
+        (cluster.roster().name(group[0].relay), addresses)
     };
     groups.map(list).collect()
 }
@@ -195,7 +199,7 @@ fn endpoint_lists(server: &Server) -> Vec<(Option<&str>, Vec<String>)> {
 fn json_line(server: &Server, control: &str) -> String {
     let lists = endpoint_lists(server);
     let clients: Map<String, Value> =
-        lists.iter().filter_map(|(name, addresses)| Some(((*name)?.to_owned(), json!(addresses)))).collect();
+        lists.iter().map(|(name, addresses)| ((*name).to_owned(), json!(addresses))).collect();
     let endpoints = lists.first().map(|(_, addresses)| addresses);
     format!("{}\n", json!({"endpoints": endpoints, "control": control, "clients": clients}))
 }
@@ -203,9 +207,7 @@ fn json_line(server: &Server, control: &str) -> String {
 fn banner(server: &Server, title: &str, control: &str, has_page: bool) -> String {
     let cluster = server.cluster();
     let members: Vec<&str> = cluster.members().iter().map(|member| cluster.roster().name(*member)).collect();
-    let endpoints = |(name, addresses): (Option<&str>, Vec<String>)| {
-        vec![name.map_or("Endpoints".to_owned(), |name| format!("Endpoints of {name}")), addresses.join(",")]
-    };
+    let endpoints = |(name, addresses): (&str, Vec<String>)| vec![format!("Endpoints of {name}"), addresses.join(",")];
     let mut rows: Vec<Vec<String>> = endpoint_lists(server).into_iter().map(endpoints).collect();
     let page =
         if has_page { format!("{control}{LIVE_PAGE}") } else { "not in this build; pass --site FOLDER".to_owned() };

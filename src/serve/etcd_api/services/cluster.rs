@@ -85,8 +85,9 @@ fn describe_member(link: &Link, &store::Member { id, is_learner, is_started }: &
     let mut member = Member { id: member_id(id), peer_urls: link.peer_urls.get(id), is_learner, ..Member::default() };
     if is_started {
         let endpoints = link.cluster.endpoints().iter();
-        let own = endpoints.filter(|endpoint| (endpoint.member, endpoint.relay) == (id, Some(link.relay)));
-        member.client_urls = own.map(|endpoint| format!("http://{}", endpoint.address)).collect();
+        let own = endpoints.filter(|endpoint| (endpoint.member, endpoint.relay) == (id, link.relay));
+        member.client_urls =
+            own.map(|endpoint| format!("http://{}", link.cluster.advertised_address(endpoint))).collect();
         member.name = member_name(id);
     }
     member

@@ -5,7 +5,6 @@ mod guard;
 mod state;
 
 use std::convert::Infallible;
-use std::net::IpAddr;
 
 use axum::Router;
 use axum::body::{Body, Bytes};
@@ -21,6 +20,7 @@ use text::Diagnostic;
 use tokio::net::TcpListener;
 use tokio::sync::{oneshot, watch};
 
+pub(crate) use self::guard::OwnHosts;
 use crate::job::JobReport;
 use crate::listener::PortBarrier;
 use crate::recording::{Journal, size};
@@ -36,8 +36,7 @@ pub(crate) struct Control {
     pub cluster: Cluster,
     pub ports: Vec<PortBarrier>,
     pub journal: watch::Receiver<Journal>,
-    /// The address that the endpoint is bound to.
-    pub address: IpAddr,
+    pub hosts: OwnHosts,
     /// The name of the recording's file.
     pub file: Option<String>,
 }
@@ -52,7 +51,7 @@ impl Control {
             .route("/events", get(follow))
             .method_not_allowed_fallback(wrong_method)
             .fallback_service(page)
-            .layer(middleware::from_fn_with_state(self.address, refuse_foreign))
+            .layer(middleware::from_fn_with_state(self.hosts.clone(), refuse_foreign))
             .with_state(self);
         let socket = socket.tap_io(|stream| drop(stream.set_nodelay(true)));
         let _never_returns = axum::serve(socket, router).await;
@@ -83,8 +82,8 @@ impl IntoResponse for Refusal {
     }
 }
 
-async fn refuse_foreign(State(address): State<IpAddr>, request: Request, next: Next) -> Response {
-    match guard::check(request.headers(), address) {
+async fn refuse_foreign(State(hosts): State<OwnHosts>, request: Request, next: Next) -> Response {
+    match guard::check(request.headers(), &hosts) {
         Ok(()) => next.run(request).await,
         Err(error) => Refusal(StatusCode::FORBIDDEN, error).into_response(),
     }

@@ -10,7 +10,10 @@ use crate::runner::Runner;
 pub(super) fn describe(runner: &Runner, file: Option<&str>) -> Value {
     let Runner { engine, info, recording, .. } = runner;
     let name = |id: NodeId| info.roster.name(id);
-    let endpoint = |Endpoint { member, relay, address }: &Endpoint| json!({"address": address.to_string(), "member": name(*member), "client": relay.map(name)});
+    let endpoint = |endpoint: &Endpoint| {
+        let address = info.advertised_address(endpoint);
+        json!({"address": address, "member": name(endpoint.member), "client": name(endpoint.relay)})
+    };
     json!({
         "system": info.system,
         "time": seconds(engine.position().time),
@@ -32,7 +35,7 @@ pub(super) fn describe(runner: &Runner, file: Option<&str>) -> Value {
 fn node(Runner { engine, info, .. }: &Runner, id: NodeId) -> Option<Value> {
     let frame = engine.node_frame(id);
     let is_external = info.relays.contains(&id);
-    if is_external && frame.view.is_idle && info.endpoints.iter().all(|endpoint| endpoint.relay != Some(id)) {
+    if is_external && frame.view.is_idle && !info.applications.contains(&id) {
         return None;
     }
     let kind = if is_external { "external".to_owned() } else { format!("{:?}", frame.kind).to_lowercase() };

@@ -1,0 +1,109 @@
+//! `netsplit test`, with bash scripts as applications. The search itself is tested in the crate `fault_search`.
+
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+use std::{env, fs};
+
+use serde_json::Value;
+
+use crate::command_line::{json, netsplit};
+
+/// `call PATH BODY` posts to the first member's gateway, and prints the response if it is a success.
+const CALL: &str = r#"call() {
+    address=${NETSPLIT_ENDPOINTS%%,*}
+    exec 3<>/dev/tcp/${address%:*}/${address#*:}
+    printf 'POST /v3/%s HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s' "$1" ${#2} "$2" >&3
+    grep '"header"' <&3
+}
+"#;
+const PUT: &str = r#"until call kv/put '{"key": "eA=="}'; do :; done; "#;
+
+fn folder(name: &str) -> PathBuf {
+    let folder = env::temp_dir().join(format!("netsplit-{}-{name}", std::process::id()));
+    fs::create_dir_all(&folder).expect("a temporary folder");
+    folder
+}
+
+fn test_script(folder: &Path, flags: &[&str], script: &str) -> (Value, Option<i32>) {
+    let (folder, script) = (folder.to_str().expect("text"), format!("{CALL}{script}"));
+    json(&[&["test", "etcd", "--json", "--output", folder], flags, &["--", "bash", "-c", &script]].concat())
+}
+
+fn is_running(pid: &str) -> bool {
+    Command::new("sh").args(["-c", &format!("kill -0 {pid}")]).output().expect("the shell runs").status.success()
+}
+
+#[test]
+fn a_retry_that_writes_twice_is_found_and_its_command_and_recording_repeat_it() {
+    let folder = folder("test-retry");
+    let script =
+        format!(r#"{PUT} until r=$(call kv/range '{{"key": "eA=="}}'); do :; done; [[ $r = *'"version":"1"'* ]]"#);
+    let (report, code) = test_script(&folder, &["--jobs", "1", "--repeat", "2"], &script);
+    assert_eq!(
+        report["says"], "the command exited with code 1 when the reply to c1's 1st `put x` was lost",
+        "{report}"
+    );
+    let failure = &report["failure"];
+    assert_eq!((code, &report["requests"], &failure["repeated_failures"]), (Some(1), &2.into(), &2.into()));
+
+    let recording = failure["recording"].as_str().expect("a path");
+    let transcript = String::from_utf8(netsplit(&["play", recording]).stdout).expect("text");
+    assert!(transcript.contains("as recorded") && transcript.contains("`put x` was lost"), "{transcript}");
+    let command = failure["command"].as_str().expect("a command").replacen("netsplit", "\"$0\"", 1);
+    let mut shell = Command::new("sh");
+    shell.args(["-c", &command, env!("CARGO_BIN_EXE_netsplit")]).current_dir(&folder);
+    assert_eq!(shell.output().expect("the shell runs").status.code(), Some(1));
+
+    // A lost request is not applied, so its retry is harmless.
+    let (report, code) = test_script(&folder, &["--only", "lose-request", "--jobs", "1", "--runs", "3"], &script);
+    assert_eq!(
+        (code, &report["single_runs"], &report["combination_runs"]),
+        (Some(0), &2.into(), &1.into()),
+        "{report}"
+    );
+}
+
+#[test]
+fn an_expiry_lets_the_reply_through_and_ends_the_lease() {
+    let script = r#"call lease/grant '{"TTL": 1, "ID": 7}' && call lease/timetolive '{"ID": 7}' | grep '"TTL":"-1"'"#;
+    let flags = ["--option", "election_timeout=500ms", "--fault", "expire c1 lease grant #1 for 2s"];
+    let (report, code) = test_script(&folder("test-expiry"), &flags, script);
+    assert_eq!(code, Some(0), "{report}");
+}
+
+#[test]
+fn a_command_that_cannot_be_tested_has_no_verdict() {
+    let folder = folder("test-untested");
+    for (flags, script, expected) in [
+        (&[][..], "exit 7", "exited with code 7 without any fault"),
+        (&[], "true", "sent no request"),
+        (&["--timeout", "0.05"], "sleep 100", "was still running"),
+        (&["--fault", "lose-reply c1 put y #1"], PUT, "not every fault was injected"),
+    ] {
+        let (report, code) = test_script(&folder, flags, script);
+        assert!(code == Some(3) && report["says"].to_string().contains(expected), "{report}");
+    }
+    for (arguments, expected) in [
+        (&["etcd", "--", "/no/such/program"][..], "cannot run `/no/such/program`"),
+        (&["raft", "--", "true"], "etcd and zookeeper"),
+        (&["etcd", "--only", "lose", "--", "true"], "available: lose-reply"),
+        (&["etcd", "--fault", "lose-reply c2 put #1", "--", "true"], "unknown application `c2`"),
+    ] {
+        let output = netsplit(&[&["test"], arguments].concat());
+        let error = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.code() == Some(2) && error.contains(expected), "{arguments:?}: {error}");
+    }
+}
+
+#[test]
+fn an_interruption_ends_every_descendant() {
+    let pids = folder("test-interrupted").join("pids");
+    // On Linux, also a process in a group of its own.
+    let daemon = if cfg!(target_os = "linux") { "set -m" } else { ":" };
+    let script = format!("sleep 100 & echo $$ $! >$0; {daemon}; sleep 100 & echo $! >>$0; kill -INT $PPID; wait");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_netsplit"));
+    command.args(["test", "zookeeper", "--", "bash", "-c", &script]).arg(&pids).stdout(Stdio::null());
+    assert_eq!(command.status().expect("it starts").code(), Some(130));
+    let pids = fs::read_to_string(pids).expect("a file");
+    assert_eq!(pids.split_whitespace().map(is_running).collect::<Vec<_>>(), [false; 3]);
+}
