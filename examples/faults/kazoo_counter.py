@@ -10,7 +10,7 @@ import sys
 
 from kazoo.client import KazooClient
 
-client = KazooClient(os.environ["NETSPLIT_ENDPOINTS"], timeout=4, command_retry={"max_tries": -1})
+client = KazooClient(os.environ["NETSPLIT_ENDPOINTS"], command_retry={"max_tries": -1})
 client.start()
 counter = client.Counter("/counter")
 counter += 1

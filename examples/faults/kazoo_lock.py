@@ -12,6 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss, SessionExpiredError
+from kazoo.handlers.threading import KazooTimeoutError
 
 FOREVER = {"max_tries": -1, "max_delay": 0.5}
 
@@ -19,8 +20,12 @@ FOREVER = {"max_tries": -1, "max_delay": 0.5}
 def connect(application):
     hosts = os.environ[f"NETSPLIT_ENDPOINTS_{application.upper()}"]
     client = KazooClient(hosts, timeout=4, connection_retry=FOREVER, command_retry=FOREVER)
-    client.start(timeout=60)
-    return client
+    while True:
+        try:
+            client.start()
+            return client
+        except KazooTimeoutError:  # Also raised if the new connection breaks at once.
+            pass
 
 
 def read_names(client):

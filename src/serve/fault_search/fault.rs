@@ -120,7 +120,7 @@ impl Fault {
             FaultKind::Isolate => isolation,
             // The one-way cut lets the reply through, but not the next request.
             FaultKind::Expire => {
-                format!("cut {client} -> *\nrun {}\n{isolation}", Span(site.reply_delay.0 + REPLY_WRITE_TIME.0))
+                format!("cut {client} -> all\nrun {}\n{isolation}", Span(site.reply_delay.0 + REPLY_WRITE_TIME.0))
             }
         };
         Some(format!("say \"Fault: {}\"\n{lines}", self.description()))

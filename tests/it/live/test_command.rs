@@ -72,6 +72,23 @@ fn an_expiry_lets_the_reply_through_and_ends_the_lease() {
 }
 
 #[test]
+fn crashes_and_isolations_are_injected_and_healed() {
+    for (kind, healing) in [("crash-before", "restart n"), ("crash-after", "restart n"), ("isolate", "rejoin c1")] {
+        let script = format!(
+            r#"call kv/put '{{"key": "eA=="}}' &
+            until grep '^{healing}' <&4; do
+                sleep 0.02
+                exec 4<>/dev/tcp/127.0.0.1/${{NETSPLIT_CONTROL##*:}}
+                printf 'GET /script HTTP/1.0\r\nHost: localhost\r\n\r\n' >&4
+            done"#
+        );
+        let flags = ["--timeout", "60", "--fault", &format!("{kind} c1 put x #1 for 10ms")];
+        let (report, code) = test_script(&folder("test-healed"), &flags, &script);
+        assert_eq!(code, Some(0), "{report}");
+    }
+}
+
+#[test]
 fn a_command_that_cannot_be_tested_has_no_verdict() {
     let folder = folder("test-untested");
     for (flags, script, expected) in [

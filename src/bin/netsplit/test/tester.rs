@@ -9,7 +9,7 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use fault_search::{Abort, Failure, Fault, Run, Stage, Tester};
-use indicatif::ProgressBar;
+use indicatif::{ProgressBar, ProgressStyle};
 use live::{Server, Setup};
 
 use super::process::{self, ProcessTree};
@@ -42,6 +42,8 @@ pub struct CommandTester<'a> {
     target: &'a Target,
     args: &'a TestArgs,
     bar: ProgressBar,
+    /// The style for the runs with faults. The other stages have no time limit, and show a spinner.
+    time_limit_style: ProgressStyle,
     /// The start of the runs with faults, from which the time limit counts.
     search_start: OnceLock<Instant>,
 }
@@ -54,7 +56,7 @@ fn cannot<E: std::fmt::Display>(action: &str) -> impl Fn(E) -> Abort {
 impl<'a> CommandTester<'a> {
     pub fn new(target: &'a Target, args: &'a TestArgs) -> CommandTester<'a> {
         let bar = if args.faults.is_empty() { time_limit_bar(args.time_limit) } else { ProgressBar::hidden() };
-        CommandTester { target, args, bar, search_start: OnceLock::new() }
+        CommandTester { target, args, time_limit_style: bar.style(), bar, search_start: OnceLock::new() }
     }
 
     /// The command for a cluster, with its environment.
@@ -142,8 +144,11 @@ impl Tester for CommandTester<'_> {
     }
 
     fn progress(&self, stage: Stage) {
+        let has_time_limit = matches!(stage, Stage::Faults { .. });
+        let style = if has_time_limit { self.time_limit_style.clone() } else { ProgressStyle::default_spinner() };
+        self.bar.set_style(style);
         self.bar.set_message(match stage {
-            Stage::WithoutFaults => "(running without faults)".to_owned(),
+            Stage::WithoutFaults => "Running without faults".to_owned(),
             Stage::Faults { runs, single_faults } => {
                 self.search_start.get_or_init(|| {
                     self.bar.reset_eta();
@@ -154,8 +159,8 @@ impl Tester for CommandTester<'_> {
                     Some(combinations) => format!("({single_faults} single faults, {combinations} combinations)"),
                 }
             }
-            Stage::Shrinking => "(a run failed; removing the faults that it does not need)".to_owned(),
-            Stage::Repeating => "(a run failed; repeating it)".to_owned(),
+            Stage::Shrinking => "A run failed; removing the faults that it does not need".to_owned(),
+            Stage::Repeating => "A run failed; repeating it".to_owned(),
         });
     }
 }
