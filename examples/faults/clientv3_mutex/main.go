@@ -82,6 +82,8 @@ func main() {
 			retry(func(ctx context.Context) error { return appendOnce(ctx, client, name) })
 			done <- client
 		}(name)
+		// Runs are more alike if the same worker is usually first.
+		time.Sleep(50 * time.Millisecond)
 	}
 	<-done
 	client := <-done
