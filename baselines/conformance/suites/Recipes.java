@@ -72,6 +72,7 @@ public class Recipes {
     }
 
     private static void latchFollowsQuorumAndSessions() throws Exception {
+        connect();
         List<CuratorFramework> clients = List.of(connect(), connect(), connect());
         List<LeaderLatch> latches = new ArrayList<>();
         for (CuratorFramework client : clients) {
@@ -86,9 +87,9 @@ public class Recipes {
         closed.close();
         await("another participant leads after the leader closes", () -> leaders.call().size() == 1);
 
-        // These are the cluster's first sessions, so their nodes are c1 to c3.
+        // The idle first session takes c1, so these are c2 to c4.
         LeaderLatch isolated = leaders.call().get(0);
-        execute("isolate c" + (latches.indexOf(isolated) + 1) + "\nuntil session ended");
+        execute("isolate c" + (latches.indexOf(isolated) + 2) + "\nuntil session ended");
         await("the other participant leads after the leader's session expires",
                 () -> !isolated.hasLeadership() && leaders.call().size() == 1);
         execute("heal");

@@ -12,6 +12,7 @@ mod metrics;
 mod proto;
 mod services;
 mod subscription;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod transport;
@@ -19,7 +20,7 @@ mod transport;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use live::{Cluster, FrontEnd, Listener, OutputHandler, Relays};
+use live::{Cluster, FrontEnd, Listener, MessageNames, OutputHandler, Relays};
 use tokio::sync::mpsc;
 
 use link::Link;
@@ -49,6 +50,10 @@ impl FrontEnd for EtcdApi {
         Relays::PerApplication
     }
 
+    fn messages(&self) -> &'static MessageNames {
+        &summary::MESSAGES
+    }
+
     fn default_options(&self) -> &'static [(&'static str, &'static str)] {
         &[("clients", "0")]
     }
@@ -62,7 +67,6 @@ impl FrontEnd for EtcdApi {
             let endpoint = listener.endpoint();
             let counters = counters_by_member.entry(endpoint.member).or_default().clone();
             let link = Link::new(cluster.clone(), endpoint, peer_urls.clone(), auth_store.clone(), counters);
-            let Some(link) = link else { continue };
             links.push(link.clone());
             tokio::spawn(transport::listen(listener, link));
         }
