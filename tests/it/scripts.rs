@@ -244,3 +244,43 @@ fn lines_may_end_in_a_carriage_return() {
     let script = Script::parse("system replication\nrun 1s\n");
     assert_eq!(Script::parse("system replication\rrun 1s\r\n"), script);
 }
+
+/// Plays lines that are separated by semicolons, and asserts that each has an effect and that the expectations hold.
+#[track_caller]
+fn assert_plays(lines: &str) {
+    let played = netsplit::play(&lines.replace("; ", "\n")).expect("valid");
+    assert!(played.ok() && !played.transcript.contains("no effect"), "{lines}\n{}", played.transcript);
+}
+
+#[test]
+fn a_node_is_down_only_after_it_has_exited() {
+    for system in ["etcd", "nacos"] {
+        assert_plays(&format!(
+            "system {system}; until elected; c1 put x 1; until c1 ok; run 1s; stop n2; expect n2 is shutting down; \
+             expect n2 is not down; until n2 is down; wipe n2"
+        ));
+    }
+}
+
+#[test]
+fn a_role_is_the_state_of_a_node_that_is_not_down() {
+    assert_plays(
+        "system raft; fire n1 election; until elected; run 1s; expect n1 is leader; expect n2 is follower; \
+         expect n2 is not leader; pause n1; expect n1 is paused; expect n1 is not down; expect n2 is not paused",
+    );
+    assert_plays("system replication; run 1s; expect n1 is primary; crash n1; expect n1 is not primary");
+}
+
+#[test]
+fn a_fixed_role_names_a_node_that_is_down() {
+    for (setup, name) in [
+        ("system nacos; option storage mysql", "mysql"),
+        ("system nacos; option instances 1; option database 4", "database"),
+        ("system two_phase_commit", "coordinator"),
+        ("system lock_queue", "broker"),
+        ("system lock_service", "resource"),
+    ] {
+        let lines = "run 1s; crash X; expect X is down; isolate X; rejoin X; restart X; expect X is not down";
+        assert_plays(&format!("{setup}; {}", lines.replace('X', name)));
+    }
+}

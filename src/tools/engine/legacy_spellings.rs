@@ -42,7 +42,11 @@ impl LegacySpellings {
     ) -> Option<&'static str> {
         let is_written = |name: &str| name.eq_ignore_ascii_case(written);
         let current = names.clone().find(|name| is_written(name));
-        current.or_else(|| names.find(|name| self.catalog().get(name).is_some_and(is_written)))
+        // A name that was replaced twice has two entries: the current with the last, and the last with the first.
+        let last = |name: &str| self.catalog().get(name);
+        current
+            .or_else(|| names.clone().find(|name| last(name).is_some_and(is_written)))
+            .or_else(|| names.find(|name| last(name).and_then(last).is_some_and(is_written)))
     }
 
     /// The released spelling of a name, which is the name itself unless it was replaced.
@@ -71,6 +75,11 @@ mod tests {
         assert_eq!([resolve("request"), resolve("Ask"), resolve("ASK")], [Some("Request"); 3]);
         assert_eq!(resolve("ping"), Some("Ping"), "a current name wins");
         assert_eq!(resolve("Pong"), None);
+        let twice = LegacySpellings::new(&["Notify\nGrant\n\nGrant\nGiven\n"]);
+        assert_eq!(
+            ["Grant", "Given"].map(|written| twice.resolve(["Notify"].into_iter(), written)),
+            [Some("Notify"); 2]
+        );
     }
 
     #[test]

@@ -58,7 +58,7 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             Condition::Unchecked { name } => matches!(self.property_status(name), Some(PropertyStatus::Unchecked(_))),
             Condition::State { node, label: words, expected } => {
                 let words = P::migrate_label(words);
-                let holds = |id| self.legacy.matches(&self.label(id), |label| affirms(label, &words)) == *expected;
+                let holds = |id| self.is_in_state(id, &words) == *expected;
                 self.resolve_nodes(node).is_ok_and(|ids| ids.into_iter().all(holds))
             }
             Condition::Counter { node, name, at_least, expected } => {
@@ -190,6 +190,24 @@ impl<P: Describe> Run<P> {
         P::node_view(&self.world, id).progress
     }
 
+    /// `down` and `paused` are states of the process, and only a process that is not down has a role. Any other words
+    /// are looked up in the label.
+    fn is_in_state(&self, id: NodeId, words: &str) -> bool {
+        let health = self.world.host(id).health;
+        let is_down = matches!(health, Health::Crashed | Health::PowerLost);
+        match words {
+            "down" => is_down,
+            "paused" => health == Health::Paused,
+            role if P::ROLES.contains(&role) => {
+                let begins_label = |label: &str| label.starts_with(role) && affirms(label, role);
+                !is_down
+                    && (P::node_view(&self.world, id).role == role
+                        || self.legacy.matches(&P::condition_label(&self.world, id), begins_label))
+            }
+            _ => self.legacy.matches(&self.label(id), |label| affirms(label, words)),
+        }
+    }
+
     /// The label that `is` conditions match, prefixed with `paused` or `down` if the node is not running.
     fn label(&self, id: NodeId) -> Text {
         let label = P::condition_label(&self.world, id);
@@ -201,11 +219,14 @@ impl<P: Describe> Run<P> {
     }
 }
 
-/// Whether `label` contains `words` other than directly after "no" or "not".
+/// Whether `label` contains `words` as whole words, other than directly after "no" or "not".
 fn affirms(label: &str, words: &str) -> bool {
+    let splits_word =
+        |at: usize| label[..at].ends_with(char::is_alphanumeric) && label[at..].starts_with(char::is_alphanumeric);
     label.match_indices(words).any(|(at, _)| {
         let before = label[..at].strip_suffix(' ').unwrap_or_default();
-        !matches!(before.rsplit(|char: char| !char.is_alphanumeric()).next(), Some("no" | "not"))
+        let is_negated = matches!(before.rsplit(|char: char| !char.is_alphanumeric()).next(), Some("no" | "not"));
+        !is_negated && !splits_word(at) && !splits_word(at + words.len())
     })
 }
 
@@ -218,5 +239,12 @@ mod tests {
         assert!(!affirms("follower, no leader", "leader") && !affirms("not voting", "voting"));
         assert!(affirms("follower, no leader", "no leader") && affirms("leader, no leader lease", "leader"));
         assert!(affirms("cannot vote", "vote"));
+    }
+
+    #[test]
+    fn only_whole_words_match() {
+        assert!(!affirms("following n10", "following n1") && !affirms("x = 10", "x = 1"));
+        assert!(!affirms("asynchronous", "synchronous") && !affirms("holding #12", "holding #1"));
+        assert!(affirms("x = 10, x = 1", "x = 1") && affirms("holding #1, waiting", "#1"));
     }
 }

@@ -31,7 +31,8 @@ impl<P: Describe> Run<P> {
         Ok(ids)
     }
 
-    /// Resolves a node's name or role.
+    /// Resolves a node's name or role. A role that never moves to another node, such as `coordinator`, also names a
+    /// node that is down.
     pub(super) fn resolve_node(&self, selector: &NodeSelector) -> Result<NodeId, NoEffect> {
         if let Some(id) = self.world.roster().find(&selector.0) {
             return Ok(id);
@@ -41,9 +42,13 @@ impl<P: Describe> Run<P> {
             return Ok(leader);
         }
         let has_role = |id: &NodeId| P::node_view(&self.world, *id).role == selector.0;
+        let has_fixed_role = |id: &NodeId| {
+            matches!(self.world.roster().get(*id).kind, NodeKind::Broker | NodeKind::Coordinator | NodeKind::Resource)
+        };
         let ids = leader.into_iter().chain(self.world.roster().ids());
         ids.filter(has_role)
             .find(|id| self.world.node(*id).is_some())
+            .or_else(|| self.world.roster().ids().filter(has_fixed_role).find(has_role))
             .ok_or_else(|| NoEffect(text!("no running node has the role `{role}`", role = Text::verbatim(selector))))
     }
 

@@ -22,7 +22,7 @@ pub enum Condition {
     Unchecked {
         name: String,
     },
-    /// Whether a node's label contains these words equals `expected`. For a zone, this must hold of every member.
+    /// Whether a node is in the state that `label` names equals `expected`. For a zone, this must hold of every member.
     State {
         node: NodeSelector,
         label: String,
