@@ -107,7 +107,7 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
     },
     SeededBug {
         name: "clock_in_the_lock",
-        title: "Each server expires locks by its local clock while applying the log (Nacos 3.0)",
+        title: "Servers expire locks by their own clocks while applying the log. Nacos always does; this only turns on the check",
         violates: "state_machine_safety",
         scenario: "clock_in_the_lock",
     },
@@ -150,6 +150,7 @@ pub const CONFIG_RECEIVED: &str = "configuration received";
 pub const LOCK_ACQUIRED: &str = "lock acquired";
 pub const LOCK_LOST: &str = "lock lost";
 pub const LOCK_EXPIRED: &str = "lock expired";
+pub const WATCHDOG_STOPPED: &str = "watchdog stopped";
 pub const PUSH_RETRIED: &str = "push retried";
 pub const EMPTY_LIST_IGNORED: &str = "empty list ignored";
 pub const LOCAL_SNAPSHOT_USED: &str = "local snapshot used";
@@ -167,8 +168,9 @@ const OWN_MILESTONES: &[Milestone] = &[
     Milestone { name: CONFIG_LOADED, title: "A server started serving a new value of a configuration" },
     Milestone { name: CONFIG_RECEIVED, title: "A listener received a new value of a configuration" },
     Milestone { name: LOCK_ACQUIRED, title: "A client acquired a lock" },
-    Milestone { name: LOCK_LOST, title: "A client learned that it no longer holds its lock" },
-    Milestone { name: LOCK_EXPIRED, title: "The leader expired a lock that was not renewed" },
+    Milestone { name: LOCK_LOST, title: "A client's unlock was rejected, because it no longer held the lock" },
+    Milestone { name: LOCK_EXPIRED, title: "The leader released a lock whose deadline had passed by its clock" },
+    Milestone { name: WATCHDOG_STOPPED, title: "A client stopped renewing a lock after one failed renewal" },
     Milestone { name: PUSH_RETRIED, title: "A server repeated a push that the subscriber had not acknowledged" },
     Milestone { name: EMPTY_LIST_IGNORED, title: "Empty-push protection kept a subscriber's old instance list" },
     Milestone {
@@ -216,7 +218,7 @@ pub struct Bugs {
     pub rejects_until_loaded: bool,
     pub index_lost: bool,
     pub notifies_once: bool,
-    pub expires_locks_by_local_clock: bool,
+    pub compares_lock_results: bool,
     pub skips_owner_check: bool,
     pub switch_without_health_check: bool,
     pub redo_only_after_success: bool,
@@ -268,7 +270,7 @@ impl Config {
                 rejects_until_loaded: settings.has_bug("loads_before_it_serves"),
                 index_lost: settings.has_bug("index_lost"),
                 notifies_once: settings.has_bug("told_once"),
-                expires_locks_by_local_clock: settings.has_bug("clock_in_the_lock"),
+                compares_lock_results: settings.has_bug("clock_in_the_lock"),
                 skips_owner_check: settings.has_bug("anyone_unlocks"),
                 switch_without_health_check: settings.has_bug("switch_without_health_check"),
                 redo_only_after_success: settings.has_bug("redo_only_after_success"),

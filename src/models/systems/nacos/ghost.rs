@@ -7,7 +7,7 @@ use sim::{NodeId, Observation, PropertyChecks, Route, TraceEvent};
 use text::{Inspect, text};
 
 use super::state_machine::StateMachine;
-use super::state_machine::locks::LockEvent;
+use super::state_machine::locks::{Cause, Owner};
 use super::{Input, Message, Nacos, Operation};
 
 /// The events that nodes report to the ghost.
@@ -18,8 +18,11 @@ pub enum Output {
     Service(services::Output),
     /// A server no longer lists this instance for callers.
     Dropped(Address),
-    /// A server applied a change to a lock.
-    Lock(LockEvent),
+    /// A server has removed a lock's holder.
+    LockReleased {
+        holder: Owner,
+        cause: Cause,
+    },
     /// A server handled or rejected a request about ephemeral instances.
     EphemeralRequest {
         is_answered: bool,
@@ -29,9 +32,6 @@ pub enum Output {
         peer: NodeId,
     },
 }
-
-/// The number of lock grants that are kept.
-const MAX_GRANTS: usize = 64;
 
 /// The invariants that are checked as events happen.
 #[derive(Clone, Copy)]
@@ -56,8 +56,6 @@ pub struct Ghost {
     pub raft: raft::Ghost,
     pub distro: distro::Ghost,
     pub services: services::Ghost,
-    /// The latest lock tokens, with their holders.
-    grants: Vec<(u64, NodeId)>,
     /// By server and client.
     links: LiteMap<(NodeId, NodeId), Link>,
     paused: Vec<NodeId>,
@@ -146,15 +144,8 @@ impl Ghost {
                     text!("gave up a working connection, and with it the client's ephemeral instances")
                 });
             }
-            // Every server reports each grant; the first report counts.
-            Output::Lock(LockEvent::Granted { to, token }) if !self.grants.iter().any(|(other, _)| other >= token) => {
-                let excess = self.grants.len().saturating_sub(MAX_GRANTS);
-                self.grants.drain(..excess);
-                self.grants.push((*token, *to));
-            }
-            Output::Lock(LockEvent::Released { token, by }) => {
-                let Some((_, holder)) = self.grants.iter().find(|(other, _)| other == token) else { return };
-                let holds = by.is_none_or(|by| by == *holder);
+            Output::LockReleased { holder, cause } => {
+                let holds = !matches!(cause, Cause::Unlock(by) if by != holder);
                 self.checks.check(Invariant::LockOwner as u8, holds, &[node], || {
                     text!("let a client release a lock held by another client")
                 });

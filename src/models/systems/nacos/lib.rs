@@ -10,14 +10,15 @@
 //!   that log too, or in MySQL.
 //! - Servers read from local state, so reads are not linearizable. After faults heal, servers, subscribers and
 //!   listeners converge.
+//! - Locks do not guarantee mutual exclusion. They expire by each server's wall clock, and the holder is not told.
 //!
 //! The [`properties`] module lists all checked properties.
 //!
 //! # Sources
 //!
-//! <https://github.com/alibaba/nacos> at commit `486e198`, and tag 1.4.8 for the 1.x client. Comments name the
-//! corresponding upstream class or method in parentheses. `docs/systems/nacos.md` describes the model, its differences
-//! from Nacos, and common misconceptions.
+//! <https://github.com/alibaba/nacos> at commit `486e198`, commit `4ee40f8` for the lock, and tag 1.4.8 for the 1.x
+//! client. Comments name the corresponding upstream class or method in parentheses. `docs/systems/nacos.md` describes
+//! the model, its differences from Nacos, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -93,7 +94,7 @@ pub enum Timer {
     HealthCheck,
     /// Server: a health check of a persistent instance is due or times out.
     Probe,
-    /// Server: locks and instance metadata expire.
+    /// Server: instance metadata and empty services expire.
     Expire,
     /// Server: a push is due or is retried.
     Push,
@@ -117,12 +118,16 @@ pub enum Timer {
     Reconnect,
     /// Client: repeats unconfirmed registrations and subscriptions.
     Redo,
-    /// Client: sends 1.x heartbeats and renews locks.
+    /// Client: sends 1.x heartbeats.
     Beat,
     /// Client: polls an instance list.
     Poll,
     /// Client: compares its configurations with the server's.
     Compare,
+    /// Server: looks for expired locks.
+    LockScan,
+    /// Client: renews a lock, or requests one again.
+    Lock,
 }
 
 /// An operation in a client's history.
@@ -143,8 +148,6 @@ pub enum Outcome {
     Done,
     Instances(ServiceInfo),
     Value(Option<Word>),
-    /// The lock's token.
-    Locked(u64),
     Raft(state_machine::Response),
     Service(services::Response),
 }
@@ -186,7 +189,6 @@ impl Outcome {
             Outcome::Value(Some(value)) if **value == *client::REGISTERED => text!("registered"),
             Outcome::Value(Some(value)) => Text::data(value),
             Outcome::Value(None) => text!("not found"),
-            Outcome::Locked(token) => Text::data(format!("#{token}")),
             Outcome::Raft(response) => StateMachine::response_text(response),
             Outcome::Service(response) => Text::data(response),
         }
@@ -261,6 +263,8 @@ impl ProtocolTypes for Nacos {
             Timer::Beat => "beat".to_owned(),
             Timer::Poll => "pull".to_owned(),
             Timer::Compare => "compare".to_owned(),
+            Timer::LockScan => "lock scan".to_owned(),
+            Timer::Lock => "lock".to_owned(),
         }
     }
 }

@@ -8,7 +8,8 @@ use text::Inspect;
 use super::disk::Configurations;
 use super::errors::Failure;
 use super::naming::{Instance, PublishedInstances, ServiceInfo};
-use super::state_machine::StateMachine;
+use super::state_machine::locks::{Action, LockResult};
+use super::state_machine::{self, StateMachine};
 use super::{NacosDistro, NacosRaft};
 
 /// The channel of a server's TCP health checks of persistent instances.
@@ -87,21 +88,9 @@ pub enum Message {
         number: u64,
         rows: Configurations,
     },
-    /// Tells a queued client that it now holds the lock.
-    LockGranted {
+    /// Tells the first waiter to request the lock again (`LockNotificationRequest`).
+    LockNotification {
         name: Word,
-        token: u64,
-    },
-    /// Renews a lock. The client's server forwards it to the leader.
-    Renew {
-        client: NodeId,
-        name: Word,
-        token: u64,
-    },
-    Renewed {
-        name: Word,
-        token: u64,
-        is_held: bool,
     },
 }
 
@@ -157,8 +146,7 @@ pub enum Reply {
     Value(Option<Word>),
     /// The configurations whose digests differ.
     Modified(Vec<Word>),
-    /// The lock's token.
-    Locked(u64),
+    Lock(LockResult),
     Failed(Failure),
 }
 
@@ -195,7 +183,7 @@ const OWN_MESSAGES: &[&str] = &[
     "DumpAck",
     "Sql",
     "SqlResult",
-    "LockGranted",
+    "LockNotification",
     "Renew",
     "Renewed",
 ];
@@ -208,9 +196,30 @@ const FIRST_OWN_KIND: u8 = (RAFT_MESSAGES.len() + DISTRO_MESSAGES.len()) as u8;
 const FIRST_SERVICE_KIND: u8 = FIRST_OWN_KIND + OWN_MESSAGES.len() as u8;
 
 impl Message {
+    /// Whether this is a client's request to renew a lock. It is a Raft write, but has a name of its own.
+    pub fn is_renewal(&self) -> bool {
+        let Message::Raft(raft::Message::ClientRequest { call: raft::Call::Execute(request), .. }) = self else {
+            return false;
+        };
+        matches!(request, state_machine::Request::Lock(request) if request.action == Action::Renew)
+    }
+
+    /// For the response to a renewal: whether the client still held the lock.
+    pub fn renewal_result(&self) -> Option<bool> {
+        let Message::Raft(raft::Message::ClientResponse { reply, .. }) = self else { return None };
+        match reply {
+            raft::Reply::Done { response: state_machine::Response::Lock(LockResult::Renewed(is_held)), .. } => {
+                Some(*is_held)
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the index of the message's name.
     pub fn kind(&self) -> u8 {
         let offset = match self {
+            Message::Raft(_) if self.is_renewal() => 20,
+            Message::Raft(_) if self.renewal_result().is_some() => 21,
             Message::Raft(message) => return message.kind(),
             Message::Distro(message) => return RAFT_MESSAGES.len() as u8 + message.kind(),
             Message::Service(message) => return FIRST_SERVICE_KIND + message.kind(),
@@ -233,9 +242,7 @@ impl Message {
             Message::DumpAck { .. } => 16,
             Message::Sql { .. } => 17,
             Message::SqlResult { .. } => 18,
-            Message::LockGranted { .. } => 19,
-            Message::Renew { .. } => 20,
-            Message::Renewed { .. } => 21,
+            Message::LockNotification { .. } => 19,
         };
         FIRST_OWN_KIND + offset
     }
@@ -253,9 +260,7 @@ impl Message {
             | Message::Push { is_udp: true, .. }
             | Message::PushAck { is_udp: true, .. }
             | Message::Dump { .. }
-            | Message::DumpAck { .. }
-            | Message::Renew { .. }
-            | Message::Renewed { .. } => Route::Datagram,
+            | Message::DumpAck { .. } => Route::Datagram,
             _ => Route::Stream(raft::message::CLIENT_CHANNEL),
         }
     }
@@ -263,19 +268,17 @@ impl Message {
     /// Whether this is periodic traffic.
     pub fn is_routine(&self) -> bool {
         match self {
-            Message::Raft(message) => message.is_routine(),
+            Message::Raft(message) => message.is_routine() || self.is_renewal() || self.renewal_result() == Some(true),
             Message::Distro(message) => message.is_routine(),
             Message::Service(message) => message.is_traffic(),
             Message::Request { request, .. } => matches!(request, Request::Query { .. } | Request::Listen { .. }),
             Message::Response { reply: Reply::Modified(keys), .. } => keys.is_empty(),
-            Message::Renewed { is_held, .. } => *is_held,
             Message::HealthCheck
             | Message::HealthCheckResponse
             | Message::Beat(_)
             | Message::BeatAck { error: None, .. }
             | Message::Probe { .. }
-            | Message::ProbeAck { .. }
-            | Message::Renew { .. } => true,
+            | Message::ProbeAck { .. } => true,
             _ => false,
         }
     }

@@ -44,7 +44,8 @@ fn registrations_are_kept(world: &World<Nacos>) -> PropertyResult {
 /// A persistent service keeps rejecting ephemeral instances, so they are exempt.
 fn ephemeral_instances_are_restored(world: &World<Nacos>) -> PropertyResult {
     check_registrations(world, |registration| {
-        let is_rejected = || servers(world).any(|(_, server)| server.raft.machine.has_service(&registration.service));
+        let is_rejected =
+            || servers(world).any(|(_, server)| server.service_types.is_persistent(&registration.service));
         registration.is_expected && !registration.is_persistent && !is_rejected()
     })
 }
@@ -118,9 +119,11 @@ const OWN_PROPERTIES: &[Property<Nacos>] = &[
         "After faults heal, all servers and listeners have the latest configuration",
         configurations_converge,
     ),
-    Property::always("only_the_holder_releases", "A lock is released only by its holder or by expiry", |world| {
-        result(world, Invariant::LockOwner)
-    })
+    Property::always(
+        "only_the_holder_releases",
+        "A lock is released only by its holder, by expiry, or when the holder's connection closes",
+        |world| result(world, Invariant::LockOwner),
+    )
     .with_inputs(digest_of_checks),
     Property::always(
         "reachable_clients_keep_instances",
@@ -130,19 +133,31 @@ const OWN_PROPERTIES: &[Property<Nacos>] = &[
     .with_inputs(digest_of_checks),
     Property::eventually(
         "ephemeral_instances_are_restored",
-        "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed",
+        "After faults heal, every server has the ephemeral instances of live clients, even if registering them failed, unless the service is persistent",
         ephemeral_instances_are_restored,
     ),
     Property::eventually(
         "subscribers_converge",
-        "After faults heal, every subscriber has its server's current instance list, with the weights",
+        "After faults heal, every subscriber has its server's current instance list, with the weights, unless empty-push protection ignores it",
         subscribers_converge,
     ),
 ];
 
+/// Raft's properties, with the exception that the lock makes to state machine safety.
+const RAFT_PROPERTIES: &[Property<Nacos>] = &{
+    let mut properties = raft::properties::properties::<Nacos>();
+    let mut index = 0;
+    while !properties[index].name.eq_ignore_ascii_case("state_machine_safety") {
+        index += 1;
+    }
+    properties[index].description = "State machine safety: servers apply the same entries in the same order and reach \
+        the same state. Locks, which depend on each server's clock, are compared only with `clock_in_the_lock`";
+    properties
+};
+
 /// All properties: Raft's, Distro's, Nacos's own, then those of the services.
 pub const PROPERTIES: &[Property<Nacos>] = concat_slices![
-    raft::properties::properties::<Nacos>(),
+    RAFT_PROPERTIES,
     distro::properties::properties::<Nacos>(),
     OWN_PROPERTIES,
     services::properties::properties::<Nacos>()

@@ -9,12 +9,13 @@ use raft::RequestError;
 use raft::message::CLIENT_CHANNEL;
 use sim::{Completion, NodeId, OperationId, Span, Time};
 
-use super::Client;
 use super::rpc::{MAX_ATTEMPTS, Status};
+use super::{Client, locks};
 use crate::errors::{self, Failure};
 use crate::message::{Beat, Message, Reply, Request};
 use crate::naming::{Instance, Weight};
 use crate::server::LONG_POLL_TIMEOUT;
+use crate::state_machine::locks::{Action, LockRequest};
 use crate::state_machine::{self, StateMachine};
 use crate::{Ctx, Outcome, Output, Timer};
 
@@ -58,14 +59,9 @@ pub enum ApiRequest {
     GetConfig(Word),
     /// Sends the digests of all configurations that have a listener.
     BatchListen,
-    /// `number` identifies one acquisition across retries.
     Lock {
         name: Word,
-        number: u64,
-    },
-    Unlock {
-        name: Word,
-        number: u64,
+        action: Action,
     },
 }
 
@@ -80,7 +76,7 @@ impl ApiRequest {
             (RequestError::Rejected(message), _) => message,
             (_, ApiRequest::UpdateInstance { .. }) => errors::METADATA_FAILED,
             (RequestError::NoLeader, ApiRequest::PublishConfig { .. }) => errors::NO_CONFIG_LEADER,
-            (RequestError::NoLeader, ApiRequest::Lock { .. } | ApiRequest::Unlock { .. }) => errors::NO_LOCK_LEADER,
+            (RequestError::NoLeader, ApiRequest::Lock { .. }) => errors::NO_LOCK_LEADER,
             (RequestError::NoLeader, _) => errors::NO_NAMING_LEADER,
             (RequestError::LeaderUnreachable, _) => errors::UNAVAILABLE,
             (RequestError::LeadershipLost, _) => errors::LEADER_STEPPED_DOWN,
@@ -121,12 +117,16 @@ impl Client {
         if self.config.is_grpc && self.rpc.status == Status::Initialized {
             self.start_rpc(ctx);
         }
-        let (server, deadline) = (self.server, ctx.monotonic() + self.config.request_timeout);
+        let (server, deadline) = (self.server, ctx.monotonic() + self.timeout(&api));
         let state = State::Queued;
         self.attempt(
             Call { api, operation, number: 0, server, state, failed_attempts: 0, deadline, may_apply: false },
             ctx,
         );
+    }
+
+    fn timeout(&self, api: &ApiRequest) -> Span {
+        if matches!(api, ApiRequest::Lock { .. }) { locks::REQUEST_TIMEOUT } else { self.config.request_timeout }
     }
 
     pub(super) fn has_pending_call(&self, filter: impl Fn(&ApiRequest) -> bool) -> bool {
@@ -143,7 +143,7 @@ impl Client {
     fn attempt(&mut self, mut call: Call, ctx: &mut Ctx<'_>) {
         self.last_number += 1;
         (call.number, call.state) = (self.last_number, State::Queued);
-        let (timer, timeout) = (Timer::Request(call.number), self.config.request_timeout);
+        let (timer, timeout) = (Timer::Request(call.number), self.timeout(&call.api));
         if !self.config.is_grpc {
             ctx.set_timer(
                 timer,
@@ -209,19 +209,21 @@ impl Client {
             ApiRequest::PublishConfig { key, value } => propose(state_machine::Request::Publish { key, value }),
             ApiRequest::GetConfig(key) => request(Request::Read { key }),
             ApiRequest::BatchListen => request(Request::Listen { digests: self.digests(), is_long_poll: !is_grpc }),
-            ApiRequest::Lock { name, number } => {
-                propose(state_machine::Request::Lock { name, client: me, number, expires_at: 0 })
-            }
-            ApiRequest::Unlock { name, number } => {
-                propose(state_machine::Request::Unlock { name, client: me, number, checks_owner: true })
-            }
+            ApiRequest::Lock { name, action } => propose(state_machine::Request::Lock(Box::new(LockRequest {
+                name,
+                action,
+                owner: self.lock_owner(me),
+                connection: ClientId { client: me, server: None, number: 0 },
+                proposed_at: 0,
+                ttl: self.config.lock_ttl,
+            }))),
         }
     }
 
     /// Starts the calls that waited for the 2.x client's startup, successful or not. Their timeouts begin now.
     pub(super) fn release_queued_calls(&mut self, ctx: &mut Ctx<'_>) {
         for call in self.take_calls(|call| call.state == State::Queued, ctx) {
-            self.attempt(Call { deadline: ctx.monotonic() + self.config.request_timeout, ..call }, ctx);
+            self.attempt(Call { deadline: ctx.monotonic() + self.timeout(&call.api), ..call }, ctx);
         }
     }
 
@@ -236,7 +238,6 @@ impl Client {
 
     pub(super) fn on_http_lost(&mut self, server: NodeId, ctx: &mut Ctx<'_>) {
         self.connections.retain(|other| *other != server);
-        self.requeue_locks();
         self.fail_attempts_at(server, ctx);
     }
 
@@ -300,11 +301,8 @@ impl Client {
                         is_from_second_cluster: false,
                     }));
                 }
-                match (response, &call.api) {
-                    (state_machine::Response::Locked(token), _) => Reply::Locked(token),
-                    (state_machine::Response::Absent, ApiRequest::Unlock { .. }) => {
-                        Reply::Failed(Failure::rejected(errors::LOCK_NOT_HELD))
-                    }
+                match response {
+                    state_machine::Response::Lock(result) => Reply::Lock(result),
                     _ => Reply::Done,
                 }
             }
@@ -345,13 +343,11 @@ impl Client {
             }
             ApiRequest::GetConfig(key) => Ok(Outcome::Value(self.on_config_reply(&key, reply, is_command, ctx))),
             ApiRequest::BatchListen => return self.on_listen_reply(reply, ctx),
-            ApiRequest::Lock { name, .. } => return self.on_lock_reply(&name, &reply, ctx),
-            ApiRequest::UpdateInstance { .. } | ApiRequest::PublishConfig { .. } | ApiRequest::Unlock { .. } => {
-                match reply {
-                    Reply::Failed(failure) => Err(failure),
-                    _ => Ok(Outcome::Done),
-                }
-            }
+            ApiRequest::Lock { name, action } => return self.on_lock_reply(&name, action, &reply, call.operation, ctx),
+            ApiRequest::UpdateInstance { .. } | ApiRequest::PublishConfig { .. } => match reply {
+                Reply::Failed(failure) => Err(failure),
+                _ => Ok(Outcome::Done),
+            },
         };
         self.schedule_redo(ctx);
         complete(call.operation, result, ctx);

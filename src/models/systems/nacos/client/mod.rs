@@ -101,6 +101,7 @@ impl Client {
             Event::Timer(Timer::KeepAlive | Timer::Reconnect) => self.on_rpc_timer(ctx),
             Event::Timer(Timer::Redo) => self.redo(ctx),
             Event::Timer(Timer::Beat) => self.on_beat_timer(ctx),
+            Event::Timer(Timer::Lock) => self.on_lock_timer(ctx),
             Event::Timer(Timer::Poll) => self.poll_subscriptions(ctx),
             Event::Timer(Timer::Compare) => self.batch_listen(ctx),
             Event::Timer(_) | Event::Durable { .. } => {}
@@ -113,7 +114,6 @@ impl Client {
                 let is_open = self.listens_at(&address);
                 ctx.send(from, Message::ProbeAck { address, is_open });
             }
-            Message::Renewed { name, token, is_held } => self.on_renewed(&name, token, is_held, ctx),
             Message::ServerCheckResponse => self.on_server_checked(from, ctx),
             // Left over from a connection that was closed while the process was paused.
             _ if self.config.is_grpc && !self.connections.contains(&from) => {}
@@ -141,7 +141,7 @@ impl Client {
                 ctx.send(from, Message::PushAck { number, is_udp: false });
                 self.batch_listen(ctx);
             }
-            Message::LockGranted { name, token } => self.on_locked(&name, token, ctx),
+            Message::LockNotification { name } => self.on_lock_notification(&name, ctx),
             _ => ctx.expect(false, "a client received a message meant for servers"),
         }
     }
@@ -207,8 +207,8 @@ impl Client {
             Input::Publish { key, value } => self.call(ApiRequest::PublishConfig { key, value }, operation, ctx),
             Input::Read(key) => self.call(ApiRequest::GetConfig(key), operation, ctx),
             Input::Listen(key) => self.add_listener(key, operation, ctx),
-            Input::Lock(name) => self.lock(name, operation, ctx),
-            Input::Unlock(name) => self.unlock(name, operation, ctx),
+            Input::Lock(name) => self.lock(&name, operation, ctx),
+            Input::Unlock(name) => self.unlock(&name, operation, ctx),
             Input::Use(_) | Input::Service(_) | Input::Stop => {}
         }
     }
@@ -243,7 +243,7 @@ impl Client {
         NodeId((server.0 + 1) % self.config.raft.server_count())
     }
 
-    /// Starts the periodic 1.x heartbeats and lock renewals, unless they are running.
+    /// Starts the periodic 1.x heartbeats, unless they are running.
     fn schedule_beat(&mut self, ctx: &mut Ctx<'_>) {
         if !std::mem::replace(&mut self.is_beat_scheduled, true) {
             ctx.set_timer(Timer::Beat, self.config.beat_interval);
@@ -253,7 +253,5 @@ impl Client {
     fn on_beat_timer(&mut self, ctx: &mut Ctx<'_>) {
         ctx.set_timer(Timer::Beat, self.config.beat_interval);
         self.send_beats(ctx);
-        self.renew_locks(ctx);
-        self.retry_locks(ctx);
     }
 }

@@ -221,8 +221,5 @@ impl Client {
             self.close_connection(server, ctx);
         }
         self.release_queued_calls(ctx);
-        self.requeue_locks();
-        self.renew_locks(ctx);
-        self.retry_locks(ctx);
     }
 }

@@ -3,7 +3,7 @@
 use describe::{BelievedLock, Certainty, Gauge, Holder, LockView, Waiter, WaitsFor, with_free_locks};
 use machines::key_value::Word;
 use raft::describe::state::{newest_state, recent_locks};
-use sim::{NodeId, Time, World};
+use sim::{NodeId, Span, World};
 use text::text;
 
 use crate::Nacos;
@@ -11,12 +11,13 @@ use crate::client::Client;
 use crate::node::{clients, servers};
 use crate::server::Server;
 use crate::state_machine::StateMachine;
-use crate::state_machine::locks::Lock;
+use crate::state_machine::locks::{Entry, Lock};
 use raft::embedding::leader;
 
-fn gauge(world: &World<Nacos>, node: NodeId, label: &'static str, until: Time) -> Gauge {
-    let clock = world.host(node).clock.monotonic(world.now());
-    Gauge { label: label.into(), ends_at: world.now() + until.since(clock), span: world.config().lock_ttl }
+/// The time left until `expires_at` by the wall clock of the server `node`.
+fn ttl_gauge(world: &World<Nacos>, node: NodeId, expires_at: i64) -> Gauge {
+    let left = Span((expires_at - world.host(node).clock.wall(world.now())).max(0) as u64);
+    Gauge { label: "lock TTL".into(), ends_at: world.now() + left, span: world.config().lock_ttl.max(left) }
 }
 
 /// Returns the holder and the waiters of each lock in the server's state machine.
@@ -31,26 +32,24 @@ pub fn all_locks(world: &World<Nacos>) -> Vec<LockView> {
     with_free_locks(queues_in(world, &machine, leader.map(|(_, server)| server)), recent_locks(log))
 }
 
-fn queues_in(world: &World<Nacos>, machine: &StateMachine, lessor: Option<&Server>) -> Vec<LockView> {
-    let name = |id: NodeId| world.roster().name(id).to_owned();
-    let queue = |(resource, lock): (&Word, &Lock)| {
-        let client = lock.holder.client;
-        let ends = lessor.and_then(|server| {
-            server.lock_deadlines.get(resource).map(|(_, ends)| gauge(world, server.raft.me, "lock TTL", *ends))
-        });
-        let token = Some(format!("#{}", lock.token));
-        let holder =
-            Holder { name: name(client), node: Some(client), token, certainty: Certainty::Settled, gauge: ends };
-        let waiters = lock.waiting.iter().map(|owner| owner.client);
-        let waiter = |client| Waiter { name: name(client), node: Some(client), gauge: None };
-        LockView {
-            resource: resource.to_string(),
-            holders: vec![holder],
-            waiters: waiters.map(waiter).collect(),
-            next_token: None,
-        }
+/// With a `server`, each holder has a countdown by that server's clock.
+fn queues_in(world: &World<Nacos>, machine: &StateMachine, server: Option<&Server>) -> Vec<LockView> {
+    let name = |entry: &Entry| world.roster().name(entry.owner.client).to_owned();
+    let holder = |entry: &Entry| Holder {
+        name: name(entry),
+        node: Some(entry.owner.client),
+        token: None,
+        certainty: Certainty::Settled,
+        gauge: server.map(|server| ttl_gauge(world, server.raft.me, entry.expires_at)),
     };
-    machine.locks.held.iter().map(queue).collect()
+    let waiter = |entry: &Entry| Waiter { name: name(entry), node: Some(entry.owner.client), gauge: None };
+    let queue = |(resource, lock): (&Word, &Lock)| LockView {
+        resource: resource.to_string(),
+        holders: lock.holder.iter().map(holder).collect(),
+        waiters: lock.waiters.iter().map(waiter).collect(),
+        next_token: None,
+    };
+    machine.locks.by_name.iter().map(queue).collect()
 }
 
 /// Returns the locks at the leader, or else at the server that has applied the most.
@@ -60,33 +59,23 @@ pub fn queues(world: &World<Nacos>) -> Vec<LockView> {
     newest.map_or_else(Vec::new, |(_, server)| queues_at(world, server))
 }
 
+/// A client has neither a token nor a deadline. Its belief is certain if the newest state agrees.
 pub fn beliefs(world: &World<Nacos>, client: &Client, me: NodeId) -> Vec<BelievedLock> {
-    let leader_locks = leader(world).map(|leader| &leader.machine.locks);
-    let mut beliefs = Vec::new();
-    for lock in &client.locks {
-        let Some(token) = lock.token else { continue };
-        let has_successor = |(_, server): (_, &Server)| {
-            server.raft.machine.locks.held.get(&lock.name).is_some_and(|held| held.token > token)
-        };
-        let is_confirmed = match leader_locks {
-            Some(locks) => locks.held_by(me).any(|(name, held)| *name == lock.name && held.token == token),
-            None => !servers(world).any(has_successor),
-        };
-        beliefs.push(BelievedLock {
-            resource: lock.name.to_string(),
-            token: Some(format!("#{token}")),
-            certainty: if is_confirmed { Certainty::Settled } else { Certainty::Uncertain },
-            gauge: Some(gauge(world, me, "lock TTL", lock.expires_at)),
+    let belief = |name: &Word| {
+        let is_confirmed = newest_state(world).is_some_and(|(machine, _)| {
+            machine.locks.by_name.get(name).is_some_and(|lock| lock.is_held_by(client.lock_owner(me)))
         });
-    }
-    beliefs
+        let certainty = if is_confirmed { Certainty::Settled } else { Certainty::Uncertain };
+        BelievedLock { resource: name.to_string(), token: None, certainty, gauge: None }
+    };
+    client.locks.iter().filter(|lock| lock.is_held()).map(|lock| belief(&lock.name)).collect()
 }
 
 /// A waiter waits for the holder according to the servers.
 pub fn waits(world: &World<Nacos>) -> Vec<WaitsFor> {
     let mut waits = Vec::new();
     for (id, client) in clients(world) {
-        for lock in client.locks.iter().filter(|lock| lock.token.is_none()) {
+        for lock in client.locks.iter().filter(|lock| lock.is_awaited()) {
             let queue = queues(world).into_iter().find(|queue| *queue.resource == *lock.name);
             let holder = queue.and_then(|queue| queue.holders.first()?.node).filter(|holder| *holder != id);
             waits.push(WaitsFor::new(id, text!("lock \"{name}\"", name = lock.name), holder).for_lock(&lock.name));

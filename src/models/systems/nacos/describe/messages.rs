@@ -10,7 +10,12 @@ pub fn message_view(body: &Message) -> MessageView {
     let (yes, no) = (Fill::Reply { positive: true }, Fill::Reply { positive: false });
     let name = || MESSAGES[usize::from(body.kind())].to_owned();
     let (label, shape, fill) = match body {
-        Message::Raft(body) => return raft_messages::message_view(body),
+        Message::Raft(_) if body.is_renewal() => (name(), Shape::Routine, Fill::Request),
+        Message::Raft(raft_body) => match body.renewal_result() {
+            Some(true) => (name(), Shape::Routine, yes),
+            Some(false) => ("Rejected".to_owned(), Shape::Decision, no),
+            None => return raft_messages::message_view(raft_body),
+        },
         Message::Distro(body) => return distro::describe::message_view(body),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Request { request, .. } => match request {
@@ -54,10 +59,7 @@ pub fn message_view(body: &Message) -> MessageView {
         Message::Sql { sql: Sql::Upsert { key, .. }, .. } => (format!("UPDATE {key}"), Shape::Proposal, Fill::Request),
         Message::Sql { .. } => ("SELECT".to_owned(), Shape::Proposal, Fill::Request),
         Message::SqlResult { .. } => (name(), Shape::Decision, yes),
-        Message::LockGranted { token, .. } => (format!("LockGranted #{token}"), Shape::Decision, yes),
-        Message::Renew { token, .. } => (format!("Renew #{token}"), Shape::Routine, Fill::Request),
-        Message::Renewed { token, is_held: true, .. } => (format!("Renewed #{token}"), Shape::Routine, yes),
-        Message::Renewed { token, .. } => (format!("Expired #{token}"), Shape::Decision, no),
+        Message::LockNotification { .. } => (name(), Shape::Decision, yes),
     };
     let rows = match body {
         Message::Push { service, info, .. } => vec![Row::new(Text::verbatim(service), info.text())],

@@ -26,6 +26,7 @@ use super::client::calls::ApiRequest;
 use super::client::rpc::Task;
 use super::disk::CONFIG_FILE;
 use super::node::{clients, servers};
+use super::state_machine::locks::Action;
 use super::{Message, Nacos, Node, Operation, Outcome, Output, Timer};
 
 const fn store_profile(
@@ -175,6 +176,7 @@ impl Controls for Nacos {
         "compared",
         "weights",
         "lock_in_line",
+        "watchdog_stops",
         "counts_differ",
         "third_cut_off",
         "instance_dies",
@@ -316,7 +318,8 @@ const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("empty-push protection", "A subscriber keeps its old instance list if the new one has no usable instance"),
     ("dump", "A server loads configurations from storage into the cache from which it serves them"),
     ("BeatAck", "The response to a heartbeat (Beat) of a 1.x client"),
-    ("LockGranted", "Notifies a waiting client that it has acquired the lock"),
+    ("LockNotification", "Tells the first waiter to request the lock again"),
+    ("watchdog", "A client thread that renews a lock every 10 s, and stops after one failed renewal"),
     ("leader", "The server that appends to the Raft log in its term"),
     ("majority", "More than half of the servers"),
     ("term", "A numbered election period, such as t4, with at most one leader"),
@@ -354,9 +357,9 @@ fn command_text(api: &ApiRequest) -> Option<String> {
         ApiRequest::UpdateInstance { service, address, .. } => format!("offline {service} {address}"),
         ApiRequest::PublishConfig { key, value } => format!("publish {key} {value}"),
         ApiRequest::GetConfig(key) => format!("config {key}"),
-        ApiRequest::Lock { name, .. } => format!("lock {name}"),
-        ApiRequest::Unlock { name, .. } => format!("unlock {name}"),
-        ApiRequest::Beat { .. } | ApiRequest::BatchListen => return None,
+        ApiRequest::Lock { name, action: Action::Acquire { .. } } => format!("lock {name}"),
+        ApiRequest::Lock { name, action: Action::Release { .. } } => format!("unlock {name}"),
+        ApiRequest::Lock { .. } | ApiRequest::Beat { .. } | ApiRequest::BatchListen => return None,
     })
 }
 
@@ -380,8 +383,10 @@ fn node_wait(id: NodeId, node: &Node) -> Option<WaitsFor> {
 }
 
 fn client_actions(world: &World<Nacos>, id: NodeId, client: &Client) -> Vec<NodeAction> {
-    let requests = clients(world)
-        .flat_map(|(id, client)| client.locks.iter().map(move |lock| (id, &*lock.name, lock.token.is_some())));
+    let requests = clients(world).flat_map(|(id, client)| {
+        let used = client.locks.iter().filter(|lock| lock.is_held() || lock.is_awaited());
+        used.map(move |lock| (id, &*lock.name, lock.is_held()))
+    });
     let lock = LockUse::of(id, requests);
     let is_registered =
         client.registrations.iter().any(|registration| &*registration.service == "orders" && registration.is_expected);

@@ -7,6 +7,7 @@ use text::{Text, text};
 
 use super::{data, locks, uses_raft};
 use crate::client::Client;
+use crate::client::locks::Lock;
 use crate::client::registrations::Registration;
 use crate::disk::Configurations;
 use crate::naming::ServiceInfo;
@@ -102,7 +103,7 @@ fn client_view(world: &World<Nacos>, id: NodeId, client: &Client) -> NodeView {
         rows.push(Row::new(Text::verbatim(format!("{} =", listener.key)), text!("not found")));
     }
     let beliefs = locks::beliefs(world, client, id);
-    let is_waiting = client.locks.len() > beliefs.len();
+    let is_waiting = client.locks.iter().any(Lock::is_awaited);
     let role = if is_waiting {
         "waiter"
     } else if beliefs.is_empty() {

@@ -32,6 +32,8 @@ pub struct Connection {
     /// The request number and deadline of its held long poll.
     pub(super) long_poll: Option<(u64, Time)>,
     pub(super) pushes: Vec<PushTask>,
+    /// Whether a lock request has arrived on it.
+    pub(super) uses_locks: bool,
 }
 
 impl Server {
@@ -53,6 +55,7 @@ impl Server {
             listened: Vec::new(),
             long_poll: None,
             pushes: Vec::new(),
+            uses_locks: false,
         });
         if self.config.is_grpc {
             self.with_distro(|distro, ctx| distro.add_client(id, Attachment::Local, ctx), ctx);
@@ -64,11 +67,13 @@ impl Server {
         let Some(index) = self.connections.iter().position(|connection_mut| connection_mut.id.client == peer) else {
             return;
         };
-        let Connection { id, .. } = self.connections.remove(index);
+        let Connection { id, uses_locks, .. } = self.connections.remove(index);
         if self.config.is_grpc {
             self.with_distro(|distro, ctx| distro.remove_client(id, ctx), ctx);
         }
-        self.release_locks_of(peer, ctx);
+        if uses_locks {
+            self.clean_up_locks(id, ctx);
+        }
     }
 
     pub(super) fn close_connections(&mut self, filter: impl Fn(&Connection) -> bool, ctx: &mut Ctx<'_>) {

@@ -1,75 +1,87 @@
-//! Lock expiry and renewal. Only the leader's clock counts: it proposes the release of a lock that was not renewed. A
-//! new leader gives every lock a full TTL.
+//! A server's part in locks, apart from the table: the scan for expired locks (`LockExpireScanner`), the cleanup after
+//! a disconnect (`LockConnectionEventListener`), and the notification of waiters.
 
+use distro::ClientId;
+use machines::Machine;
 use machines::key_value::Word;
-use sim::{NodeId, Time};
+use raft::describe::state::operations;
+use sim::Span;
 
 use super::Server;
 use crate::message::Message;
 use crate::state_machine::Request;
-use crate::{Ctx, Output, config};
+use crate::state_machine::locks::{Cause, LockEvent};
+use crate::{Ctx, Output, Timer, config};
+
+/// `nacos.lock.expire.scan.interval`
+const SCAN_INTERVAL: Span = Span::seconds(1);
 
 impl Server {
-    /// Notifies the new holders of locks that are connected to this server.
-    pub(super) fn notify_lock_holders(&mut self, ctx: &mut Ctx<'_>) {
-        for event in std::mem::take(&mut self.raft.machine.lock_events) {
-            ctx.output(Output::Lock(event));
+    /// Rebuilds the lock table at startup. Raft has replayed the log without this server's clock, by which old
+    /// deadlines have passed.
+    pub(super) fn replay_locks(&mut self, ctx: &mut Ctx<'_>) {
+        let snapshot = &self.raft.snapshot;
+        let mut machine = snapshot.state.clone();
+        machine.clock = Some(ctx.wall());
+        let first = snapshot.last_included.index + 1;
+        let unapplied = operations(&self.raft.log, self.raft.applied + 1).count();
+        let applied = operations(&self.raft.log, first).count() - unapplied;
+        for (_, request) in operations(&self.raft.log, first).take(applied) {
+            machine.apply(request);
         }
-        for (name, lock) in &self.raft.machine.locks.held {
-            let client = lock.holder.client;
-            let is_connected = self.connections.iter().any(|connection| connection.id.client == client);
-            if is_connected && self.granted_tokens.get(name) != Some(&lock.token) {
-                ctx.send(client, Message::LockGranted { name: name.clone(), token: lock.token });
+        self.raft.machine.locks = machine.locks;
+        self.on_locks_changed(ctx);
+    }
+
+    /// Reports released locks, and notifies the waiters that are connected to this server.
+    pub(super) fn on_locks_changed(&mut self, ctx: &mut Ctx<'_>) {
+        for event in std::mem::take(&mut self.raft.machine.locks.events) {
+            match event {
+                LockEvent::Released { name, holder, cause } => {
+                    if cause == Cause::Expiry {
+                        self.report_expiry(name, ctx);
+                    }
+                    ctx.output(Output::LockReleased { holder, cause });
+                }
+                LockEvent::Available { name, connection } => {
+                    if self.connections.iter().any(|other| other.id == connection) {
+                        ctx.send(connection.client, Message::LockNotification { name });
+                    }
+                }
             }
         }
-        self.granted_tokens =
-            self.raft.machine.locks.held.iter().map(|(name, lock)| (name.clone(), lock.token)).collect();
+        self.schedule_lock_scan(ctx);
     }
 
-    /// Keeps a deadline for each lock while this server is the leader.
-    pub(super) fn refresh_lock_deadlines(&mut self, now: Time) {
-        let leader_term = self.raft.is_leader().then_some(self.raft.term);
-        if leader_term != self.leader_term {
-            self.leader_term = leader_term;
-            self.lock_deadlines.clear();
-        }
-        if leader_term.is_some() {
-            let held = &self.raft.machine.locks.held;
-            self.lock_deadlines.retain(|name, (token, _)| held.get(name).is_some_and(|lock| lock.token == *token));
-            for (name, lock) in held {
-                self.lock_deadlines.entry(name.clone()).or_insert((lock.token, now + self.config.lock_ttl));
-            }
+    fn report_expiry(&self, name: Word, ctx: &mut Ctx<'_>) {
+        ctx.note("{1} expires lock \"{0}\": its deadline has passed", [name.clone().into(), ctx.me().into()]);
+        if self.raft.is_leader() {
+            ctx.mark_as(config::LOCK_EXPIRED, "lock \"{0}\" expired", [name.into()]);
         }
     }
 
-    pub(super) fn expire_locks(&mut self, ctx: &mut Ctx<'_>) {
-        let now = ctx.monotonic();
-        let expired = self.lock_deadlines.iter().filter(|(_, (_, expires_at))| *expires_at <= now);
-        for (name, token) in expired.map(|(name, (token, _))| (name.clone(), *token)).collect::<Vec<(Word, u64)>>() {
-            ctx.note("{1} expires lock \"{0}\": it was not renewed", [name.clone().into(), ctx.me().into()]);
-            ctx.mark_as(config::LOCK_EXPIRED, "lock \"{0}\" expired", [name.clone().into()]);
-            self.submit(Request::Expire { name, token }, ctx);
+    /// Scans of an empty table are not simulated.
+    fn schedule_lock_scan(&mut self, ctx: &mut Ctx<'_>) {
+        if !self.is_lock_scan_scheduled && !self.raft.machine.locks.by_name.is_empty() {
+            self.is_lock_scan_scheduled = true;
+            ctx.set_timer(Timer::LockScan, SCAN_INTERVAL);
         }
     }
 
-    /// Releases the locks of a client that has disconnected.
-    pub(super) fn release_locks_of(&mut self, client: NodeId, ctx: &mut Ctx<'_>) {
-        let held = self.raft.machine.locks.held_by(client).map(|(name, lock)| (name.clone(), lock.token));
-        for (name, token) in held.collect::<Vec<(Word, u64)>>() {
-            self.submit(Request::Expire { name, token }, ctx);
+    /// Proposes the expiry of each lock whose deadline has passed. Followers do this too.
+    pub(super) fn scan_locks(&mut self, ctx: &mut Ctx<'_>) {
+        let (now, locks) = (ctx.wall(), &mut self.raft.machine.locks);
+        locks.remove_unused(now);
+        let expired = locks.by_name.iter().filter(|(_, lock)| lock.is_expired(now)).map(|(name, _)| name.clone());
+        for name in expired.collect::<Vec<Word>>() {
+            self.submit(Request::ExpireLock { name, proposed_at: now }, ctx);
         }
+        self.is_lock_scan_scheduled = false;
+        self.schedule_lock_scan(ctx);
     }
 
-    pub(super) fn on_renew(&mut self, client: NodeId, name: Word, token: u64, ctx: &mut Ctx<'_>) {
-        match self.raft.lead {
-            Some(leader) if leader != ctx.me() => ctx.send(leader, Message::Renew { client, name, token }),
-            Some(_) if self.raft.is_leader() => {
-                let expires_at = ctx.monotonic() + self.config.lock_ttl;
-                let deadline = self.lock_deadlines.get_mut(&name).filter(|(current, _)| *current == token);
-                let is_held = deadline.map(|(_, old)| *old = expires_at).is_some();
-                ctx.send(client, Message::Renewed { name, token, is_held });
-            }
-            _ => {}
-        }
+    /// Proposes the removal of a closed connection's locks and waiters. It is not repeated if it fails.
+    pub(super) fn clean_up_locks(&mut self, connection: ClientId, ctx: &mut Ctx<'_>) {
+        self.submit(Request::CleanUpLocks { connection, proposed_at: ctx.wall() }, ctx);
     }
 }

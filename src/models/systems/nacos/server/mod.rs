@@ -10,6 +10,7 @@ mod metadata;
 mod probes;
 mod push;
 mod registry;
+mod service_types;
 
 use std::hash::{Hash, Hasher};
 
@@ -28,6 +29,7 @@ use self::dump::Notification;
 use self::probes::Probe;
 use self::push::Topic;
 use self::registry::Registry;
+use self::service_types::ServiceTypes;
 use super::disk::Configurations;
 use super::errors::{self, Failure};
 use super::message::{Message, PROBE_CHANNEL, Reply, Request, Sql};
@@ -38,7 +40,7 @@ use super::{Config, Ctx, Input, Nacos, NacosDistro, NacosRaft, Output, Timer};
 /// A Raft server with the state machine for persistent data.
 pub type Replica = raft::server::Server<StateMachine>;
 
-/// The interval at which locks and instance metadata expire.
+/// The interval at which instance metadata and empty services are checked for expiry.
 const EXPIRY_INTERVAL: Span = Span::seconds(3);
 
 /// A running server.
@@ -48,6 +50,7 @@ pub struct Server {
     pub raft: Replica,
     pub distro: distro::Replica<PublishedInstances>,
     pub registry: Registry,
+    pub service_types: ServiceTypes,
     pub connections: Vec<Connection>,
     /// The last number given to a push or a notification. It starts above those of earlier incarnations.
     last_number: u64,
@@ -61,12 +64,7 @@ pub struct Server {
     publishing: Vec<Word>,
     pub datasource: Option<DataSource>,
     notifications: Vec<Notification>,
-    /// The token of each lock when its holder was last notified.
-    granted_tokens: LiteMap<Word, u64>,
-    /// The term for which `lock_deadlines` were set, while this server is the leader.
-    leader_term: Option<u32>,
-    /// The token and expiry time of each lock. Only the leader has them.
-    pub lock_deadlines: LiteMap<Word, (u64, Time)>,
+    is_lock_scan_scheduled: bool,
     /// Since when each instance that has metadata has been absent.
     orphaned_metadata: LiteMap<(Word, Word), Time>,
     /// Whether it is shutting down, and so accepts no clients.
@@ -85,6 +83,19 @@ fn raft_event(event: Event<Nacos>) -> Option<Event<NacosRaft>> {
     })
 }
 
+/// Passes an output of the Raft replica to the ghost. With the seeded bug `clock_in_the_lock`, the digest of an applied
+/// entry also covers its result, which for a lock depends on the server's clock.
+fn report_raft_output(mut output: raft::Output<StateMachine>, config: &Config, ctx: &mut Ctx<'_>) {
+    if let raft::Output::Applied { digest, response, .. } = &mut output
+        && config.bugs.compares_lock_results
+    {
+        let mut hasher = StableHasher::default();
+        (*digest, response).hash(&mut hasher);
+        *digest = hasher.finish();
+    }
+    ctx.output(Output::Raft(output));
+}
+
 impl Server {
     /// Starts a server from Raft's files. With MySQL, `external` has the connection and the configurations that were
     /// loaded at startup.
@@ -97,7 +108,7 @@ impl Server {
         let (mut raft, mut distro) = (None, None);
         ctx.embed::<NacosRaft>(
             |ctx| raft = Some(Replica::boot(config.raft, stable, ctx)),
-            |output, ctx| ctx.output(Output::Raft(output)),
+            |output, ctx| report_raft_output(output, &config, ctx),
         );
         ctx.embed::<NacosDistro>(
             |ctx| distro = Some(distro::Replica::boot(config.distro, ctx)),
@@ -110,6 +121,7 @@ impl Server {
             raft,
             distro,
             registry: Registry::default(),
+            service_types: ServiceTypes::new(ctx.monotonic()),
             connections: Vec::new(),
             last_number: ctx.monotonic().0,
             probes: LiteMap::new(),
@@ -118,9 +130,7 @@ impl Server {
             publishing: Vec::new(),
             datasource,
             notifications: Vec::new(),
-            granted_tokens: LiteMap::new(),
-            leader_term: None,
-            lock_deadlines: LiteMap::new(),
+            is_lock_scan_scheduled: false,
             orphaned_metadata: LiteMap::new(),
             is_stopping: false,
         };
@@ -132,6 +142,7 @@ impl Server {
         server.start_dump_tasks(ctx);
         server.refresh_registry(ctx);
         server.refresh_probes(ctx);
+        server.replay_locks(ctx);
         server
     }
 
@@ -188,7 +199,6 @@ impl Server {
                 ctx.send(client, Message::BeatAck { client, number, error, is_relayed: false });
             }
             Message::ProbeAck { address, is_open } => self.on_probe_ack(&address, is_open, ctx),
-            Message::Renew { client, name, token } => self.on_renew(client, name, token, ctx),
             Message::Dump { number, key } => {
                 ctx.send(from, Message::DumpAck { number });
                 self.dump(Some(key), ctx);
@@ -206,9 +216,10 @@ impl Server {
             Timer::Probe => self.run_probes(ctx),
             Timer::Expire => {
                 ctx.set_timer(Timer::Expire, EXPIRY_INTERVAL);
-                self.expire_locks(ctx);
                 self.expire_metadata(ctx);
+                self.service_types.clean_up(ctx.monotonic(), ctx.wall());
             }
+            Timer::LockScan => self.scan_locks(ctx),
             Timer::Push => self.send_pushes(ctx),
             Timer::LongPoll => self.end_long_polls(ctx),
             Timer::DumpAll | Timer::DumpChange => self.on_dump_timer(timer, ctx),
@@ -268,27 +279,27 @@ impl Server {
         step: impl FnOnce(&mut Replica, &mut raft::server::Ctx<'_, StateMachine>),
         ctx: &mut Ctx<'_>,
     ) {
-        let (raft, mut has_changed) = (&mut self.raft, false);
-        raft.machine.clock = self.config.bugs.expires_locks_by_local_clock.then(|| ctx.wall());
+        let (raft, config, mut has_changed) = (&mut self.raft, &self.config, false);
+        raft.machine.clock = Some(ctx.wall());
         ctx.embed::<NacosRaft>(
             |ctx| step(raft, ctx),
             |output, ctx| {
                 has_changed |= matches!(output, raft::Output::Applied { response: Some(_), .. });
-                ctx.output(Output::Raft(output));
+                report_raft_output(output, config, ctx);
             },
         );
+        self.raft.machine.clock = None;
         if has_changed || self.registry.applied != self.raft.applied {
             self.refresh_registry(ctx);
             self.refresh_probes(ctx);
             self.dump_applied(ctx);
-            self.notify_lock_holders(ctx);
+            self.on_locks_changed(ctx);
         }
-        self.refresh_lock_deadlines(ctx.monotonic());
     }
 
     /// Handles a client's write that goes through Raft.
     fn on_write(&mut self, from: NodeId, xid: u64, mut request: state_machine::Request, ctx: &mut Ctx<'_>) {
-        let message = match self.prepare_write(&mut request, ctx) {
+        let message = match self.prepare_write(from, &mut request, ctx) {
             Ok(()) => raft::Message::ClientRequest { xid, call: raft::Call::Execute(request) },
             Err(error) => {
                 return ctx.send(from, Message::Raft(raft::Message::rejection(xid, RequestError::Rejected(error))));
@@ -298,12 +309,18 @@ impl Server {
     }
 
     /// Validates a write and fills in the values that the server decides.
-    fn prepare_write(&mut self, request: &mut state_machine::Request, ctx: &Ctx<'_>) -> Result<(), &'static str> {
+    fn prepare_write(
+        &mut self,
+        from: NodeId,
+        request: &mut state_machine::Request,
+        ctx: &Ctx<'_>,
+    ) -> Result<(), &'static str> {
         match request {
-            state_machine::Request::Register { service, .. } if self.is_ephemeral(service) => {
-                return Err(errors::SERVICE_IS_EPHEMERAL);
+            state_machine::Request::Register { service, .. } => {
+                let is_persistent = self.service_types.get_or_create(service, true, ctx.wall());
+                return if is_persistent { Ok(()) } else { Err(errors::SERVICE_IS_EPHEMERAL) };
             }
-            state_machine::Request::UpdateMetadata { service, .. } if !self.registry.services.contains_key(service) => {
+            state_machine::Request::UpdateMetadata { service, .. } if !self.service_types.contains(service) => {
                 return Err(errors::SERVICE_NOT_FOUND);
             }
             // An edit stores both values, so the one that was not edited is pinned too.
@@ -315,8 +332,11 @@ impl Server {
             state_machine::Request::Publish { key, .. } if self.config.bugs.notifies_once => {
                 self.publishing.push(key.clone())
             }
-            state_machine::Request::Lock { expires_at, .. } => *expires_at = ctx.wall() + self.config.lock_ttl.0 as i64,
-            state_machine::Request::Unlock { checks_owner, .. } => *checks_owner = !self.config.bugs.skips_owner_check,
+            state_machine::Request::Lock(request) => {
+                let connection = self.connection_mut(from).ok_or(errors::UNAVAILABLE)?;
+                connection.uses_locks = true;
+                (request.connection, request.proposed_at) = (connection.id, ctx.wall());
+            }
             _ => {}
         }
         Ok(())

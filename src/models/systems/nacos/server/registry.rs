@@ -34,10 +34,6 @@ impl Server {
         ServiceInfo::new(instances, self.config.protect_threshold)
     }
 
-    pub(super) fn is_ephemeral(&self, service: &Word) -> bool {
-        self.distro.clients.values().any(|client| client.data.contains_key(service))
-    }
-
     /// Registers an ephemeral instance of a client for which this server is responsible.
     pub(super) fn register(
         &mut self,
@@ -47,7 +43,7 @@ impl Server {
         ctx: &mut Ctx<'_>,
     ) -> Result<(), &'static str> {
         let Some(mut data) = self.distro.clients.get(&id).map(|client| client.data.clone()) else { return Ok(()) };
-        if !data.contains_key(&service) && self.raft.machine.has_service(&service) {
+        if !data.contains_key(&service) && !self.service_types.get_or_create(&service, false, ctx.wall()) {
             return Err(errors::SERVICE_IS_PERSISTENT);
         }
         data.insert(service, instance);
@@ -64,8 +60,10 @@ impl Server {
     /// Rebuilds the instance lists and schedules a push for each one that changed.
     pub(super) fn refresh_registry(&mut self, ctx: &mut Ctx<'_>) {
         for service in self.raft.machine.registered_services.drain(..) {
+            self.service_types.get_or_create(&service, true, ctx.wall());
             self.registry.indexed.insert(service, ());
         }
+        self.refresh_service_types(ctx);
         self.registry.applied = self.raft.applied;
         let services = self.merge_instances();
         let before = std::mem::replace(&mut self.registry.services, services);
@@ -82,6 +80,13 @@ impl Server {
             }
             self.set_push_timer(ctx);
         }
+    }
+
+    fn refresh_service_types(&mut self, ctx: &Ctx<'_>) {
+        let persistent = self.raft.machine.instances.keys().map(|(service, _)| (service, true));
+        let ephemeral = self.distro.clients.values().flat_map(|client| client.data.keys());
+        let instances: Vec<(&Word, bool)> = persistent.chain(ephemeral.map(|service| (service, false))).collect();
+        self.service_types.refresh(&instances, ctx.wall());
     }
 
     fn merge_instances(&self) -> LiteMap<Word, Vec<Instance>> {

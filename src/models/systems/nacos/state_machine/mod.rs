@@ -5,14 +5,14 @@ pub mod locks;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
+use distro::ClientId;
 use litemap::LiteMap;
 use machines::key_value::Word;
 use machines::{Machine, OpSummary};
-use sim::NodeId;
 use sim::fingerprint::StableHasher;
 use text::{Inspect, Text, text};
 
-use self::locks::{LockEvent, Locks};
+use self::locks::{Action, LockRequest, LockResult, Locks};
 use super::naming::{Instance, InstanceMetadata, Weight};
 
 /// A write in the Raft log.
@@ -47,22 +47,16 @@ pub enum Request {
         key: Word,
         value: Word,
     },
-    Lock {
+    Lock(Box<LockRequest>),
+    /// A server's scan has found the lock's deadline passed at `proposed_at`, by its wall clock.
+    ExpireLock {
         name: Word,
-        client: NodeId,
-        number: u64,
-        expires_at: i64,
+        proposed_at: i64,
     },
-    Unlock {
-        name: Word,
-        client: NodeId,
-        number: u64,
-        checks_owner: bool,
-    },
-    /// Releases a lock that was not renewed or whose client has disconnected.
-    Expire {
-        name: Word,
-        token: u64,
+    /// A connection that has used locks was closed.
+    CleanUpLocks {
+        connection: ClientId,
+        proposed_at: i64,
     },
 }
 
@@ -71,15 +65,12 @@ pub enum Request {
 pub enum Response {
     #[default]
     Done,
-    /// The instance, metadata or lock does not exist.
+    /// The instance, the metadata or the expired lock does not exist.
     Absent,
-    Locked(u64),
-    /// Another client holds the lock.
-    Queued,
+    Lock(LockResult),
 }
 
-/// The replicated state. `lock_events`, `registered_services` and `clock` are local to one server, and are not part of
-/// snapshots or digests.
+/// The replicated state. `registered_services` and `clock` are local to one server, and are not part of snapshots.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
 #[inspect(name = "Directory")]
 pub struct StateMachine {
@@ -89,13 +80,10 @@ pub struct StateMachine {
     pub metadata: LiteMap<(Word, Word), InstanceMetadata>,
     pub configurations: LiteMap<Word, Word>,
     pub locks: Locks,
-    /// Changes to locks that the server has not yet consumed.
-    #[inspect(name = "events")]
-    pub lock_events: Vec<LockEvent>,
     /// Services registered by entries that the server has not yet consumed.
     #[inspect(name = "registered")]
     pub registered_services: Vec<Word>,
-    /// With the seeded bug `clock_in_the_lock`: the wall clock of the applying server.
+    /// The server's wall clock, while it applies entries. Without it, an entry is applied at the time of its proposal.
     pub clock: Option<i64>,
 }
 
@@ -110,9 +98,9 @@ impl fmt::Display for Request {
             Request::UpdateMetadata { service, address, .. } => write!(f, "update {service} {address}"),
             Request::RemoveMetadata { service, address } => write!(f, "expire {service} {address}"),
             Request::Publish { key, value } => write!(f, "publish {key} {value}"),
-            Request::Lock { name, .. } => write!(f, "lock {name}"),
-            Request::Unlock { name, .. } => write!(f, "unlock {name}"),
-            Request::Expire { name, token } => write!(f, "expire {name} #{token}"),
+            Request::Lock(request) => request.fmt(f),
+            Request::ExpireLock { name, .. } => write!(f, "expire {name}"),
+            Request::CleanUpLocks { .. } => write!(f, "cleanup"),
         }
     }
 }
@@ -120,13 +108,6 @@ impl fmt::Display for Request {
 impl fmt::Display for Response {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         StateMachine::response_text(self).fmt(f)
-    }
-}
-
-impl StateMachine {
-    /// Whether the service has a persistent instance.
-    pub fn has_service(&self, service: &Word) -> bool {
-        self.instances.keys().any(|(other, _)| other == service)
     }
 }
 
@@ -160,19 +141,14 @@ impl Machine for StateMachine {
                 self.configurations.insert(key.clone(), value.clone());
                 true
             }
-            Request::Lock { name, client, number, expires_at } => {
-                if let Some(clock) = self.clock {
-                    self.locks.expire_by_clock(name, clock, &mut self.lock_events);
-                }
-                return match self.locks.acquire(name, *client, *number, *expires_at, &mut self.lock_events) {
-                    Some(token) => Response::Locked(token),
-                    None => Response::Queued,
-                };
+            Request::Lock(request) => {
+                return Response::Lock(self.locks.apply(request, self.clock.unwrap_or(request.proposed_at)));
             }
-            Request::Unlock { name, client, number, checks_owner } => {
-                self.locks.unlock(name, *client, *number, *checks_owner, &mut self.lock_events)
+            Request::ExpireLock { name, proposed_at } => self.locks.expire(name, self.clock.unwrap_or(*proposed_at)),
+            Request::CleanUpLocks { connection, proposed_at } => {
+                self.locks.clean_up(*connection, self.clock.unwrap_or(*proposed_at));
+                true
             }
-            Request::Expire { name, token } => self.locks.release(name, *token, None, &mut self.lock_events),
         };
         if is_done { Response::Done } else { Response::Absent }
     }
@@ -184,9 +160,14 @@ impl Machine for StateMachine {
             Request::SetHealth { .. } => OpSummary::Other("health"),
             Request::UpdateMetadata { .. } | Request::RemoveMetadata { .. } => OpSummary::Other("update"),
             Request::Publish { key, value } => OpSummary::put(key, value),
-            Request::Lock { name, .. } => OpSummary::Lock { name: name.to_string() },
-            Request::Unlock { name, .. } => OpSummary::Unlock { name: name.to_string() },
-            Request::Expire { .. } => OpSummary::Other("expire"),
+            Request::Lock(request) => match request.action {
+                Action::Acquire { .. } => OpSummary::Lock { name: request.name.to_string() },
+                Action::Release { .. } => OpSummary::Unlock { name: request.name.to_string() },
+                Action::Renew => OpSummary::Other("renew"),
+                Action::CancelWait => OpSummary::Other("cancel"),
+            },
+            Request::ExpireLock { .. } => OpSummary::Other("expire"),
+            Request::CleanUpLocks { .. } => OpSummary::Other("cleanup"),
         }
     }
 
@@ -194,8 +175,7 @@ impl Machine for StateMachine {
         match response {
             Response::Done => text!("ok"),
             Response::Absent => text!("not found"),
-            Response::Locked(token) => Text::data(format!("#{token}")),
-            Response::Queued => text!("queued"),
+            Response::Lock(result) => result.text(),
         }
     }
 
@@ -207,9 +187,10 @@ impl Machine for StateMachine {
         Response::Absent
     }
 
+    /// Leaves out the locks, which depend on each server's clock.
     fn digest(&self) -> u64 {
         let mut hasher = StableHasher::default();
-        (&self.instances, &self.metadata, &self.configurations, &self.locks).hash(&mut hasher);
+        (&self.instances, &self.metadata, &self.configurations).hash(&mut hasher);
         hasher.finish()
     }
 
@@ -248,7 +229,7 @@ impl Machine for StateMachine {
                 ["configuration", key, value] => {
                     machine.configurations.insert(key.into(), value.into());
                 }
-                // A damaged line is skipped, which changes the digest.
+                // A damaged line is skipped.
                 _ => _ = machine.locks.decode_line(&words),
             }
         }
@@ -275,13 +256,9 @@ mod tests {
             weight: Some(Weight(50)),
         };
         assert_eq!(machine.apply(&take_offline), Response::Done);
-        let lock = |client| Request::Lock { name: "printer".into(), client: NodeId(client), number: 7, expires_at: -5 };
-        assert_eq!([3, 4].map(|client| machine.apply(&lock(client))), [Response::Locked(1), Response::Queued]);
-        machine.lock_events.clear();
         machine.registered_services.clear();
         assert_eq!(StateMachine::decode(&machine.encode()), machine);
         let deregister = Request::Deregister { service: "users".into(), address: "c1".into() };
         assert_eq!((machine.apply(&deregister), machine.apply(&deregister)), (Response::Done, Response::Absent));
-        assert!(machine.has_service(&"orders".into()) && !machine.has_service(&"users".into()));
     }
 }

@@ -131,3 +131,18 @@ fn a_crash_leaves_replicas_behind_and_a_stop_removes_them() {
         assert_eq!(server(&run, 2).distro.clients.len(), replicas);
     }
 }
+
+#[test]
+fn a_restarted_server_replays_old_lock_requests_by_its_present_clock() {
+    let mut run = cluster(1, &[]);
+    call(&mut run, C1, "lock printer");
+    run.input(C2, "lock printer");
+    run.run_for(Span::seconds(45));
+    run.crash(2, CrashKind::Process);
+    run.restart(2);
+    let holder =
+        |id| server(&run, id).raft.machine.locks.by_name.values().next()?.holder.map(|held| held.owner.client.0);
+    assert_eq!([0, 1, 2].map(holder), [Some(C1), Some(C1), Some(C2)]);
+    run.run_for(Span::seconds(20));
+    run.assert_invariants();
+}
