@@ -199,10 +199,12 @@ impl<P: Describe> Run<P> {
             "down" => is_down,
             "paused" => health == Health::Paused,
             role if P::ROLES.contains(&role) => {
-                let begins_label = |label: &str| label.starts_with(role) && affirms(label, role);
+                // A node can have a second role, as in `observer, looking`.
+                let begins_clause =
+                    |label: &str| label.split(", ").any(|clause| clause.starts_with(role) && affirms(clause, role));
                 !is_down
                     && (P::node_view(&self.world, id).role == role
-                        || self.legacy.matches(&P::condition_label(&self.world, id), begins_label))
+                        || self.legacy.matches(&P::condition_label(&self.world, id), begins_clause))
             }
             _ => self.legacy.matches(&self.label(id), |label| affirms(label, words)),
         }
