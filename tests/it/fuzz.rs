@@ -4,9 +4,12 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use catalogue::SYSTEMS;
+use engine::command::Command;
+use engine::lexer::Lexer;
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Settings, System};
-use lab::fuzz::{Failure, Fuzzer, Search};
+use lab::fuzz::{FailingRun, Failure, Fuzzer, Plan, PlanStep, Search, StepKind};
+use sim::Span;
 use worker_api::fuzz_stats::FuzzStats;
 
 use super::command_line::{json, netsplit, write_script};
@@ -43,6 +46,8 @@ fn a_seed_determines_the_run() {
     }
 }
 
+const SURVIVE_DISK_LOSS: &[&str] = &["replication", "zab", "raft", "zookeeper", "consul", "nacos"];
+
 #[test]
 fn no_property_is_violated_without_a_seeded_bug() {
     for system in SYSTEMS {
@@ -57,6 +62,8 @@ fn no_property_is_violated_without_a_seeded_bug() {
             system.name(),
             stats.meaningful_runs
         );
+        let loses_disks = ["wipe", "restore-disk"].iter().any(|fault| stats.faults.contains_key(*fault));
+        assert_eq!(loses_disks, SURVIVE_DISK_LOSS.contains(&system.name()), "{}", system.name());
     }
 }
 
@@ -134,6 +141,57 @@ fn seeded_bugs_are_found_and_their_counterexamples_replay() {
         }
     }
     assert!(missed.is_empty(), "not found: {missed:?}");
+}
+
+/// A plan for Raft whose steps are 100 ms apart.
+fn raft_plan(options: &[(&str, &str)], steps: &[(StepKind, &str)]) -> (Fuzzer, Plan) {
+    let mut fuzzer = fuzzer(catalogue::find("raft").expect("known"), None);
+    for (name, value) in options {
+        system::set_option(fuzzer.system, &mut fuzzer.settings, name, value).expect("allowed");
+    }
+    let steps = steps.iter().map(|(kind, line)| {
+        let command = Command::parse(&mut Lexer::new(line)).expect("a command");
+        PlanStep { gap: Span::millis(100), command, kind: *kind }
+    });
+    let settings = fuzzer.settings.clone();
+    (fuzzer, Plan { settings, keeps_options: false, steps: steps.collect(), tail: Span::seconds(300), heals: true })
+}
+
+/// etcd-io/raft's leader keeps probing a follower that has lost an uncommitted entry.
+#[test]
+fn endless_traffic_that_reaches_the_event_limit_is_a_counterexample() {
+    let lines = [
+        "fire n1 election",
+        "partition n1 n2 c1 | n3 n4 n5 c2",
+        "save-disk n2",
+        "c1 put x 1",
+        "crash n2",
+        "restore-disk n2",
+        "restart n2",
+        "c1 put x 2",
+    ];
+    let options = [("check_quorum", "off"), ("latency", "100us")];
+    let (fuzzer, plan) = raft_plan(&options, &lines.map(|line| (StepKind::Fault, line)));
+    let violation = plan.run(fuzzer.system).violation.expect("a violation");
+    assert_eq!(violation.property, "traffic_is_bounded");
+    let text = FailingRun { seed: 1, violation, plan }.script(&fuzzer);
+    let played = catalogue::play(&Script::parse(&text).expect("parses"), RecordOptions::default()).expect("plays");
+    assert!(played.ok() && text.ends_with("expect traffic_is_bounded violated\n"), "{:?}\n{text}", played.failures);
+}
+
+/// etcd-io/raft promises nothing for a wiped server, which exits.
+#[test]
+fn a_plan_ends_before_a_disk_loss_that_the_system_need_not_survive() {
+    for (crash, is_violated) in [(StepKind::CrashBeforeDiskLoss, false), (StepKind::Fault, true)] {
+        let steps = [
+            (StepKind::Request, "fire n1 election"),
+            (crash, "crash n3"),
+            (StepKind::Fault, "wipe n3"),
+            (StepKind::Healing, "restart n3"),
+        ];
+        let (fuzzer, plan) = raft_plan(&[("voters", "3")], &steps);
+        assert_eq!(plan.run(fuzzer.system).violation.is_some(), is_violated);
+    }
 }
 
 /// Two machines with separate locks lose updates with or without the bug.

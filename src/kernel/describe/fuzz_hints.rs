@@ -1,9 +1,9 @@
 //! Hints for the fuzzer.
 
-use sim::Settings;
+use sim::{NodeId, Protocol, Settings, World};
 
 /// Selects the optional faults and the settings that the fuzzer uses.
-pub trait FuzzHints {
+pub trait FuzzHints: Protocol {
     /// Whether the fuzzer injects `stop`. Turning it on changes the run of every seed.
     const FUZZ_STOP: bool = false;
     /// Whether the fuzzer injects `forget`. Healing does not restore those connections, so the liveness properties must
@@ -13,6 +13,12 @@ pub trait FuzzHints {
     /// Whether the design assumes that no node and no connection fails with these settings. The fuzzer then injects
     /// only pauses.
     fn tolerates_only_pauses(_settings: &Settings) -> bool {
+        false
+    }
+
+    /// Whether the product promises to recover if this server now crashes and restarts with an empty or older disk, and
+    /// nothing else fails. The fuzzer asks only while all liveness properties hold.
+    fn survives_disk_loss(_world: &World<Self>, _server: NodeId) -> bool {
         false
     }
 

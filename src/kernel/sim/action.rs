@@ -166,6 +166,14 @@ pub enum Fault {
         a: NodeId,
         b: NodeId,
     },
+    /// Copies the durable contents of a node's disk, as a volume snapshot does. It replaces the node's earlier copy.
+    SaveDisk {
+        node: NodeId,
+    },
+    /// Rolls the disk of a node that is down back to the copy of `SaveDisk`.
+    RestoreDisk {
+        node: NodeId,
+    },
 }
 
 /// The action of a failpoint.

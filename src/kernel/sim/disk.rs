@@ -20,6 +20,8 @@ pub struct Disk<P: Protocol> {
     /// The state that would be recovered after a crash now.
     stable: Arc<P::Stable>,
     files: Vec<File<P>>,
+    /// The copy that [`Fault::SaveDisk`](crate::Fault::SaveDisk) made.
+    pub(super) saved: Option<Arc<P::Stable>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,7 +55,7 @@ impl<P: Protocol> File<P> {
 
 impl<P: Protocol> Default for Disk<P> {
     fn default() -> Self {
-        Disk { stable: Arc::default(), files: Vec::new() }
+        Disk { stable: Arc::default(), files: Vec::new(), saved: None }
     }
 }
 
@@ -150,7 +152,18 @@ impl<P: Protocol> Disk<P> {
     pub(super) fn wipe(&mut self, file: Option<u8>) {
         match file {
             Some(file) => P::erase(Arc::make_mut(&mut self.stable), file),
-            None => self.stable = Arc::default(),
+            None => self.stable = Arc::new(P::wiped_stable()),
+        }
+    }
+
+    pub(super) fn save(&mut self) {
+        self.saved = Some(Arc::clone(&self.stable));
+    }
+
+    /// Does nothing without a saved copy.
+    pub(super) fn restore(&mut self) {
+        if let Some(saved) = &self.saved {
+            self.stable = Arc::clone(saved);
         }
     }
 

@@ -76,6 +76,8 @@ impl<P: Protocol> World<P> {
             Fault::SlowDisk { node, by } => self.host_mut(node).extra_sync_latency = by,
             Fault::FailDisk { node, fails } => self.host_mut(node).is_disk_failing = fails,
             Fault::Wipe { node, file } => self.host_mut(node).disk.wipe(file),
+            Fault::SaveDisk { node } => self.host_mut(node).disk.save(),
+            Fault::RestoreDisk { node } => self.host_mut(node).disk.restore(),
             Fault::SetFailpoint { node, before, nth, interrupt } => {
                 self.failpoints.push(Failpoint { node, before, nth, interrupt })
             }
@@ -143,6 +145,12 @@ impl<P: Protocol> World<P> {
             }
             Fault::Wipe { node, .. } if self.host(node).health.is_alive() => {
                 Some(text!("{node} is running; crash it before wiping its disk", node = name(node)))
+            }
+            Fault::RestoreDisk { node } if self.host(node).health.is_alive() => {
+                Some(text!("{node} is running; crash it before restoring its disk", node = name(node)))
+            }
+            Fault::RestoreDisk { node } if self.host(node).disk.saved.is_none() => {
+                Some(text!("{node}'s disk has no saved copy; make one with `save-disk {node}`", node = name(node)))
             }
             Fault::Hold => self.held.then(|| text!("all events are already on hold")),
             Fault::ClearFailpoints => self.failpoints.is_empty().then(|| text!("no crash or pause is pending")),
@@ -234,6 +242,8 @@ impl Fault {
             | Fault::SlowDisk { node, .. }
             | Fault::FailDisk { node, .. }
             | Fault::Wipe { node, .. }
+            | Fault::SaveDisk { node }
+            | Fault::RestoreDisk { node }
             | Fault::SetFailpoint { node, .. } => *node,
             Fault::Cut { from, .. }
             | Fault::Heal { from, .. }

@@ -134,6 +134,9 @@ impl<P: Protocol> Host<P> {
         if self.is_stopping {
             "stopping".hash(&mut hasher);
         }
+        if let Some(saved) = &self.disk.saved {
+            saved.hash(&mut hasher);
+        }
         hasher.finish()
     }
 

@@ -130,7 +130,12 @@ pub trait Protocol: ProtocolTypes {
     }
     /// Erases one file from the durable state. The default erases everything, which is right for a single file.
     fn erase(stable: &mut Self::Stable, _file: u8) {
-        *stable = Self::Stable::default();
+        *stable = Self::wiped_stable();
+    }
+    /// The durable state of a wiped disk. Override it if the product prepares its data directory before it first serves, and
+    /// so can tell a wiped disk from one to which the model has not written yet.
+    fn wiped_stable() -> Self::Stable {
+        Self::Stable::default()
     }
     /// Whether a process keeps running after a failed sync. Most products exit, so that memory never diverges from disk.
     const SURVIVES_DISK_ERRORS: bool = false;

@@ -226,6 +226,24 @@ impl<P: Protocol> World<P> {
         enabled_actions
     }
 
+    /// Whether the traffic ends within `max_events` deliveries and syncs if no timer fires and no input arrives. If it does
+    /// not, nodes keep answering each other's messages as fast as the network delivers them. Runs on a copy of the world.
+    pub fn drains_within(&self, max_events: u64) -> bool {
+        let mut world = self.clone();
+        world.disable_ghost();
+        let mut events = 0;
+        while let Some(action) = world.pop_event() {
+            if matches!(action, Action::Queued(QueuedEvent::Arrive(_) | QueuedEvent::Persist { .. })) {
+                events += 1;
+                if events > max_events {
+                    return false;
+                }
+                let _stale = world.apply(action, &mut ());
+            }
+        }
+        true
+    }
+
     /// Disables the event queue permanently. The model checker applies all events manually.
     pub fn disable_queue(&mut self) {
         self.held = true;

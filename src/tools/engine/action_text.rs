@@ -51,6 +51,8 @@ pub(crate) fn describe_fault(fault: &Fault, names: &NameTable) -> Text {
             let file = file.and_then(|file| names.files.get(usize::from(file)));
             Command::Wipe { node: selector(node), file: file.map(ToString::to_string) }
         }
+        Fault::SaveDisk { node } => Command::SaveDisk { node: selector(node) },
+        Fault::RestoreDisk { node } => Command::RestoreDisk { node: selector(node) },
         Fault::SetFailpoint { node, before, nth, interrupt } => {
             let pause = interrupt == Interrupt::Pause;
             Command::SetFailpoint {
@@ -136,6 +138,10 @@ fn describe_command(command: &Command, topology: &Topology) -> Option<Text> {
         Command::Wipe { node, file: None } => text!("{node}'s disk is wiped", node = node_text(node)),
         Command::Wipe { node, file: Some(file) } => {
             text!("{node}'s file `{file}` is deleted", node = node_text(node), file = Text::verbatim(file))
+        }
+        Command::SaveDisk { node } => text!("A copy of {node}'s disk is saved", node = node_text(node)),
+        Command::RestoreDisk { node } => {
+            text!("{node}'s disk is rolled back to its saved copy", node = node_text(node))
         }
         Command::SetFailpoint { node, pause: true, before, nth, .. } => {
             text!("{node} is set to pause before {step}", node = node_text(node), step = numbered_name(before, *nth))

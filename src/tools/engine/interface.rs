@@ -94,6 +94,10 @@ pub trait PropertyChecking {
     fn first_stale(&self) -> Option<&'static str>;
     /// The first liveness property that does not hold now, with its message. Does not check the client history.
     fn violated_liveness(&self) -> Option<(&'static str, Text)>;
+    /// Like [`PropertyChecking::violated_liveness`], for the built-in property `traffic_is_bounded` alone.
+    fn violated_traffic_bound(&self) -> Option<(&'static str, Text)>;
+    /// The servers of which any one may now lose its disk; see [`describe::FuzzHints::survives_disk_loss`].
+    fn expendable_disks(&self) -> Vec<sim::NodeId>;
     /// Stops checking invariants after each event, for a run that is only measured. The run itself is unchanged.
     fn skip_invariants(&mut self);
     /// The current name of the property that a script or a user calls `written`, which may be its released name.

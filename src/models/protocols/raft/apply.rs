@@ -56,6 +56,7 @@ impl<M: Machine> Server<M> {
             self.was_removed |= self.members_at(u64::MAX).removed.contains(&self.me);
         }
         self.step_down_if_removed(ctx);
+        self.step_down_if_demoted(ctx);
         if !self.config.changes_members_on_append {
             self.switch_to_config(ctx);
         }
@@ -137,7 +138,11 @@ impl<M: Machine> Server<M> {
             }
         }
         let ServerState::Leader(leader) = &mut self.state else { return };
-        let (members, next) = (self.members.all_members(), self.log.last_index() + 1);
+        // A new member is probed at once with the last entry (`initProgress`). If the change is being appended, the
+        // caller's broadcast probes it.
+        let last = self.log.last_index();
+        let next = if self.config.changes_members_on_append { last + 1 } else { last.max(1) };
+        let members = self.members.all_members();
         leader.followers.retain(|id, _| members.contains(id));
         for id in members.into_iter().filter(|id| *id != self.me) {
             leader.followers.entry(id).or_insert_with(|| Progress::new(next, true, ctx.monotonic()));
@@ -158,6 +163,18 @@ impl<M: Machine> Server<M> {
         let last = self.log.last_index();
         let is_caught_up = |id| self.progress(id).is_some_and(|progress| progress.matched == last);
         if self.is_leader() && self.is_outside_config() && self.members.has_quorum(&is_caught_up) {
+            self.become_follower(self.term, None, ctx);
+        }
+    }
+
+    /// hashicorp/raft's leader steps down once its demotion to a non-voter is committed (`leaderLoop`).
+    fn step_down_if_demoted(&mut self, ctx: &mut Ctx<'_, M>) {
+        let is_learner = |members: &Members| members.learners.contains(&self.me);
+        if self.config.rules == Rules::Hashicorp
+            && self.is_leader()
+            && is_learner(&self.members)
+            && is_learner(&self.members_at(self.applied))
+        {
             self.become_follower(self.term, None, ctx);
         }
     }

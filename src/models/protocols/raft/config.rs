@@ -35,7 +35,11 @@ pub const OPTIONS: &[OptionSpec] = &[
         "CheckQuorum: a leader without a quorum steps down, and followers of a live leader ignore vote requests",
         ON_OFF,
     ),
-    OptionSpec::span("lease", "1s", "Leader lease: the interval at which the leader checks that it still has a quorum"),
+    OptionSpec::span(
+        "lease",
+        "1s",
+        "Leader lease of the hashicorp and jraft rules: a leader steps down if no quorum responds within it",
+    ),
     OptionSpec {
         name: "members",
         title: "When a membership change takes effect: once applied (etcd) or once appended (Consul)",
@@ -185,7 +189,8 @@ pub const MILESTONES: &[Milestone] = &[
     Milestone { name: RECOVERED, title: "A server forces a new configuration at start-up (unsafe recovery)" },
 ];
 
-/// The library whose rules for elections, the leader lease and client requests apply. Log replication is always etcd's.
+/// The library whose rules for elections, the leader lease and client requests apply. Log replication is etcd's,
+/// except for a follower that has lost entries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Rules {
     /// etcd-io/raft inside the etcd server.

@@ -93,15 +93,13 @@ impl<M: Machine> Server<M> {
     pub(crate) fn maybe_refuse_candidate(&mut self, from: NodeId, body: &Message<M>, ctx: &mut Ctx<'_, M>) -> bool {
         let Message::Vote { term, is_pre, is_transfer, .. } = *body else { return false };
         let has_live_leader = self.has_live_leader(ctx.monotonic());
-        // A server with an empty log does not know the configuration yet.
-        let is_non_member = !self.members.contains(from) && self.log.last_index() > 0;
-        let (has_leader, is_non_member) = match self.config.rules {
-            Rules::Etcd => (has_live_leader && self.config.check_quorum && term > self.term, false),
-            Rules::Hashicorp => (self.lead.is_some_and(|leader| leader != from), is_non_member),
-            Rules::Jraft => (is_pre && has_live_leader, is_pre && is_non_member),
+        let has_leader = match self.config.rules {
+            Rules::Etcd => has_live_leader && self.config.check_quorum && term > self.term,
+            Rules::Hashicorp => self.lead.is_some_and(|leader| leader != from),
+            Rules::Jraft => is_pre && has_live_leader,
         };
         let args = [self.me.into(), from.into()];
-        if is_non_member {
+        if self.refuses_as_non_member(from, is_pre) {
             ctx.note("{0} rejects the vote request from {1}, which is not in its configuration", args);
         } else if !has_leader || is_transfer {
             return false;
@@ -115,11 +113,23 @@ impl<M: Machine> Server<M> {
         true
     }
 
+    /// hashicorp/raft refuses a candidate that is not in its configuration, and SOFAJRaft refuses its PreVote. A server
+    /// with an empty log does not know the configuration yet.
+    pub(crate) fn refuses_as_non_member(&self, candidate: NodeId, is_pre: bool) -> bool {
+        let checks_membership = self.config.rules == Rules::Hashicorp || (self.config.rules == Rules::Jraft && is_pre);
+        checks_membership && !self.members.contains(candidate) && self.log.last_index() > 0
+    }
+
+    /// hashicorp/raft refuses a candidate that is a non-voter in its configuration.
+    pub(crate) fn refuses_as_non_voter(&self, candidate: NodeId) -> bool {
+        self.config.rules == Rules::Hashicorp && self.members.learners.contains(&candidate)
+    }
+
     /// RequestVote (Figure 2). A learner votes too: it may have been promoted without knowing it.
     pub(crate) fn on_vote(&mut self, from: NodeId, term: u32, last: EntryId, is_pre: bool, ctx: &mut Ctx<'_, M>) {
         let rules = self.config.rules;
         let has_not_voted = self.vote.is_none() && self.lead.is_none();
-        let is_non_voter = rules == Rules::Hashicorp && self.members.learners.contains(&from);
+        let is_non_voter = self.refuses_as_non_voter(from);
         let can_pre_vote = is_pre && (term > self.term || rules != Rules::Etcd);
         let can_vote = (self.vote == Some(from) || has_not_voted || can_pre_vote) && !is_non_voter;
         let is_up_to_date = last >= self.log.last() || self.config.bugs.vote_without_log_check;

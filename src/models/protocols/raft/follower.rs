@@ -2,12 +2,12 @@
 
 use sim::{NodeId, Time};
 
-use super::config;
 use super::ghost::Output;
 use super::log::{Command, Entry, EntryId, Request};
 use super::machine::Machine;
 use super::message::Message;
 use super::server::{Ctx, Server};
+use super::{Rules, config};
 
 impl<M: Machine> Server<M> {
     /// AppendEntries (Figure 2; `raft.handleAppendEntries`). The entries are accepted only if the log contains `prev`,
@@ -91,10 +91,37 @@ impl<M: Machine> Server<M> {
         index
     }
 
-    /// The leader has capped `commit` at this follower's match index (`raft.handleHeartbeat`).
+    /// The leader has capped `commit` at this follower's match index (`raft.handleHeartbeat`). That is wrong if the
+    /// follower has restarted with an empty or older disk.
+    ///
+    /// etcd-io/raft trusts it, and panics if it is beyond the log (`commitTo`). The other two libraries pass the commit
+    /// index only with a consistency check, so a follower that cannot tell whether its log matches asks for one.
     pub fn on_heartbeat(&mut self, leader: NodeId, commit: u64, reads: u64, sent: Time, ctx: &mut Ctx<'_, M>) {
-        self.committed = self.committed.max(commit.min(self.log.last_index()));
-        self.send(leader, Message::HeartbeatResp { term: self.term, reads, sent });
+        let (term, last) = (self.term, self.log.last());
+        let commit = if self.config.bugs.commit_beyond_match { commit.min(last.index) } else { commit };
+        let is_etcd = self.config.rules == Rules::Etcd;
+        if is_etcd && commit > last.index {
+            return self.exit_with_lost_log(commit, ctx);
+        }
+        // A log that ends with an entry of this term is a prefix of the leader's.
+        if is_etcd || self.config.bugs.commit_beyond_match || (last.term == term && commit <= last.index) {
+            self.committed = self.committed.max(commit);
+        } else if commit > self.committed {
+            self.send_after_sync(leader, Message::AppResp { term, index: 0, hint: Some(last) });
+        }
+        self.send(leader, Message::HeartbeatResp { term, reads, sent });
         self.sync_commit_index(ctx);
+    }
+
+    fn exit_with_lost_log(&self, commit: u64, ctx: &mut Ctx<'_, M>) {
+        ctx.report(
+            "{0} panics: tocommit({1}) is out of range [lastIndex({2})]. Was the raft log corrupted, truncated, or lost?",
+            [self.me.into(), commit.into(), self.log.last_index().into()],
+        );
+        ctx.report(
+            "{0} must be replaced: run `member remove {0}` and `member add {0}`, then restart it with an empty disk",
+            [self.me.into()],
+        );
+        ctx.exit();
     }
 }

@@ -161,14 +161,7 @@ impl<M: Machine> Server<M> {
             progress.last_contact = ctx.monotonic();
         }
         if let Some(hint) = hint {
-            let hint = if hint.term > 0 { self.log.find_conflict_by_term(hint.index, hint.term) } else { hint };
-            if progress.maybe_decrease_to(index, hint.index) {
-                if progress.state == ProgressState::Replicate {
-                    progress.become_probe();
-                }
-                self.maybe_send_append(from, true, ctx);
-            }
-            return;
+            return self.on_rejection(from, index, hint, ctx);
         }
         // After an unsafe recovery, a follower can have committed entries that the leader does not have. (The
         // seeded bug has the same effect, and there the leader trusts the response, as etcd's library would.)
@@ -193,6 +186,31 @@ impl<M: Machine> Server<M> {
         while self.maybe_send_append(from, false, ctx) {}
         self.maybe_send_timeout_now(from);
         self.step_down_if_removed(ctx);
+    }
+
+    /// Probes further back in the log of a follower that has rejected the append at `index`, or a heartbeat.
+    ///
+    /// etcd-io/raft never goes back beyond the match index. The other two libraries do, and so refill a follower that
+    /// has lost its disk (`replicateTo`, `Replicator.onAppendEntriesReturned`).
+    fn on_rejection(&mut self, from: NodeId, index: u64, hint: EntryId, ctx: &mut Ctx<'_, M>) {
+        let ServerState::Leader(leader) = &mut self.state else { return };
+        let Some(progress) = leader.followers.get_mut(&from) else { return };
+        if self.config.rules != Rules::Etcd && progress.is_probing_match_index(index) {
+            progress.matched = 0;
+            ctx.note(
+                "{1} no longer has entry {2}, which it had acknowledged; {0} sends it the missing entries again",
+                [self.me.into(), from.into(), index.into()],
+            );
+        }
+        let is_replicating = progress.state == ProgressState::Replicate;
+        let hint = if hint.term > 0 { self.log.find_conflict_by_term(hint.index, hint.term) } else { hint };
+        let should_probe = if index == 0 { is_replicating } else { progress.maybe_decrease_to(index, hint.index) };
+        if should_probe {
+            if is_replicating {
+                progress.become_probe();
+            }
+            self.maybe_send_append(from, true, ctx);
+        }
     }
 
     /// Advances the commit index if it can, and returns whether it did.

@@ -4,13 +4,13 @@
 use std::fmt;
 
 use sim::NodeId;
-use text::{Inspect, Text, text};
+use text::{Inspect, Inspected, Text, text};
 
 /// An upper bound on the voters of a configuration.
 pub const MAX_VOTERS: usize = 16;
 
 /// A configuration (`tracker.Config`).
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Inspect)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Members {
     pub voters: Vec<NodeId>,
     /// The old voters during joint consensus; otherwise empty.
@@ -23,6 +23,25 @@ pub struct Members {
     pub removed: Vec<NodeId>,
     /// After an unsafe recovery: the changes from the old configuration that are not in the log yet.
     pub(crate) forced: Vec<ChangeStep>,
+    /// Servers that were added again after a removal. In etcd they are new members, with new IDs.
+    pub readded: Vec<NodeId>,
+}
+
+/// Leaves out `readded`, so that the trace hashes in shared links stay valid.
+impl Inspect for Members {
+    fn inspect(&self) -> Inspected {
+        Inspected::record(
+            "Members",
+            &[
+                ("voters", &self.voters),
+                ("outgoing", &self.outgoing),
+                ("learners", &self.learners),
+                ("demoted", &self.demoted),
+                ("removed", &self.removed),
+                ("forced", &self.forced),
+            ],
+        )
+    }
 }
 
 /// The change of one server (`ConfChangeSingle`).
@@ -143,8 +162,10 @@ impl Members {
         self.record_removed(Members { voters: voters.to_vec(), forced, ..Members::default() })
     }
 
-    /// Records in `next` the members that it no longer has.
+    /// Records in `next` the members that it no longer has, and the removed ones that it has again.
     fn record_removed(&self, mut next: Members) -> Members {
+        let readded: Vec<NodeId> = self.removed.iter().copied().filter(|id| next.contains(*id)).collect();
+        next.readded = sorted_union(&self.readded, &readded);
         next.removed =
             sorted_union(&self.removed, &self.all_members()).into_iter().filter(|id| !next.contains(*id)).collect();
         next

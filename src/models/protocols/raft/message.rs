@@ -41,7 +41,7 @@ pub enum Message<M: Machine = KeyValue> {
         commit: u64,
     },
     /// Without a hint, the follower's log matches up to `index`. With one, it does not match at `index`, and the hint
-    /// is the next entry to probe.
+    /// is the next entry to probe. A hint with index 0 rejects the commit index of a heartbeat.
     AppResp {
         term: u32,
         index: u64,

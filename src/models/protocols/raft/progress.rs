@@ -114,6 +114,11 @@ impl Progress {
         while self.inflight.pop_front_if(|last| *last <= index).is_some() {}
     }
 
+    /// Whether the leader is probing at `index`, which the follower has already acknowledged.
+    pub fn is_probing_match_index(&self, index: u64) -> bool {
+        self.state == ProgressState::Probe && index > 0 && index == self.matched && self.next == index + 1
+    }
+
     /// Lowers `next` after the append at `rejected` was rejected. Returns false for a stale response (`MaybeDecrTo`).
     pub fn maybe_decrease_to(&mut self, rejected: u64, hint: u64) -> bool {
         let next = match self.state {

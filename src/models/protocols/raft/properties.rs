@@ -8,7 +8,7 @@ use super::embedding::{RaftSystem, leader, server, servers};
 use super::ghost::Invariant;
 use super::log::EntryId;
 use super::server::Server;
-use super::{Raft, Stable};
+use super::{Raft, Rules, Stable};
 
 /// An invariant that the ghost checks as events happen.
 macro_rules! ghost_checked {
@@ -101,7 +101,7 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
         .with_inputs(digest_of_checks),
         Property::eventually(
             "all_servers_catch_up",
-            "After faults heal, there is a leader and every member catches up with it",
+            "After faults heal, there is a leader and every member catches up with it, unless no candidate can win because a non-voter has a newer log or a server has an outdated configuration",
             all_servers_catch_up,
         ),
     ]
@@ -299,23 +299,33 @@ fn acks_are_durable<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     }
 }
 
-/// Whether no voter can win an election, and one of them needs the vote of a removed server with a more up-to-date log.
-/// The dissertation lets that server campaign (§4.2.2); etcd-io/raft (`promotable`) and hashicorp/raft (`runFollower`)
-/// do not, so they stay without a leader too.
-fn is_blocked_by_removed_server<P: RaftSystem>(world: &World<P>) -> bool {
+/// Whether an unfinished membership change keeps every voter from winning an election, as it does upstream. A voter needs
+/// the vote of a server that refuses it for one of two reasons:
+///
+/// - The server has a more up-to-date log, and is no longer a voter. The dissertation lets it campaign (§4.2.2);
+///   etcd-io/raft (`promotable`) and hashicorp/raft (`runFollower`) do not.
+/// - The server has only part of the log, and the candidate is not a voter in its configuration (`requestVote`).
+fn is_blocked_by_membership_change<P: RaftSystem>(world: &World<P>) -> bool {
     let voters = || servers(world).filter(|server| server.members.is_voter(server.me));
+    let is_ahead = |other: &Server<P::Machine>, voter: &Server<P::Machine>| other.log.last() > voter.log.last();
+    let disowns = |other: &Server<P::Machine>, voter: &Server<P::Machine>| {
+        other.refuses_as_non_member(voter.me, voter.config.pre_vote) || other.refuses_as_non_voter(voter.me)
+    };
     let can_win = |voter: &Server<P::Machine>| {
-        voter.members.has_quorum(&|id| server(world, id).is_some_and(|other| other.log.last() <= voter.log.last()))
+        let grants = |id| server(world, id).is_some_and(|other| !is_ahead(other, voter) && !disowns(other, voter));
+        voter.members.has_quorum(&grants)
     };
-    let blocks = |removed: &Server<P::Machine>| {
-        voters().any(|voter| voter.members.is_voter(removed.me) && voter.log.last() < removed.log.last())
+    let blocks = |other: &Server<P::Machine>| {
+        voters()
+            .filter(|voter| voter.members.is_voter(other.me))
+            .any(|voter| if is_ahead(other, voter) { !other.members.is_voter(other.me) } else { disowns(other, voter) })
     };
-    !voters().any(can_win) && servers(world).filter(|server| !server.members.is_voter(server.me)).any(blocks)
+    !voters().any(can_win) && servers(world).any(blocks)
 }
 
 fn all_servers_catch_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     let Some(leader) = leader(world) else {
-        let is_exempt = is_blocked_by_removed_server(world);
+        let is_exempt = is_blocked_by_membership_change(world);
         return if is_exempt { PropertyResult::Vacuous } else { violated(text!("there is no leader"), Vec::new()) };
     };
     for id in leader.members.all_members() {
@@ -327,6 +337,29 @@ fn all_servers_catch_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
                 vec![id],
             );
         }
+        // The invariants cover this too, but not after the loss of a disk.
+        let hash = server(world, id).and_then(|server| server.log.prefix_hash(applied));
+        if hash.zip(leader.log.prefix_hash(applied)).is_some_and(|(own, leaders)| own != leaders) {
+            return logs_differ(applied, id, leader.me);
+        }
     }
     PropertyResult::Holds
+}
+
+/// Whether the leader is certain to refill `id` after it loses its disk, with no committed entry at risk.
+///
+/// That needs a library that refills, and other voters that are a majority and have the whole log. The voters must be the
+/// initial ones, because a server with an empty disk assumes that configuration.
+pub fn survives_disk_loss<P: RaftSystem>(world: &World<P>, id: NodeId) -> bool {
+    let (config, Some(leader)) = (P::raft_config(world.config()), leader(world)) else { return false };
+    let voters = leader.members.all_members();
+    let is_current = |id: &NodeId| {
+        server(world, *id).is_some_and(|server| server.term == leader.term && server.applied == leader.log.last_index())
+    };
+    config.rules != Rules::Etcd
+        && voters == leader.members.voters
+        && voters.iter().copied().eq(config.initial_voters(id))
+        && voters.contains(&id)
+        && leader.members.has_quorum(&|other| other != id)
+        && voters.iter().all(is_current)
 }

@@ -151,6 +151,11 @@ impl<M: Machine> Server<M> {
                 return self.respond(position, Reply::Done { response: self.machine.read(&op), at }, ctx);
             }
             Call::Transfer(to) if self.lead == Some(to) => {
+                if self.config.rules == Rules::Etcd {
+                    self.start_leader_transfer(to, ctx);
+                } else if self.config.rules == Rules::Hashicorp && self.is_transferring() {
+                    return self.fail(position, RequestError::TransferInProgress, ctx);
+                }
                 return self.respond(position, Reply::Done { response: M::Response::default(), at }, ctx);
             }
             Call::Transfer(to) if !self.members.voters.contains(&to) => {

@@ -150,11 +150,16 @@ impl<M: Machine> Server<M> {
         match event {
             Event::Message { from, body } if self.has_cluster_id_mismatch(from) => {
                 if !body.is_routine() {
-                    ctx.note("{0} rejects a message from {1}: cluster ID mismatch", [self.me.into(), from.into()]);
-                    ctx.mark(config::CLUSTER_ID_MISMATCH);
+                    self.report_cluster_id_mismatch(from, ctx);
                 }
             }
-            Event::Connected { peer, channel } if self.has_cluster_id_mismatch(peer) => ctx.close(peer, channel),
+            Event::Connected { peer, channel } if self.has_cluster_id_mismatch(peer) => {
+                // The first cluster dials the servers that it has added.
+                if self.config.is_in_second_cluster(self.me) {
+                    self.report_cluster_id_mismatch(peer, ctx);
+                }
+                ctx.close(peer, channel);
+            }
             Event::Message { from, body } if self.rejects_as_removed(from) => {
                 if !matches!(body, Message::MemberRemoved { .. }) {
                     ctx.send(from, Message::MemberRemoved { term: self.term });
@@ -190,6 +195,11 @@ impl<M: Machine> Server<M> {
     fn has_cluster_id_mismatch(&self, peer: NodeId) -> bool {
         self.config.is_server(peer)
             && self.config.is_in_second_cluster(peer) != self.config.is_in_second_cluster(self.me)
+    }
+
+    fn report_cluster_id_mismatch(&self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
+        ctx.note("{0} rejects a message from {1}: cluster ID mismatch", [self.me.into(), peer.into()]);
+        ctx.mark(config::CLUSTER_ID_MISMATCH);
     }
 
     /// Handles a message from another node, or one from this server to itself that was waiting for fsync.

@@ -98,9 +98,10 @@ impl<M: Machine> Server<M> {
         (Time(self.members.quorum_value(&contact).min(now.0)) + self.config.leader_lease).since(now)
     }
 
+    /// etcd checks the quorum once per election timeout (`tickHeartbeat`), and has no separate lease.
     pub(crate) fn arm_check_quorum(&self, ctx: &mut Ctx<'_, M>) {
         let after = match self.config.rules {
-            Rules::Etcd => self.config.leader_lease,
+            Rules::Etcd => self.config.election_timeout,
             Rules::Hashicorp => match self.lease_remaining(ctx.monotonic()) {
                 Span::ZERO => self.config.leader_lease,
                 remaining => remaining.max(MIN_CHECK_INTERVAL),

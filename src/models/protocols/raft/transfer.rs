@@ -16,6 +16,7 @@ impl<M: Machine> Server<M> {
     }
 
     /// Starts a transfer to `to`, which is aborted after one election timeout. A follower forwards the request.
+    /// A transfer to the leader itself aborts the pending one (`stepLeader`).
     pub fn start_leader_transfer(&mut self, to: NodeId, ctx: &mut Ctx<'_, M>) {
         let ServerState::Leader(leader) = &mut self.state else {
             if let Some(leader) = self.lead {
@@ -23,7 +24,11 @@ impl<M: Machine> Server<M> {
             }
             return;
         };
-        if to == self.me || !self.members.voters.contains(&to) || leader.transferee == Some(to) {
+        if to == self.me {
+            leader.transferee = None;
+            return;
+        }
+        if !self.members.voters.contains(&to) || leader.transferee == Some(to) {
             return;
         }
         leader.transferee = Some(to);

@@ -49,6 +49,8 @@ pub struct EpochRecord {
 pub struct AcknowledgedWrite {
     pub position: Position,
     pub at: Time,
+    /// The newest primary has restarted without it, as after the loss of its disk. Its position may be used again.
+    is_rolled_back: bool,
 }
 
 /// Omits the time, so that the model checker merges states that differ only in timing.
@@ -90,7 +92,11 @@ impl Ghost {
         match output {
             Output::BecamePrimary { promotion, runs } => self.on_became_primary(node, *promotion, runs),
             Output::Acknowledged { position, is_confirmed } => {
-                self.acknowledged.push(AcknowledgedWrite { position: *position, at: observation.now });
+                self.acknowledged.push(AcknowledgedWrite {
+                    position: *position,
+                    at: observation.now,
+                    is_rolled_back: false,
+                });
                 self.on_acknowledged(*position, *is_confirmed);
             }
             Output::AppliedBeforeCommit => self.exposed_unconfirmed_write = true,
@@ -126,7 +132,28 @@ impl Ghost {
             .all(|epoch| contains_position(&epoch.inherited, position))
     }
 
+    /// Whether a primary has since started without the write.
+    pub fn is_lost(&self, write: &AcknowledgedWrite) -> bool {
+        write.is_rolled_back || !self.was_inherited(write.position)
+    }
+
+    fn count_lost_writes(&mut self) {
+        self.writes_lost_in_failover = self.acknowledged.iter().filter(|(_, write)| self.is_lost(write)).count() as u64;
+    }
+
+    /// Marks the acknowledged writes of the newest epoch that its primary no longer has after a restart.
+    fn on_primary_restarted(&mut self, promotion: u64, runs: &[EpochRun]) {
+        for (_, write) in std::mem::take(&mut self.acknowledged).iter() {
+            let is_missing = write.position.promotion == promotion && !contains_position(runs, write.position);
+            self.acknowledged.push(AcknowledgedWrite { is_rolled_back: write.is_rolled_back || is_missing, ..*write });
+        }
+        self.count_lost_writes();
+    }
+
     fn on_became_primary(&mut self, primary: NodeId, promotion: u64, runs: &[EpochRun]) {
+        if self.newest_epoch().is_some_and(|epoch| (epoch.promotion, epoch.primary) == (promotion, primary)) {
+            self.on_primary_restarted(promotion, runs);
+        }
         if let Some(known) = self.epoch(promotion) {
             if known.primary != primary {
                 self.two_primaries = self.two_primaries.or(Some((promotion, known.primary, primary)));
@@ -159,8 +186,7 @@ impl Ghost {
         };
         let insert_at = self.epochs.partition_point(|known| known.promotion < promotion);
         self.epochs.insert(insert_at, record);
-        self.writes_lost_in_failover =
-            self.acknowledged.iter().filter(|(_, write)| !self.was_inherited(write.position)).count() as u64;
+        self.count_lost_writes();
     }
 
     fn on_acknowledged(&mut self, position: Position, is_confirmed: bool) {

@@ -135,12 +135,22 @@ fn backups_catch_up(world: &World<Replication>) -> PropertyResult {
     else {
         return PropertyResult::Vacuous;
     };
-    let behind: Vec<NodeId> = servers(world)
-        .filter(|id| server(*id).is_none_or(|server| server.applied_position() != primary.applied_position()))
-        .collect();
+    // Equal positions imply equal states, unless a primary has lost its disk and used the positions again.
+    let has_caught_up = |id: &NodeId| {
+        server(*id).is_some_and(|server| {
+            server.applied_position() == primary.applied_position() && server.machine == primary.machine
+        })
+    };
+    let behind: Vec<NodeId> = servers(world).filter(|id| !has_caught_up(id)).collect();
     if behind.is_empty() {
         return PropertyResult::Holds;
     }
     let position = primary.applied_position();
     violated(text!("some servers have not applied the log up to {position}"), behind)
+}
+
+/// A backup that loses its disk catches up from the primary.
+pub fn survives_disk_loss(world: &World<Replication>, server: NodeId) -> bool {
+    backups_catch_up(world) == PropertyResult::Holds
+        && world.ghost().newest_epoch().is_some_and(|epoch| epoch.primary != server)
 }

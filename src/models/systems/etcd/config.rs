@@ -223,7 +223,6 @@ impl Config {
                 ("spares", "spares"),
                 ("heartbeat", "heartbeat"),
                 ("election_timeout", "election_timeout"),
-                ("lease", "election_timeout"),
                 ("pre_vote", "pre_vote"),
                 ("snapshot_count", "snapshot_count"),
                 ("catch_up", "catch_up"),

@@ -49,9 +49,16 @@ impl Inspect for Record {
 pub struct Stable {
     pub raft: raft::Stable<Store>,
     pub db_size: DbSize,
+    /// This is not the data directory with which the member first started.
+    pub was_wiped: bool,
 }
 
 impl Stable {
+    /// Whether the data directory was wiped and has no WAL yet. etcd creates the first WAL before it serves.
+    pub fn lacks_wal(&self) -> bool {
+        self.was_wiped && self.raft.hard_state.term == 0
+    }
+
     /// Applies a record that has become durable.
     pub fn replay(&mut self, record: &Record) {
         match record {

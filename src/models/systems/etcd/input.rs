@@ -54,6 +54,8 @@ pub enum Input {
     Stop,
     /// The member was started with `--force-new-cluster`.
     ForceNewCluster,
+    /// The member was started with `--initial-cluster-state=existing`.
+    JoinExisting,
     Relay(relay::Input),
 }
 
@@ -229,6 +231,7 @@ impl fmt::Display for Input {
             }
             Input::Stop => f.write_str("stop"),
             Input::ForceNewCluster => f.write_str("--force-new-cluster"),
+            Input::JoinExisting => f.write_str("--initial-cluster-state=existing"),
             Input::Service(input) => input.fmt(f),
             Input::Relay(input) => input.fmt(f),
         }

@@ -110,6 +110,8 @@ pub enum Timer {
     Progress(NodeId, u64),
     /// Member: the next check of auto-compaction.
     Compactor,
+    /// Member without a WAL: the end of the wait for its peers.
+    Bootstrap,
 }
 
 /// An operation in a client's history.
@@ -199,7 +201,9 @@ impl ProtocolTypes for Etcd {
             Message::Raft(message) => message.route(),
             Message::Service(message) => <Services as ProtocolTypes>::route(message),
             _ if message.is_between_members() => Route::Stream(message::PEER_CHANNEL),
-            Message::Write { .. } | Message::Written { .. } => Route::Datagram,
+            Message::Write { .. } | Message::Written { .. } | Message::GetMembers | Message::Members { .. } => {
+                Route::Datagram
+            }
             _ => Route::Stream(raft::message::CLIENT_CHANNEL),
         }
     }
@@ -252,6 +256,7 @@ impl ProtocolTypes for Etcd {
             Timer::KeepAlive => "keepalive".to_owned(),
             Timer::Progress(..) => "progress".to_owned(),
             Timer::Compactor => "compactor".to_owned(),
+            Timer::Bootstrap => "bootstrap".to_owned(),
         }
     }
 }
@@ -338,6 +343,10 @@ impl Protocol for Etcd {
         stable.replay(record);
     }
 
+    fn wiped_stable() -> Stable {
+        Stable { was_wiped: true, ..Stable::default() }
+    }
+
     fn is_listening(node: &Node, channel: u8) -> bool {
         node.is_listening(channel)
     }
@@ -349,7 +358,10 @@ impl Protocol for Etcd {
     fn parse_start_flags(text: &str) -> Result<Input, Text> {
         match text.trim() {
             "--force-new-cluster" => Ok(Input::ForceNewCluster),
-            other => Err(text!("unknown flag `{other}`; expected `--force-new-cluster`")),
+            "--initial-cluster-state=existing" => Ok(Input::JoinExisting),
+            other => Err(text!(
+                "unknown flag `{other}`; expected `--force-new-cluster` or `--initial-cluster-state=existing`"
+            )),
         }
     }
 

@@ -139,6 +139,12 @@ pub enum Message {
         id: u64,
         body: ResponseBody,
     },
+    /// A member without a WAL asks a peer for its member list (`GET /members`).
+    GetMembers,
+    Members {
+        /// The list shows that the receiver has run before.
+        is_bootstrapped: bool,
+    },
 }
 
 const RAFT_MESSAGES: &[&str] = <StoreRaft as sim::ProtocolTypes>::MESSAGES;
@@ -167,7 +173,8 @@ const OWN_MESSAGES: &[&str] = &[
 ];
 
 /// These follow the services' messages, because a message's kind keys the random stream of its latency.
-const LATER_MESSAGES: &[&str] = &["OpenStream", "StreamRequest", "StreamResponse", "TimeToLive", "TimeToLiveResp"];
+const LATER_MESSAGES: &[&str] =
+    &["OpenStream", "StreamRequest", "StreamResponse", "TimeToLive", "TimeToLiveResp", "GetMembers", "Members"];
 
 /// The message names, indexed by [`Message::kind`].
 pub const MESSAGES: &[&str] = concat_slices![RAFT_MESSAGES, OWN_MESSAGES, services::message::MESSAGES, LATER_MESSAGES];
@@ -254,6 +261,8 @@ impl Message {
             Message::StreamResponse { .. } => return FIRST_LATER_KIND + 2,
             Message::TimeToLive { .. } => return FIRST_LATER_KIND + 3,
             Message::TimeToLiveResp { .. } => return FIRST_LATER_KIND + 4,
+            Message::GetMembers => return FIRST_LATER_KIND + 5,
+            Message::Members { .. } => return FIRST_LATER_KIND + 6,
             Message::Watch { .. } => 0,
             Message::Unwatch { .. } => 1,
             Message::Events { .. } => 2,

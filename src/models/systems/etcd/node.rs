@@ -8,6 +8,7 @@ use text::Text;
 use super::client::Client;
 use super::relay::Relay;
 use super::resource::Resource;
+use super::server::bootstrap::Bootstrap;
 use super::server::{Replica, Server};
 use super::store::Store;
 use super::{Config, Ctx, Etcd, Ghost, Input, Role, Stable};
@@ -19,13 +20,17 @@ pub enum Node {
     Client(Box<Client>),
     Resource(Box<Resource>),
     Relay(Box<Relay>),
+    Bootstrap(Box<Bootstrap>),
 }
 
 impl Node {
     /// Starts a node. A member recovers its state from `stable`.
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
-            Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
+            Role::Server => match Bootstrap::start(config, stable, ctx) {
+                Some(bootstrap) => Node::Bootstrap(Box::new(bootstrap)),
+                None => Node::Server(Box::new(Server::boot(config, stable, ctx))),
+            },
             Role::Client => {
                 let mut client = Client::boot(config, ctx);
                 client.balancer.connect(ctx);
@@ -41,25 +46,32 @@ impl Node {
         }
     }
 
-    /// Whether the node accepts connections on a channel. A stopped instance and a member that is shutting down do not.
+    /// Whether the node accepts connections on a channel. A stopped instance and a member that is starting
+    /// or shutting down do not.
     pub fn is_listening(&self, channel: u8) -> bool {
         match self {
             Node::Client(client) if channel == services::message::CHANNEL => {
                 client.application.as_ref().is_some_and(|application| application.is_listening())
             }
             Node::Server(server) if channel == raft::message::CLIENT_CHANNEL => server.shutdown.is_none(),
+            Node::Bootstrap(_) => false,
             _ => true,
         }
     }
 
     pub fn step(&mut self, event: Event<Etcd>, ctx: &mut Ctx<'_>) {
-        match (self, event) {
+        match (&mut *self, event) {
             (Node::Relay(relay), event) => relay.step(event, ctx),
             (_, Event::Input(Input::Relay(input))) => ctx.note(
                 "{0} is not an external client and ignores `{1}`",
                 [ctx.me().into(), Text::verbatim(format!("{input:#}")).into()],
             ),
             (Node::Server(server), event) => server.step(event, ctx),
+            (Node::Bootstrap(bootstrap), event) => {
+                if let Some(server) = bootstrap.step(event, ctx) {
+                    *self = Node::Server(Box::new(server));
+                }
+            }
             (Node::Client(client), event) => client.step(event, ctx),
             (Node::Resource(resource), event) => resource.step(event, ctx),
         }

@@ -80,6 +80,8 @@ impl fmt::Display for Command {
             Command::FailDisk { node, fails } => write!(f, "disk-error {node}{}", if *fails { "" } else { " off" }),
             Command::Wipe { node, file: None } => write!(f, "wipe {node}"),
             Command::Wipe { node, file: Some(file) } => write!(f, "wipe {node} {file}"),
+            Command::SaveDisk { node } => write!(f, "save-disk {node}"),
+            Command::RestoreDisk { node } => write!(f, "restore-disk {node}"),
             Command::SetFailpoint { node, pause, kind, before, nth } => {
                 let verb = if *pause { "pause" } else { "crash" };
                 write!(f, "{verb} {node}{} before {before}", kind_suffix(kind))?;

@@ -130,6 +130,14 @@ pub enum Command {
         node: NodeSelector,
         file: Option<String>,
     },
+    /// Copies the durable contents of a node's disk.
+    SaveDisk {
+        node: NodeSelector,
+    },
+    /// Rolls the disk of a node that is down back to its saved copy.
+    RestoreDisk {
+        node: NodeSelector,
+    },
     /// Crashes or pauses a node just before its `nth` next effect of one kind. `before` is a message's short name,
     /// `write`, `sync` or `answer`.
     SetFailpoint {
@@ -188,6 +196,8 @@ pub const VERBS: &[(&str, &str)] = &[
     ("slow-disk", "slow-disk n2 200ms"),
     ("disk-error", "disk-error n2, or disk-error n2 off"),
     ("wipe", "wipe n2, or wipe n2 log"),
+    ("save-disk", "save-disk n2"),
+    ("restore-disk", "restore-disk n2"),
     ("workload", "workload c1 KIND every 2s [until 30s], or workload c1 off, or workload on, or workload off"),
     ("say", "say \"a sentence\""),
 ];
@@ -271,6 +281,8 @@ impl Command {
             | Command::SlowDisk { node, .. }
             | Command::FailDisk { node, .. }
             | Command::Wipe { node, .. }
+            | Command::SaveDisk { node }
+            | Command::RestoreDisk { node }
             | Command::SetFailpoint { node, .. }
             | Command::Input { node, .. }
             | Command::Workload { node, .. }

@@ -64,6 +64,8 @@ impl Command {
                 let file = if line.is_at_end() { None } else { Some(line.word("a file name")?.text.to_owned()) };
                 Command::Wipe { node, file }
             }
+            "save-disk" => Command::SaveDisk { node: parse_node(line)? },
+            "restore-disk" => Command::RestoreDisk { node: parse_node(line)? },
             "workload" if arguments.eq_ignore_ascii_case("on") || arguments.eq_ignore_ascii_case("off") => {
                 Command::BackgroundWorkload { is_on: line.word("")?.text.eq_ignore_ascii_case("on") }
             }

@@ -192,6 +192,8 @@ fn part(fault: &Fault, name: NodeNamer<'_>) -> Option<(FaultPart, bool)> {
         Fault::SkewClock { node, ppm } => (on_node(node, |name| Text::verbatim(format!("clock {name}"))), *ppm != 0),
         Fault::StepClock { .. }
         | Fault::Wipe { .. }
+        | Fault::SaveDisk { .. }
+        | Fault::RestoreDisk { .. }
         | Fault::Reset { .. }
         | Fault::Blackhole { .. }
         | Fault::Drop(_)

@@ -11,6 +11,11 @@ use super::Recorder;
 /// The name of the built-in property that the assertions in a protocol's code hold.
 pub const ASSERTIONS_PROPERTY: &str = "assertions";
 
+/// The name of the built-in liveness property that the traffic of an idle cluster is bounded.
+pub const TRAFFIC_PROPERTY: &str = "traffic_is_bounded";
+pub const TRAFFIC_DESCRIPTION: &str =
+    "After faults heal, traffic is bounded: it ends if no timer fires and no client sends a request";
+
 /// One bit per property of the protocol.
 pub type PropertySet = u128;
 
@@ -30,7 +35,7 @@ pub struct PropertyLog {
     pub initial_guarantee: Option<Guarantee>,
     /// Set once the protocol has withdrawn that guarantee.
     pub guarantee_voided: Option<CheckingEnded>,
-    /// Set once a disk has been wiped, which ends the checking of all invariants.
+    /// Set once a disk has been wiped or rolled back, which ends the checking of all invariants.
     pub disk_lost: Option<CheckingEnded>,
 }
 

@@ -238,6 +238,8 @@ impl<P: Describe> Run<P> {
             Command::Wipe { node, file } => {
                 self.on_each(self.resolve_nodes(node)?, &|run, id| run.wipe(id, file.as_deref()))
             }
+            Command::SaveDisk { node } => self.inject_on_node(node, &|node| Fault::SaveDisk { node }),
+            Command::RestoreDisk { node } => self.on_each(self.resolve_nodes(node)?, &Self::restore_disk),
             Command::SetFailpoint { node, pause, kind, before, nth } => {
                 let interrupt = if *pause { Interrupt::Pause } else { Interrupt::Crash(*kind) };
                 let before =
@@ -265,19 +267,29 @@ impl<P: Describe> Run<P> {
         }
     }
 
-    /// Erases a disk or a file, and ends the checking of invariants, which assume that disks keep their data.
     fn wipe(&mut self, id: NodeId, file: Option<&str>) -> Result<(), NoEffect> {
         let number = file.map(Self::resolve_file).transpose()?;
         self.apply(Action::Fault(Fault::Wipe { node: id, file: number }))?;
+        let name = self.world.roster().name(id);
+        let reason = file.map_or_else(
+            || text!("{name}'s disk was wiped"),
+            |file| text!("{name}'s file `{file}` was deleted", file = Text::verbatim(file)),
+        );
+        self.record_disk_loss(reason);
+        Ok(())
+    }
+
+    fn restore_disk(&mut self, id: NodeId) -> Result<(), NoEffect> {
+        self.apply(Action::Fault(Fault::RestoreDisk { node: id }))?;
+        self.record_disk_loss(text!("{name}'s disk was rolled back", name = self.world.roster().name(id)));
+        Ok(())
+    }
+
+    /// Ends the checking of invariants, which assume that disks keep their data.
+    fn record_disk_loss(&mut self, reason: Text) {
         if self.recorder.properties.disk_lost.is_none() {
-            let name = self.world.roster().name(id);
-            let reason = file.map_or_else(
-                || text!("{name}'s disk was wiped"),
-                |file| text!("{name}'s file `{file}` was deleted", file = Text::verbatim(file)),
-            );
             self.recorder.properties.disk_lost = Some(self.end_checking(self.world.now(), reason));
         }
-        Ok(())
     }
 }
 

@@ -1,15 +1,18 @@
 //! Checks a run's properties and its guarantee to clients.
 
 use describe::{ConsistencyModel, Describe, Guarantee};
-use sim::{Expectation, PropertyResult, Time};
+use sim::{Expectation, NodeId, NodeKind, PropertyResult, Time};
 use text::{Text, text};
 use worker_api::frame::Violation;
 
 use super::Run;
 use crate::client_history::{HistoryViolation, MAX_CONFIGURATIONS, MAX_FUZZING_CONFIGURATIONS, row_name};
-use crate::recorder::properties::{ASSERTIONS_PROPERTY, CheckedProperty, CheckingEnded};
+use crate::recorder::properties::{ASSERTIONS_PROPERTY, CheckedProperty, CheckingEnded, TRAFFIC_PROPERTY};
 use crate::trace_text::labelled;
 use crate::{PropertyChecking, PropertyReport, PropertyStatus};
+
+/// Traffic counts as endless if it continues for this many deliveries and syncs without a timer.
+const MAX_EVENTS_WITHOUT_TIMERS: u64 = 10_000;
 
 /// The name and description of the property that stands for a consistency model.
 pub fn consistency_property(model: ConsistencyModel) -> (&'static str, &'static str) {
@@ -75,10 +78,22 @@ impl<P: Describe> PropertyChecking for Run<P> {
 
     fn violated_liveness(&self) -> Option<(&'static str, Text)> {
         let mut liveness = P::PROPERTIES.iter().filter(|property| property.expectation == Expectation::Eventually);
-        liveness.find_map(|property| match (property.check)(&self.world) {
+        let violated = liveness.find_map(|property| match (property.check)(&self.world) {
             PropertyResult::Violated { message, .. } => Some((property.name, message)),
             PropertyResult::Holds | PropertyResult::Vacuous => None,
-        })
+        });
+        violated.or_else(|| self.violated_traffic_bound())
+    }
+
+    fn violated_traffic_bound(&self) -> Option<(&'static str, Text)> {
+        let count = MAX_EVENTS_WITHOUT_TIMERS;
+        let message = || text!("nodes keep answering each other: the traffic outlasts {count} events without a timer");
+        (!self.world.drains_within(count)).then(|| (TRAFFIC_PROPERTY, message()))
+    }
+
+    fn expendable_disks(&self) -> Vec<NodeId> {
+        let servers = self.world.roster().of_kind(NodeKind::Server);
+        servers.filter(|id| P::survives_disk_loss(&self.world, *id)).collect()
     }
 
     fn property_name(&self, written: &str) -> Option<&'static str> {
@@ -92,6 +107,10 @@ impl<P: Describe> PropertyChecking for Run<P> {
         };
         if name == ASSERTIONS_PROPERTY {
             return Some(status_of(self.recorder.properties.assertion_failure.clone()));
+        }
+        if name == TRAFFIC_PROPERTY {
+            let violated = self.violated_traffic_bound();
+            return Some(violated.map_or(PropertyStatus::Holds, |(_, message)| PropertyStatus::Violated(message)));
         }
         if self.guarantee_property().is_some_and(|(guaranteed, _)| guaranteed == name) {
             return Some(match self.history_checking_ended() {
@@ -131,7 +150,7 @@ impl<P: Describe> Run<P> {
     /// The names of the protocol's properties and of the built-in ones.
     pub(super) fn property_names(&self) -> impl Iterator<Item = &'static str> + Clone {
         let own = P::PROPERTIES.iter().map(|property| property.name);
-        own.chain([ASSERTIONS_PROPERTY]).chain(self.guarantee_property().map(|(name, _)| name))
+        own.chain([ASSERTIONS_PROPERTY, TRAFFIC_PROPERTY]).chain(self.guarantee_property().map(|(name, _)| name))
     }
 
     pub(super) fn check_invariants(&mut self, now: Time) {

@@ -55,6 +55,8 @@ const COMMANDS: &[&str] = &[
     "disk-error n2 off",
     "wipe n2",
     "wipe n2 log",
+    "save-disk n2",
+    "restore-disk n2",
     "c1 put x 1",
     "n2 promote",
     "workload c1 writes every 2s",

@@ -12,6 +12,7 @@ use super::{ModelCheck, RecordOptions, System};
 use crate::Engine;
 use crate::legacy_spellings::LegacySpellings;
 use crate::model_check::{self, Limits, ModelCheckReport};
+use crate::recorder::properties::{TRAFFIC_DESCRIPTION, TRAFFIC_PROPERTY};
 use crate::run::Run;
 use crate::run::properties::consistency_property;
 
@@ -138,7 +139,8 @@ impl<P: Describe> System for SystemAdapter<P> {
     }
 
     fn property_description(&self, property: &str) -> Option<&'static str> {
-        P::PROPERTIES.iter().find(|known| known.name == property).map(|known| known.description)
+        let own = P::PROPERTIES.iter().find(|known| known.name == property).map(|known| known.description);
+        own.or((property == TRAFFIC_PROPERTY).then_some(TRAFFIC_DESCRIPTION))
     }
 
     fn election_rule(&self) -> &'static str {

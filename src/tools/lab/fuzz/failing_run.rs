@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use engine::play;
 use engine::script::Script;
 use engine::system::RecordOptions;
-use sim::{Settings, Span};
+use sim::{Expectation, Settings, Span, Time};
 
 use super::Fuzzer;
 use super::plan::{FuzzViolation, Plan};
@@ -59,14 +59,20 @@ impl FailingRun {
             let _ = writeln!(text, "flaw {bug}");
         }
         text.push('\n');
-        for step in &self.plan.steps {
+        let mut elapsed = Time::ZERO;
+        // Endless traffic ends a run before the end of its plan.
+        let is_liveness = self.violation.expectation == Expectation::Eventually;
+        let step_count = if is_liveness { self.violation.steps_executed } else { self.plan.steps.len() };
+        for step in &self.plan.steps[..step_count] {
+            elapsed += step.gap;
             if step.gap > Span::ZERO {
                 let _ = writeln!(text, "run {}", step.gap);
             }
             let _ = writeln!(text, "{}", step.command);
         }
-        if self.plan.tail > Span::ZERO {
-            let _ = writeln!(text, "run {}", self.plan.tail);
+        let tail = if is_liveness { self.violation.at.since(elapsed) } else { self.plan.tail };
+        if tail > Span::ZERO {
+            let _ = writeln!(text, "run {tail}");
         }
         for name in expected {
             let _ = writeln!(text, "expect {name} violated");

@@ -7,7 +7,7 @@ use engine::command::Command;
 use engine::system::System;
 use engine::{Engine, Signal};
 use sim::rng::Rng;
-use sim::{Settings, Span, Time};
+use sim::{CrashKind, Settings, Span, Time};
 
 use super::clients::Clients;
 use super::cluster::Cluster;
@@ -27,6 +27,8 @@ const MAX_CHECKPOINT_STEPS: usize = 150;
 const MAX_CHECKPOINTS_PER_RUN: u32 = 3;
 /// Every client sends a request at each of these seconds after healing, until the system has recovered.
 const RECOVERY_ROUNDS: [u64; 5] = [1, 5, 10, 15, 20];
+/// The share of recovered runs that continue with the loss of a disk, if the system promises to survive one.
+const DISK_LOSS_PERCENT: u64 = 15;
 
 /// The state that the runs of a campaign share.
 pub struct Feedback {
@@ -69,7 +71,7 @@ pub enum Ending {
     },
     /// An invariant is violated, or the run has exceeded the event limit.
     Interrupted,
-    /// A liveness property does not hold at the end of the recovery phase.
+    /// A liveness property does not hold at the end of a recovery phase, or endless traffic has cut that phase short.
     NotRecovered,
 }
 
@@ -120,7 +122,15 @@ impl GuidedRun {
 
     /// Runs all phases. The client history is left for the caller to check.
     pub fn finish(&mut self, feedback: &mut Feedback, rng: &mut Rng) -> Ending {
-        self.inject_faults(feedback, rng).and_then(|()| self.heal_and_recover(rng)).unwrap_or(Ending::Interrupted)
+        if self.inject_faults(feedback, rng).and_then(|()| self.heal()).is_none() {
+            return Ending::Interrupted;
+        }
+        match self.recover(rng) {
+            recovered @ Ending::Recovered { .. } if rng.chance(DISK_LOSS_PERCENT) => {
+                self.lose_disk(rng).filter(|ending| !matches!(ending, Ending::Recovered { .. })).unwrap_or(recovered)
+            }
+            ending => ending,
+        }
     }
 
     pub fn now(&self) -> Time {
@@ -238,12 +248,55 @@ impl GuidedRun {
         self.is_intact().then_some(())
     }
 
-    /// Heals all faults, and runs until an operation has succeeded and the liveness properties hold.
-    fn heal_and_recover(&mut self, rng: &mut Rng) -> Option<Ending> {
+    /// Ends all faults, and restarts all nodes.
+    fn heal(&mut self) -> Option<()> {
         let commands = self.state.steps.iter().map(|step| &step.command);
         for command in healing_commands(&self.state.cluster, commands) {
             self.execute(StepKind::Healing, command)?;
         }
+        Some(())
+    }
+
+    /// Restarts one server of a recovered cluster with an empty or older disk, and lets the cluster recover again. Returns
+    /// `None` if no server may lose its disk.
+    ///
+    /// This is the last phase, because invariants and the client history are not checked after the loss of a disk.
+    fn lose_disk(&mut self, rng: &mut Rng) -> Option<Ending> {
+        let servers = self.engine.expendable_disks();
+        let node = self.state.cluster.selector(*servers.get(rng.below(servers.len() as u64) as usize)?);
+        let kind = *rng.choose(&[CrashKind::Process, CrashKind::PowerLoss]);
+        let crash = Command::Crash { node: node.clone(), kind };
+        let mut loss = Command::Wipe { node: node.clone(), file: None };
+        if rng.chance(50) {
+            loss = Command::RestoreDisk { node: node.clone() };
+            self.execute(StepKind::Request, Command::SaveDisk { node: node.clone() });
+            let ending = self.recover(rng);
+            if !matches!(ending, Ending::Recovered { .. }) {
+                return Some(ending);
+            }
+        }
+        if !plan::tolerates_disk_loss(self.engine.as_ref(), &crash) || self.engine.check_history().is_some() {
+            return None;
+        }
+        self.execute(StepKind::CrashBeforeDiskLoss, crash);
+        self.execute(StepKind::Fault, loss);
+        let downtime = rng.span(Span::millis(1), Span::seconds(20));
+        if !plan::run_for(self.engine.as_mut(), downtime, self.state.max_events) {
+            return Some(Ending::Interrupted);
+        }
+        self.execute(StepKind::Healing, Command::Restart { node });
+        Some(self.recover(rng))
+    }
+
+    fn recover(&mut self, rng: &mut Rng) -> Ending {
+        self.await_liveness(rng).unwrap_or_else(|| {
+            let is_flooded = self.engine.first_violated().is_none() && self.engine.violated_traffic_bound().is_some();
+            if is_flooded { Ending::NotRecovered } else { Ending::Interrupted }
+        })
+    }
+
+    /// Runs until an operation has succeeded and the liveness properties hold. Returns `None` if the run is interrupted.
+    fn await_liveness(&mut self, rng: &mut Rng) -> Option<Ending> {
         let (healed_at, ok_before) = (self.now(), self.engine.ok_count());
         let last_round = RECOVERY_ROUNDS[RECOVERY_ROUNDS.len() - 1];
         for second in 1.. {

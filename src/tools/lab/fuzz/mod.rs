@@ -10,6 +10,9 @@
 //! 2. Healing, in which all faults end and all nodes restart.
 //! 3. Recovery, in which clients send more requests, and all liveness properties must come to hold.
 //!
+//! Some guided runs then restart one server with an empty or older disk, if the system promises to survive that, and
+//! recover again.
+//!
 //! The fuzzer knows no protocol: it reads options, workloads, messages and operator commands from the [`System`].
 //!
 //! A run is *meaningful* if it has a successful operation, then a fault, then a successful operation after healing. For

@@ -37,6 +37,9 @@ pub enum StepKind {
     Recovery,
     /// Part of the healing phase, which ends all faults.
     Healing,
+    /// The crash of a server whose disk is then wiped or rolled back. The plan ends here, without a violation, unless the
+    /// cluster has recovered and promises to survive that. This keeps shrinking from finding another cause.
+    CrashBeforeDiskLoss,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -103,7 +106,10 @@ impl Plan {
         let (mut has_relevant_fault, mut ok_before_healing) = (false, 0);
         for (index, step) in self.steps.iter().enumerate() {
             if step.gap > Span::ZERO && !run_for(engine, step.gap, max_events) {
-                return result.with_violation(engine, index);
+                return self.interrupted(result, engine, index);
+            }
+            if step.kind == StepKind::CrashBeforeDiskLoss && !tolerates_disk_loss(engine, &step.command) {
+                return result.with_coverage(engine);
             }
             if engine.validate_command(&step.command).is_err() {
                 continue;
@@ -123,7 +129,7 @@ impl Plan {
             let slice = if self.heals { remaining.min(LIVENESS_CHECK_INTERVAL) } else { remaining };
             remaining = Span(remaining.0 - slice.0);
             if !run_for(engine, slice, max_events) {
-                return result.with_violation(engine, self.steps.len());
+                return self.interrupted(result, engine, self.steps.len());
             }
             if self.heals && engine.violated_liveness().is_none() {
                 break;
@@ -149,16 +155,38 @@ impl Plan {
         result.is_meaningful =
             has_relevant_fault && self.heals && (!has_workloads || engine.ok_count() > ok_before_healing);
         if self.heals {
-            result.violation = engine.violated_liveness().map(|(property, message)| FuzzViolation {
-                property,
-                message,
-                expectation: Expectation::Eventually,
-                at: engine.position().time,
-                steps_executed: self.steps.len(),
-            });
+            result.violation = engine
+                .violated_liveness()
+                .map(|violated| FuzzViolation::of_liveness(violated, engine, self.steps.len()));
         }
         result.with_coverage(engine)
     }
+
+    /// The result of a run that an invariant or the event limit has ended after `steps` steps. The limit is a violation if
+    /// endless traffic has reached it after healing.
+    fn interrupted(&self, result: RunResult, engine: &dyn Engine, steps: usize) -> RunResult {
+        let mut result = result.with_violation(engine, steps);
+        let is_healed = self.heals && self.steps[steps..].iter().all(|step| step.kind == StepKind::Request);
+        if is_healed && result.violation.is_none() {
+            result.violation =
+                engine.violated_traffic_bound().map(|violated| FuzzViolation::of_liveness(violated, engine, steps));
+        }
+        result
+    }
+}
+
+impl FuzzViolation {
+    fn of_liveness((property, message): (&'static str, Text), engine: &dyn Engine, steps: usize) -> FuzzViolation {
+        let at = engine.position().time;
+        FuzzViolation { property, message, expectation: Expectation::Eventually, at, steps_executed: steps }
+    }
+}
+
+/// Whether the cluster has recovered, and promises to survive the loss of the disk of the server that `crash` names.
+pub(super) fn tolerates_disk_loss(engine: &dyn Engine, crash: &Command) -> bool {
+    let Command::Crash { node, .. } = crash else { return false };
+    engine.expendable_disks().into_iter().any(|id| engine.node_name(id) == node.0)
+        && engine.violated_liveness().is_none()
 }
 
 impl RunResult {

@@ -179,6 +179,10 @@ impl Translation for Raft {
 impl FuzzHints for Raft {
     const FUZZ_STOP: bool = true;
 
+    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
+        crate::properties::survives_disk_loss(world, server)
+    }
+
     /// Lease reads can be stale by design. A lease that is checked by the time of last contact must outlast two
     /// heartbeats.
     fn is_fuzzable(settings: &Settings) -> bool {

@@ -1,5 +1,7 @@
 //! Plays the scenarios, and fuzzes.
 
+mod lost_disks;
+
 lab::system_tests!(raft::Raft);
 
 /// No workload sends these commands, so the fuzzer alone does not cover them.
@@ -146,6 +148,69 @@ expect no leader
 expect all_servers_catch_up holds
 ";
     lab::testing::play(SYSTEM, script);
+}
+
+/// n2 has only the first entries, in which n1 is the only member. It refuses n3, which needs its vote.
+#[test]
+fn liveness_is_not_required_while_a_joining_server_refuses_the_only_candidate() {
+    let script = "\
+system raft
+option rules hashicorp
+option members appended
+option voters 1
+option spares 2
+option batch 1
+until committed
+c1 member add n3
+until c1 ok
+c1 member remove n1
+until elected
+c1 use n3
+run 200ms
+pause n2 before AppResp #2
+c1 member add n2
+until stepped down
+resume n2
+run 30s
+expect no leader
+expect all_servers_catch_up holds
+";
+    lab::testing::play(SYSTEM, script);
+}
+
+/// Plays `lines` in a cluster of three servers that n1 leads.
+fn play_with_leader(options: &str, lines: &str) {
+    let start = "fire n1 election\nuntil committed\nrun 10ms";
+    lab::testing::play(SYSTEM, &format!("system raft\noption voters 3\n{options}\n{start}\n{lines}\n"));
+}
+
+#[test]
+fn etcd_checks_the_quorum_once_per_election_timeout() {
+    play_with_leader(
+        "option election_timeout 4s",
+        "isolate n1\nrun 7900ms\nexpect n1 is stale\nuntil stepped down within 200ms",
+    );
+    play_with_leader("option election_timeout 20s\noption heartbeat 2s", "run 60s\nexpect leader n1");
+}
+
+#[test]
+fn a_transfer_to_the_leader_aborts_the_pending_one_only_in_etcd() {
+    let transfers = "c2 use n1\nisolate n3\nc1 transfer n3\nrun 20ms\nc2 transfer n1\nuntil c2 idle";
+    play_with_leader("", &format!("{transfers}\nexpect c2 ok\nc2 put x 1\nuntil c2 ok within 20ms"));
+    play_with_leader("option rules hashicorp", &format!("{transfers}\nexpect c2 failed"));
+}
+
+#[test]
+fn hashicorps_leader_steps_down_when_its_demotion_commits() {
+    play_with_leader(
+        "option rules hashicorp\noption members appended",
+        "c1 member learn n1\nuntil c1 ok\nexpect n1 is learner\nuntil elected\nrun 1s\nexpect all_servers_catch_up holds",
+    );
+}
+
+#[test]
+fn a_new_member_is_probed_before_the_next_heartbeat() {
+    play_with_leader("option spares 1", "c1 member add n4\nuntil c1 ok\nrun 20ms\nexpect n4 is following n1");
 }
 
 /// Found by the fuzzer: a second snapshot arrives while n1 writes the first, and n1 then restarts.

@@ -73,7 +73,7 @@ impl Panels for Replication {
         let mut entries = Vec::new();
         for (_, write) in ghost.acknowledged.iter_from(first) {
             let replicas = servers(world).filter(|server| is_durable_on(world, *server, write.position)).count() as u32;
-            let is_lost_in_failover = !ghost.was_inherited(write.position);
+            let is_lost_in_failover = ghost.is_lost(write);
             lost += u64::from(replicas == 0 && !is_lost_in_failover);
             entries.push(AckedWrite {
                 label: write.position.index.to_string(),
@@ -207,7 +207,11 @@ impl Translation for Replication {
     const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
 }
 
-impl FuzzHints for Replication {}
+impl FuzzHints for Replication {
+    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
+        crate::properties::survives_disk_loss(world, server)
+    }
+}
 
 impl ModelCheckHints for Replication {}
 

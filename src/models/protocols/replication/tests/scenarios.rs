@@ -57,3 +57,12 @@ fn a_backup_behind_the_compacted_log_gets_a_snapshot_without_reconnecting() {
     assert_eq!(played.engine.milestone_counts().count("snapshot installed"), 1);
     assert_eq!(played.engine.milestone_counts().count("backup lost"), 0);
 }
+
+/// The wiped primary writes index 1 again. n2 truncates its log, but n3 returns later and takes its own entry for the new one.
+#[test]
+fn a_wiped_primary_loses_its_writes_and_can_leave_a_backup_with_other_data() {
+    let script = "system replication\nrun 1s\nc1 put x old\nuntil c1 ok\nrun 1s\n\
+                  crash n3\ncrash n1\nwipe n1\nrestart n1\nrun 3s\nc2 put x new\nuntil c2 ok\nrestart n3\nrun 5s\n\
+                  expect lost 1\nexpect kept 1\nexpect backups_catch_up violated\nexpect traffic_is_bounded holds\n";
+    play(SYSTEM, script);
+}

@@ -248,6 +248,10 @@ impl Translation for Consul {
 impl FuzzHints for Consul {
     const FUZZ_FORGET: bool = true;
 
+    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
+        raft::properties::survives_disk_loss(world, server)
+    }
+
     fn is_fuzzable(settings: &Settings) -> bool {
         has_enough_bandwidth(settings)
     }

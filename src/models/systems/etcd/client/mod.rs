@@ -143,7 +143,7 @@ impl Client {
             Input::Resign(name) => self.unlock(Operation::Resign(name.clone()), &name, ctx),
             Input::Write { lock, value } => self.write(lock, value, ctx),
             Input::Use(members) => self.set_endpoints(&members, ctx),
-            Input::ForceNewCluster | Input::Relay(_) => {}
+            Input::ForceNewCluster | Input::JoinExisting | Input::Relay(_) => {}
             Input::Service(_) => ctx.note(
                 "{0} is not a caller or an instance and ignores `{1}`",
                 [ctx.me().into(), Text::verbatim(&input).into()],

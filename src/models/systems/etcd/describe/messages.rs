@@ -71,6 +71,10 @@ fn full_view(body: &Message) -> MessageView {
         },
         Message::TimeToLive { lease, .. } => (format!("TimeToLive {lease}"), Shape::Proposal, Fill::Request),
         Message::TimeToLiveResp { .. } => ("TimeToLiveResp".to_owned(), Shape::Decision, yes),
+        Message::GetMembers => ("GetMembers".to_owned(), Shape::Proposal, Fill::Request),
+        Message::Members { is_bootstrapped } => {
+            ("Members".to_owned(), Shape::Decision, if *is_bootstrapped { no } else { yes })
+        }
         Message::Write { token, .. } => (format!("Write #{token}"), Shape::Proposal, Fill::Request),
         Message::Written { refused: None, .. } => ("Written".to_owned(), Shape::Decision, yes),
         Message::Written { refused: Some(highest), .. } => (format!("Rejected, #{highest}"), Shape::Decision, no),

@@ -192,8 +192,13 @@ impl Controls for Etcd {
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] =
         &[input::COMMANDS, services::COMMANDS, relay::COMMANDS];
-    const START_FLAGS: &'static [(&'static str, &'static str)] =
-        &[("restart n1 --force-new-cluster", "Start a member as a one-member cluster that keeps its data")];
+    const START_FLAGS: &'static [(&'static str, &'static str)] = &[
+        ("restart n1 --force-new-cluster", "Start a member as a one-member cluster that keeps its data"),
+        (
+            "restart n1 --initial-cluster-state=existing",
+            "Start a member with an empty disk without checking whether it has run before",
+        ),
+    ];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
     const MAIN_OPTIONS: &'static [&'static str] = &["members", "clients", "election_timeout", "ttl", "pre_vote"];

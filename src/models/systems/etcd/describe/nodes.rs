@@ -14,6 +14,7 @@ use crate::client::watch::WatchKind;
 use crate::relay::{ConnectionState, Relay, RpcKind, StreamKind};
 use crate::resource::Resource;
 use crate::server::Server;
+use crate::server::bootstrap::is_bootstrapped;
 use crate::store::{Alarm, AlarmKind};
 use crate::{Etcd, Node, Role};
 
@@ -26,8 +27,9 @@ pub fn node_view(world: &World<Etcd>, id: NodeId) -> NodeView {
         Some(Node::Client(client)) => services::describe::node_view(world, id, client_view(world, id, client)),
         Some(Node::Resource(resource)) => resource_view(world, id, resource),
         Some(Node::Relay(relay)) => relay_view(world, relay),
+        Some(Node::Bootstrap(_)) => NodeView { label: text!("starting"), ..disk_view(world, id) },
         None => match world.roster().get(id).role {
-            Role::Server => disk_view(world, id),
+            Role::Server => stopped_member_view(world, id),
             Role::Client => NodeView::of_role("client"),
             Role::Resource => NodeView::of_role("resource"),
             Role::Relay => external_client_view(),
@@ -60,6 +62,22 @@ fn member_view(world: &World<Etcd>, server: &Server) -> NodeView {
         rows,
         ..view
     }
+}
+
+/// Says how to replace a member that would exit again after a restart, because it has lost log entries.
+fn stopped_member_view(world: &World<Etcd>, id: NodeId) -> NodeView {
+    let (mut view, stable) = (disk_view(world, id), world.host(id).disk.stable());
+    let cannot_rejoin = leader(world).is_some_and(|leader| {
+        let matched = leader.progress(id).map_or(0, |progress| progress.matched);
+        matched > stable.raft.log.last_index() || (stable.lacks_wal() && is_bootstrapped(leader, id))
+    });
+    if cannot_rejoin {
+        let name = world.roster().name(id);
+        let steps = text!("run `member remove {name}` and `member add {name}`, then restart it with an empty disk");
+        view.detail = text!("lost its log");
+        view.rows.insert(0, Row::new("to replace this member", steps));
+    }
+    view
 }
 
 fn alarm_text(alarm: &Alarm) -> Text {

@@ -1,5 +1,6 @@
 //! A member: Raft over the store, and the state that is not replicated: watches, lease deadlines and the DB size.
 
+pub mod bootstrap;
 mod compactor;
 mod forwarding;
 mod keep_alive;
@@ -69,6 +70,8 @@ pub struct Server {
     no_leader_count: Option<u8>,
     /// The store's restore count as of the last step.
     restores: u64,
+    /// See [`Stable::was_wiped`].
+    was_wiped: bool,
 }
 
 impl Server {
@@ -104,6 +107,7 @@ impl Server {
             last_step: now,
             no_leader_count: None,
             restores: raft.machine.restores,
+            was_wiped: stable.was_wiped,
             raft,
         };
         server.run_compactor(ctx);
@@ -148,6 +152,8 @@ impl Server {
             Event::Input(Input::ForceNewCluster) => {
                 self.with_raft(ctx, |raft, ctx| raft.recover(&raft::Recovery::ForceNewCluster, ctx));
             }
+            // A member with a WAL ignores the flag.
+            Event::Input(Input::JoinExisting) => {}
             Event::Input(input) => {
                 ctx.note(
                     "{0} is a server; `{1}` is a client command",
@@ -164,6 +170,12 @@ impl Server {
             Message::RequireLeader { xid, call } => self.on_request(from, xid, call, true, ctx),
             Message::RstStream { xid } => self.cancel_request(from, xid, ctx),
             Message::Raft(body) => self.step_raft(Event::Message { from, body }, ctx),
+            // A wiped member may have formed a new cluster, in which the sender has never run.
+            Message::GetMembers if self.was_wiped => {}
+            Message::GetMembers => {
+                ctx.send(from, Message::Members { is_bootstrapped: bootstrap::is_bootstrapped(&self.raft, from) });
+            }
+            Message::Members { .. } => {}
             Message::Ping => ctx.send(from, Message::PingAck),
             Message::Watch { id, keys, from: next_revision, require_leader } => {
                 self.create_watcher(Watcher { client: from, id, keys, next_revision, require_leader }, ctx);

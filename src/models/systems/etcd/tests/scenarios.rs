@@ -1,6 +1,7 @@
 //! Plays the scenarios and fuzzes the system. `UPDATE_EXPECT=1` rewrites the transcripts.
 
 mod fuzz;
+mod lost_disks;
 
 lab::system_tests!(etcd::Etcd);
 

@@ -258,6 +258,10 @@ impl FuzzHints for Nacos {
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
 
+    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
+        raft::properties::survives_disk_loss(world, server)
+    }
+
     /// Excludes settings under which Nacos itself violates a property. Dead persistent instances stay listed under a
     /// protection threshold, and dead instances of either kind under empty-push protection. Nacos is not linearizable.
     /// Instances flap if their heartbeats are too rare, and a long expiry time outlasts the fuzzer's quiet period.
