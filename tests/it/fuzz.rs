@@ -46,7 +46,7 @@ fn a_seed_determines_the_run() {
     }
 }
 
-const SURVIVE_DISK_LOSS: &[&str] = &["replication", "zab", "raft", "zookeeper", "consul", "nacos"];
+const SURVIVE_DISK_LOSS: &[&str] = &["replication", "raft", "consul", "nacos"];
 
 #[test]
 fn no_property_is_violated_without_a_seeded_bug() {

@@ -9,6 +9,8 @@ pub trait FuzzHints: Protocol {
     /// Whether the fuzzer injects `forget`. Healing does not restore those connections, so the liveness properties must
     /// hold by the system's own timeouts and keepalives.
     const FUZZ_FORGET: bool = false;
+    /// Whether the fuzzer requires `traffic_is_bounded` after all faults. Otherwise it does so only after a lost disk.
+    const FUZZ_TRAFFIC: bool = false;
 
     /// Whether the design assumes that no node and no connection fails with these settings. The fuzzer then injects
     /// only pauses.

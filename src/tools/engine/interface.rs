@@ -94,7 +94,8 @@ pub trait PropertyChecking {
     fn first_stale(&self) -> Option<&'static str>;
     /// The first liveness property that does not hold now, with its message. Does not check the client history.
     fn violated_liveness(&self) -> Option<(&'static str, Text)>;
-    /// Like [`PropertyChecking::violated_liveness`], for the built-in property `traffic_is_bounded` alone.
+    /// Like [`PropertyChecking::violated_liveness`], for the built-in property `traffic_is_bounded` alone. Both skip it unless
+    /// the fuzzer requires it ([`describe::FuzzHints::FUZZ_TRAFFIC`]).
     fn violated_traffic_bound(&self) -> Option<(&'static str, Text)>;
     /// The servers of which any one may now lose its disk; see [`describe::FuzzHints::survives_disk_loss`].
     fn expendable_disks(&self) -> Vec<sim::NodeId>;

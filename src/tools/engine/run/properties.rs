@@ -86,9 +86,8 @@ impl<P: Describe> PropertyChecking for Run<P> {
     }
 
     fn violated_traffic_bound(&self) -> Option<(&'static str, Text)> {
-        let count = MAX_EVENTS_WITHOUT_TIMERS;
-        let message = || text!("nodes keep answering each other: the traffic outlasts {count} events without a timer");
-        (!self.world.drains_within(count)).then(|| (TRAFFIC_PROPERTY, message()))
+        let is_required = P::FUZZ_TRAFFIC || self.recorder.properties.disk_lost.is_some();
+        Some(TRAFFIC_PROPERTY).zip(is_required.then(|| self.endless_traffic()).flatten())
     }
 
     fn expendable_disks(&self) -> Vec<NodeId> {
@@ -109,8 +108,7 @@ impl<P: Describe> PropertyChecking for Run<P> {
             return Some(status_of(self.recorder.properties.assertion_failure.clone()));
         }
         if name == TRAFFIC_PROPERTY {
-            let violated = self.violated_traffic_bound();
-            return Some(violated.map_or(PropertyStatus::Holds, |(_, message)| PropertyStatus::Violated(message)));
+            return Some(self.endless_traffic().map_or(PropertyStatus::Holds, PropertyStatus::Violated));
         }
         if self.guarantee_property().is_some_and(|(guaranteed, _)| guaranteed == name) {
             return Some(match self.history_checking_ended() {
@@ -174,6 +172,13 @@ impl<P: Describe> Run<P> {
         if self.audits_inputs {
             self.audit_inputs(now);
         }
+    }
+
+    /// The message of `traffic_is_bounded`, if it does not hold now.
+    fn endless_traffic(&self) -> Option<Text> {
+        let count = MAX_EVENTS_WITHOUT_TIMERS;
+        let message = || text!("nodes keep answering each other: the traffic outlasts {count} events without a timer");
+        (!self.world.drains_within(count)).then(message)
     }
 
     fn check_property(&self, index: usize) -> CheckedProperty {

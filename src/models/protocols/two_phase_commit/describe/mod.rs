@@ -167,7 +167,9 @@ impl Translation for TwoPhaseCommit {
     const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
 }
 
-impl FuzzHints for TwoPhaseCommit {}
+impl FuzzHints for TwoPhaseCommit {
+    const FUZZ_TRAFFIC: bool = true;
+}
 
 impl ModelCheckHints for TwoPhaseCommit {
     const PROJECTIONS: &'static [&'static str] = &["twophase"];

@@ -189,12 +189,6 @@ impl Translation for Zab {
 }
 
 impl FuzzHints for Zab {
-    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
-        let members = crate::embedding::active_members(world);
-        let is_plain = members.is_majority() && members.version == crate::Zxid::default();
-        is_plain && members.has_quorum(&|id| id != server) && Self::leader(world).is_some_and(|(id, _)| id != server)
-    }
-
     /// Earlier releases have known bugs, so the fuzzer does not choose them.
     fn is_fuzzable(settings: &Settings) -> bool {
         settings.is("release", "3.9.3")

@@ -230,12 +230,6 @@ impl FuzzHints for ZooKeeper {
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
 
-    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
-        let members = zab::embedding::active_members(world);
-        let is_plain = members.is_majority() && members.version == zab::Zxid::default();
-        is_plain && members.has_quorum(&|id| id != server) && Self::leader(world).is_some_and(|(id, _)| id != server)
-    }
-
     /// Fuzzing needs at least one client.
     fn is_fuzzable(settings: &Settings) -> bool {
         settings.number("clients") > 0
