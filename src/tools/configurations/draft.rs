@@ -213,6 +213,7 @@ impl Draft {
             used: self.used,
             ignored,
             assumptions: self.notes.iter().cloned().chain(self.assumptions).collect(),
+            deployment: worker_api::deployment::Deployment::default(),
             script: String::new(),
             has_session_model: self.has_session_model,
         };

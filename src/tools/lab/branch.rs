@@ -7,6 +7,7 @@ use engine::schedule::{Schedule, ScheduleEntry};
 use engine::system::System;
 use sim::{NETWORK_OPTIONS, Settings, Time};
 use text::{Text, text};
+use worker_api::deployment::Deployment;
 use worker_api::frame::{Position, Violation};
 use worker_api::{Mark, MarkKind};
 
@@ -23,6 +24,8 @@ pub struct Branch {
     pub parent: Option<u32>,
     /// The title of the script that the branch derives from.
     pub title: String,
+    /// From the comments of that script.
+    pub deployment: Deployment,
     /// Describes the edit that created the branch.
     pub label: Text,
     /// The name that the user gave it; empty if none.
@@ -60,6 +63,7 @@ impl Branch {
             id: 0,
             parent: None,
             title,
+            deployment: Deployment::default(),
             label: text!("original"),
             name: String::new(),
             setting_lines: Vec::new(),
@@ -80,6 +84,7 @@ impl Branch {
             id,
             parent: Some(self.id),
             title: self.title.clone(),
+            deployment: self.deployment.clone(),
             label,
             name: String::new(),
             setting_lines: Vec::new(),
@@ -181,7 +186,7 @@ impl Branch {
         let mut text = String::new();
         let title =
             [&self.name, &self.title].into_iter().find(|title| !title.is_empty()).map_or(UNTITLED, String::as_str);
-        let _infallible = write!(text, "# {title}\n\nsystem {}\n", system.name());
+        let _infallible = write!(text, "# {title}\n\n{}system {}\n", self.deployment, system.name());
         for spec in system.options().iter().chain(NETWORK_OPTIONS) {
             let value = self.settings.text(spec.name);
             if value != spec.default {

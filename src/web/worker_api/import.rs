@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use text::{Diagnostic, Text};
 
+use crate::deployment::Deployment;
+
 /// Larger configuration files are refused before they are parsed.
 pub const MAX_FILE_BYTES: usize = 1 << 20;
 
@@ -33,7 +35,8 @@ pub struct Import {
     pub ignored: Vec<SettingName>,
     /// What the files do not say, and where the simulation differs from them.
     pub assumptions: Vec<Text>,
-    /// Starts the cluster and runs a workload. Its comments repeat the three lists.
+    pub deployment: Deployment,
+    /// Starts the cluster and runs a workload. Its comments repeat the three lists and the deployment.
     pub script: String,
     /// Whether [`ImportRequest::with_sessions`] makes a difference.
     pub has_session_model: bool,

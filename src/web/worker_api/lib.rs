@@ -16,6 +16,7 @@ pub mod assess;
 pub mod cap;
 pub mod comparison;
 pub mod course;
+pub mod deployment;
 pub mod frame;
 pub mod fuzz;
 pub mod fuzz_stats;

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, Time};
 use text::Text;
 
+use crate::deployment::Deployment;
 use crate::frame::{Frame, Position, Violation};
 use crate::live::LiveProgress;
 
@@ -64,6 +65,8 @@ pub struct RunInfo {
     pub selection: Option<String>,
     /// Present if the current branch derives from a scenario.
     pub lesson: Option<Lesson>,
+    /// From the comments of the script that the current branch derives from.
+    pub deployment: Deployment,
 }
 
 /// How to present a scenario.

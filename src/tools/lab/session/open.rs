@@ -9,6 +9,7 @@ use engine::script::Script;
 use engine::system::{self, RecordOptions, Systems};
 use sim::{Span, Time};
 use text::{Text, text};
+use worker_api::deployment::Deployment;
 use worker_api::frame::Position;
 use worker_api::{Diagnostic, NEW_CLUSTER, RunSource, share};
 
@@ -52,6 +53,7 @@ impl OpenRun {
         }
         let lesson = has_lesson.then(|| (lesson(&scenario, &text, &playback, &timeline_data.pacing), schedule.clone()));
         let mut branch = Branch::root(script.title.clone(), playback.settings, schedule.clone(), playback.end.time);
+        branch.deployment = Deployment::parse(&script.source);
         branch.liveness_violations = playback.liveness_violations;
         branch.source_script = source_script(&script, &playback.schedule, playback.end);
         branch.set_timeline_data(timeline_data, playback.end);
@@ -129,6 +131,7 @@ impl OpenRun {
         let id = self.branches.len() as u32;
         let source_script = source_script(&script, &playback.schedule, playback.end);
         let mut branch = Branch {
+            deployment: Deployment::parse(&script.source),
             title: if script.title.is_empty() { UNTITLED.to_owned() } else { script.title },
             source_script,
             settings: playback.settings,

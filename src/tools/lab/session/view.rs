@@ -144,6 +144,7 @@ impl OpenRun {
             milestones: system.milestone_names().into_iter().map(|name| (name.to_owned(), name.into())).collect(),
             selection: self.script.selection.clone(),
             lesson: self.lesson(),
+            deployment: self.branch().deployment.clone(),
         }
     }
 
