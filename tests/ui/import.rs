@@ -52,7 +52,7 @@ async fn a_dropped_zoo_cfg_opens_its_cluster() {
     page.wait_for_text("ZooKeeper as configured, 3 servers").await;
     page.wait_until("the script is shown", |page| page.value("Script of this branch").contains("system z")).await;
     let script = page.value("Script of this branch");
-    assert!(script.contains("option tick_time 2000ms") && script.contains("Ignored settings: dataDir"), "{script}");
+    assert!(script.contains("option tick_time 2000ms") && script.contains("Ignored: dataDir"), "{script}");
 }
 
 #[wasm_bindgen_test]

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::Args;
-use configurations::{Cluster, Reference};
+use configurations::{Cluster, MAX_FILES, Reference};
 use engine::script::{MAX_RECORDING_BYTES, is_recording};
 use engine::system::Settings;
 use serde_json::{Map, Value, json};
@@ -21,8 +21,8 @@ pub const STANDARD_INPUT: &str = "-";
 
 /// More than any configuration or script, except a recorded session, in any encoding.
 const MAX_READ_BYTES: u64 = 8 << 20;
-/// The limit on files that are read because another file names them.
-const MAX_REFERENCED_FILES: usize = 8;
+/// The endings of the files that are read from a folder that a configuration names.
+const FOLDER_FILES: [&str; 5] = [".hcl", ".json", ".cfg", "application.properties", "cluster.conf"];
 /// The options that count nodes, which the report gives apart from the others.
 const SIZE_OPTIONS: [&str; 4] = ["voters", "servers", "members", "observers"];
 
@@ -113,22 +113,27 @@ fn read(path: &str) -> Result<InputFile, BadInput> {
     Ok(InputFile { name: name.to_owned(), bytes })
 }
 
-/// Returns the errors for required files that were not found. Optional ones are looked for only if one file was given.
+/// Returns the errors for required files that were not found. A file for which another may stand in is looked for only if
+/// one file was given.
 fn add_referenced_files(files: &mut Vec<InputFile>) -> Result<Vec<Diagnostic>, BadInput> {
     let (given, mut missing, mut next) = (files.len(), Vec::new(), 0);
     while let Some(file) = files.get(next) {
         let (referrer, references) = (file.name.clone(), configurations::references(file));
-        for reference in references.into_iter().filter(|reference| reference.is_required || given == 1) {
-            let name = reference.name();
-            if files.len() >= given + MAX_REFERENCED_FILES
-                || files.iter().any(|file| Path::new(&file.name).ends_with(name))
-            {
+        for reference in references.iter().filter(|reference| reference.is_required || reference.is_exact || given == 1)
+        {
+            // Each container may have a file of its own under the same name.
+            let (name, known) = (reference.name(), if reference.is_exact { &files[..given] } else { &files[..] });
+            if !name.is_empty() && known.iter().any(|file| Path::new(&file.name).ends_with(name)) {
                 continue;
             }
-            match locate(Path::new(&referrer), &reference) {
-                Some(path) => files.push(read(&path.display().to_string())?),
-                None => {
-                    missing.push(reference.missing(format!("put {name} into the same folder as {referrer}").into()))
+            let paths = locate(Path::new(&referrer), reference);
+            if paths.is_empty() {
+                missing.push(reference.missing(format!("put {name} into the same folder as {referrer}").into()));
+            }
+            for path in paths {
+                let is_same = |file: &InputFile| Path::new(&file.name).canonicalize().ok() == path.canonicalize().ok();
+                if files.len() < MAX_FILES && !files.iter().any(is_same) {
+                    files.push(read(&path.display().to_string())?);
                 }
             }
         }
@@ -137,18 +142,35 @@ fn add_referenced_files(files: &mut Vec<InputFile>) -> Result<Vec<Diagnostic>, B
     Ok(missing)
 }
 
-/// Looks next to the referring file first, because the path in it is usually that of another machine.
-fn locate(referrer: &Path, reference: &Reference) -> Option<PathBuf> {
+/// Returns the file, or the configuration files in the folder. Looks next to the referring file first, because the path in
+/// it is usually that of another machine.
+fn locate(referrer: &Path, reference: &Reference) -> Vec<PathBuf> {
     let (written, beside) = (PathBuf::from(&reference.path), referrer.with_file_name(reference.name()));
     let is_by_convention = reference.line == 0;
     let relative = (written.is_relative() && !is_by_convention).then(|| referrer.with_file_name(&written));
-    let mut candidates = relative.into_iter().chain([beside]).chain((!is_by_convention).then_some(written));
+    let beside = Some(beside).filter(|_| !reference.name().is_empty());
+    let candidates = relative.into_iter().chain(beside).chain((!is_by_convention).then_some(written));
     // The binary `etcd` may lie next to a unit whose environment file has the same name.
-    let is_usable = |path: &Path| {
-        reference.is_required
-            || File::open(path).and_then(|file| file.metadata()).is_ok_and(|file| file.len() <= MAX_FILE_BYTES as u64)
+    let is_usable = |path: &PathBuf| {
+        path.is_file()
+            && (reference.is_required
+                || File::open(path)
+                    .and_then(|file| file.metadata())
+                    .is_ok_and(|file| file.len() <= MAX_FILE_BYTES as u64))
     };
-    candidates.find(|candidate| candidate.is_file() && is_usable(candidate))
+    let files = |candidate: PathBuf| {
+        let mut paths = vec![candidate.clone()];
+        if reference.may_be_folder
+            && let Ok(entries) = candidate.read_dir()
+        {
+            paths = entries.flatten().map(|entry| entry.path()).collect();
+            paths.retain(|path| FOLDER_FILES.iter().any(|ending| path.to_string_lossy().ends_with(ending)));
+            paths.sort();
+        }
+        paths.retain(is_usable);
+        paths
+    };
+    candidates.map(files).find(|paths| !paths.is_empty()).unwrap_or_default()
 }
 
 impl Imported {
@@ -205,6 +227,7 @@ impl Imported {
             "dynamic_file": self.dynamic_file.map(|file| self.path(file)),
             "used": used.collect::<Vec<_>>(), "ignored": self.import.ignored.iter().map(place).collect::<Vec<_>>(),
             "assumptions": sentences(&self.import.assumptions), "notes": sentences(&self.notes),
+            "deployment": self.import.deployment,
         })
     }
 }

@@ -4,28 +4,28 @@ use text::{Text, text};
 use worker_api::import::{ImportError, InputFile, MAX_FILE_BYTES};
 use worker_api::system_name::find_system_line;
 
-use crate::etcd::{self, Launch};
+use crate::etcd::{self, kubeadm, member_list};
+use crate::launch::{self, Launch, helm};
+use crate::product::Product;
 use crate::setting::{Place, Setting};
+use crate::syntax::tree::Node;
 use crate::syntax::{Source, hcl, json, properties, yaml};
 use crate::{consul, file_name, nacos, zookeeper};
 
-/// No real cluster comes near these limits, which bound the time that an import takes.
-const MAX_FILES: usize = 32;
+/// No real cluster comes near this limit, which bounds the time that an import takes. A list counts as one setting.
 pub const MAX_SETTINGS: usize = 2_000;
+const MAX_LIST_ITEMS: usize = 20_000;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Product {
-    Etcd,
-    Consul,
-    Nacos,
-    ZooKeeper,
-}
+/// Keys of Compose files, Kubernetes manifests and Helm values.
+const DEPLOYMENT_KEYS: [&str; 7] =
+    ["apiVersion", "services", "containers", "command", "image", "replicas", "replicaCount"];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Format {
     ZooCfg,
     NacosProperties,
     ClusterConf,
+    MemberList,
     Json,
     Yaml,
     Hcl,
@@ -33,43 +33,36 @@ enum Format {
 }
 
 /// A parsed file.
+#[derive(Clone, Debug, Default)]
 pub struct Document {
     /// Its index in the request.
     pub file: u32,
     /// Without folders.
     pub name: String,
-    pub product: Product,
+    /// `None` for manifests, which may start any product.
+    pub product: Option<Product>,
     /// The settings of a configuration file in the product's own format.
     pub settings: Vec<Setting>,
-    /// The etcd processes that the file starts or prepares.
+    /// The processes that a script, a unit or an environment file starts or prepares.
     pub launches: Vec<Launch>,
+    /// The documents of a Compose file or a Kubernetes manifest.
+    pub manifests: Vec<Node>,
 }
 
-/// Parses the files of one cluster. A file that says too little to be recognised by itself is read as the others' product.
-pub fn parse_all(files: &[InputFile]) -> Result<(Product, Vec<Document>), ImportError> {
-    if files.len() > MAX_FILES {
-        let hint = text!("import at most {max} files at once", max = MAX_FILES);
-        return Err(Place::default().error(text!("too many files"), hint));
-    }
-    let parsed: Vec<_> = files.iter().zip(0..).map(|(file, index)| parse(index, file, None)).collect();
-    let product = parsed.iter().flatten().next().map(|document| document.product);
-    let mut documents = Vec::new();
-    for (result, file) in parsed.into_iter().zip(files) {
-        let document = match result {
-            Err(error) if error.is_unknown_kind && product.is_some() => {
-                parse(error.file, file, product).map_err(|error| ImportError { is_unknown_kind: false, ..error })?
-            }
-            result => result?,
-        };
-        if Some(document.product) != product {
-            let place = Place { file: document.file, ..Place::default() };
-            return Err(
-                place.error(text!("the files belong to different products"), text!("import one cluster at a time"))
-            );
+impl Document {
+    fn new(name: &str, source: &Source, product: Product, settings: Vec<Setting>) -> Result<Document, ImportError> {
+        let names = settings.chunk_by(|first, next| first.name == next.name).count();
+        if names > MAX_SETTINGS || settings.len() > MAX_LIST_ITEMS {
+            return Err(too_many_settings(source.at(0, 0)));
         }
-        documents.push(document);
+        Ok(Document {
+            file: source.file,
+            name: name.to_owned(),
+            product: Some(product),
+            settings,
+            ..Document::default()
+        })
     }
-    Ok((product.ok_or_else(|| unknown_kind(0))?, documents))
 }
 
 /// Parses one file. `product` is given if other files have shown which it must be.
@@ -90,40 +83,65 @@ pub fn parse(index: u32, file: &InputFile, product: Option<Product>) -> Result<D
         error.diagnostic.message = text!("the file is empty");
         return Err(error);
     }
-    let document =
-        |product, settings, launches| Document { file: index, name: name.to_owned(), product, settings, launches };
-    let format = format(name, &source.text, product).ok_or_else(|| unknown_kind(index))?;
-    let document = match format {
-        Format::ZooCfg => document(Product::ZooKeeper, properties::parse(&source)?, Vec::new()),
-        Format::NacosProperties => document(Product::Nacos, properties::parse(&source)?, Vec::new()),
-        Format::ClusterConf => document(Product::Nacos, nacos::cluster_conf(&source)?, Vec::new()),
-        Format::Shell => document(Product::Etcd, Vec::new(), etcd::launches_in_text(&source)?),
-        Format::Json | Format::Yaml | Format::Hcl => {
-            let roots = match format {
-                Format::Json => json::parse(&source).map(|root| vec![root]),
-                Format::Hcl => hcl::parse(&source).map(|root| vec![root]),
-                _ => yaml::parse(&source),
-            };
-            let is_foreign = format == Format::Json && product.is_none() && !names_a_product(&source.text);
-            let roots = roots.map_err(|error| if is_foreign { unknown_kind(index) } else { error })?;
-            let is_consul = |root| product == Some(Product::Consul) || consul::is_agent_config(root);
-            match roots.first() {
-                Some(root) if format != Format::Yaml && is_consul(root) => {
-                    document(Product::Consul, consul::settings(root), Vec::new())
-                }
-                Some(root) if format != Format::Hcl && etcd::is_config_file(root, product.is_some()) => {
-                    document(Product::Etcd, root.settings(&[]), Vec::new())
-                }
-                _ => document(Product::Etcd, Vec::new(), etcd::launches_in_manifests(&roots)?),
-            }
-        }
-    };
-    let count = document.settings.len() + document.launches.iter().map(Launch::size).sum::<usize>();
-    if count > MAX_SETTINGS {
-        return Err(too_many_settings(place));
+    parse_source(name, &source, product)
+}
+
+pub fn parse_source(name: &str, source: &Source, product: Option<Product>) -> Result<Document, ImportError> {
+    let unknown = || unknown_kind(source.file);
+    if helm::is_template(&source.text) {
+        return Err(helm::error(source, None));
     }
-    let is_known = count > 0 || product == Some(document.product) && format != Format::Yaml;
-    if is_known { Ok(document) } else { Err(unknown_kind(index)) }
+    let format = format(name, &source.text, product).ok_or_else(unknown)?;
+    let document = |product, settings| Document::new(name, source, product, settings);
+    let roots = match format {
+        Format::ZooCfg => return document(Product::ZooKeeper, properties::parse(source)?),
+        Format::NacosProperties => return document(Product::Nacos, properties::parse(source)?),
+        Format::ClusterConf => return document(Product::Nacos, nacos::cluster_conf(source)?),
+        Format::MemberList => return document(Product::Etcd, member_list::from_text(source)),
+        Format::Shell => {
+            let launches = launch::launches_in_text(source)?;
+            if launches.iter().map(Launch::size).sum::<usize>() > MAX_SETTINGS {
+                return Err(too_many_settings(source.at(0, 0)));
+            }
+            let product = launches.iter().find_map(|launch| launch.product).or(product).ok_or_else(unknown)?;
+            return Ok(Document { launches, ..document(product, Vec::new())? });
+        }
+        Format::Json => json::parse(source).map(|root| vec![root]),
+        Format::Hcl => hcl::parse(source).map(|root| vec![root]),
+        Format::Yaml => yaml::parse(source),
+    };
+    let is_foreign = format == Format::Json && product.is_none() && !names_a_product(&source.text);
+    let roots = roots.map_err(|error| if is_foreign { unknown() } else { error })?;
+    let is_consul = |root| product == Some(Product::Consul) || consul::is_agent_config(root);
+    let members = roots.first().map(member_list::from_json).unwrap_or_default();
+    match (roots.iter().find(|root| kubeadm::is_cluster_configuration(root)), roots.first()) {
+        (Some(root), _) => document(Product::Etcd, kubeadm::settings(root)),
+        _ if !members.is_empty() => document(Product::Etcd, members),
+        (_, Some(root)) if format != Format::Yaml && is_consul(root) => {
+            document(Product::Consul, consul::settings(root))
+        }
+        _ if format == Format::Hcl => Err(unknown()),
+        (_, Some(root)) if etcd::is_config_file(root, product.is_some()) => document(Product::Etcd, root.settings(&[])),
+        (_, Some(root)) if format == Format::Yaml && helm::is_values(name, root) => {
+            Err(helm::error(source, Some(name)))
+        }
+        _ if roots.iter().any(launch::is_manifest) => {
+            Ok(Document { file: source.file, name: name.to_owned(), manifests: roots, ..Document::default() })
+        }
+        _ => Err(unknown()),
+    }
+}
+
+/// Parses a file that is known to be in one of the product's own formats.
+pub fn parse_config(name: &str, source: &Source, product: Product) -> Result<Document, ImportError> {
+    let settings = match product {
+        Product::Etcd => yaml::parse(source)?.iter().take(1).flat_map(|root| root.settings(&[])).collect(),
+        Product::Consul if source.text.trim_start().starts_with('{') => consul::settings(&json::parse(source)?),
+        Product::Consul => consul::settings(&hcl::parse(source)?),
+        Product::Nacos if name.ends_with(".conf") => nacos::cluster_conf(source)?,
+        Product::Nacos | Product::ZooKeeper => properties::parse(source)?,
+    };
+    Document::new(name, source, product, settings)
 }
 
 /// Guesses the format from the keys that lines start with, or else from the name.
@@ -139,21 +157,27 @@ fn format(name: &str, text: &str, product: Option<Product>) -> Option<Format> {
     };
     let extension = name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default();
     let first = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['#', '/']));
-    let is_manifest = has(&|key| ["apiVersion", "services", "containers", "command"].contains(&key), &[':']);
+    let is_yaml = ["yaml", "yml"].contains(&extension.as_str());
+    let is_deployment = has(&|key| DEPLOYMENT_KEYS.contains(&key), &[':'])
+        && (is_yaml || product.is_some() || Product::named_in(text).is_some());
+    let is_environment = keys.iter().all(|(key, rest)| rest.starts_with('=') || *key == "export");
+    let has_variable = has(&|key| !key.contains(|char: char| char.is_ascii_lowercase()), &['=']);
     Some(match extension.as_str() {
         _ if first.is_some_and(|line| line.starts_with('{') && !line.starts_with("{{")) => Format::Json,
+        _ if is_deployment || is_yaml && name.contains("values") => Format::Yaml,
         _ if has(&zookeeper::is_distinctive, &[]) => Format::ZooCfg,
         _ if has(&nacos::is_distinctive, &['=', ':']) => Format::NacosProperties,
-        _ if has(&etcd::is_distinctive, &[':']) || is_manifest && text.contains("etcd") => Format::Yaml,
+        _ if has(&etcd::is_distinctive, &[':']) => Format::Yaml,
         _ if has(&consul::is_distinctive, &['=', '{']) => Format::Hcl,
+        _ if member_list::is_member_list(text) => Format::MemberList,
         _ if nacos::is_cluster_conf(name, text) => Format::ClusterConf,
         "yaml" | "yml" => Format::Yaml,
         "hcl" => Format::Hcl,
-        _ if etcd::is_mentioned(text) => Format::Shell,
+        _ if Product::may_be_launched_by(text) => Format::Shell,
         _ => match product? {
-            Product::Etcd if keys.iter().all(|(_, rest)| rest.starts_with('=')) => Format::Shell,
-            Product::ZooKeeper if keys.iter().all(|(_, rest)| rest.starts_with('=')) => Format::ZooCfg,
             Product::Nacos if extension == "properties" => Format::NacosProperties,
+            Product::ZooKeeper if is_environment && !has_variable => Format::ZooCfg,
+            _ if is_environment => Format::Shell,
             _ => return None,
         },
     })
@@ -169,7 +193,8 @@ fn leading_key(line: &str) -> Option<(&str, &str)> {
 
 /// Whether JSON, which need not be valid, has a key of Consul or etcd.
 fn names_a_product(text: &str) -> bool {
-    text.split('"').any(|key| consul::is_distinctive(key) && key != "server" || etcd::is_distinctive(key))
+    text.split('"')
+        .any(|key| consul::is_distinctive(key) && key != "server" || etcd::is_distinctive(key) || key == "peerURLs")
 }
 
 pub fn too_large(place: Place, message: Text) -> ImportError {
@@ -180,10 +205,11 @@ pub fn too_many_settings(place: Place) -> ImportError {
     too_large(place, text!("the file has more than {max} settings", max = MAX_SETTINGS))
 }
 
-fn unknown_kind(file: u32) -> ImportError {
+pub fn unknown_kind(file: u32) -> ImportError {
     let hint: Text = text!(
-        "supported: etcd (YAML, flags, ETCD_* variables, systemd unit, kubeadm manifest), Consul (HCL, JSON), Nacos \
-         (application.properties, cluster.conf) and ZooKeeper (zoo.cfg, dynamic file)"
+        "supported: etcd (YAML, flags, member list, kubeadm), Consul (HCL, JSON), Nacos (application.properties, \
+         cluster.conf), ZooKeeper (zoo.cfg, dynamic file), and their Compose files, Kubernetes manifests, environment \
+         files and systemd units"
     );
     let place = Place { file, ..Place::default() };
     ImportError { is_unknown_kind: true, ..place.error(text!("unknown kind of configuration file"), hint) }

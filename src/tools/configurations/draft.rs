@@ -4,11 +4,14 @@ use std::collections::BTreeSet;
 
 use sim::{InvalidSetting, OptionRange, OptionSpec, Protocol, Settings, Span};
 use text::{Text, text};
-use worker_api::import::{Import, ImportError, InputFile, UsedSetting};
+use worker_api::deployment::{AssumedSize, Deployment};
+use worker_api::import::{Import, ImportError, InputFile, SettingName, UsedSetting};
 
+use crate::input::Input;
+use crate::servers::{self, Server, Workload, node, started_count};
 use crate::setting::{Place, Setting};
 use crate::zones::Zones;
-use crate::{Cluster, script};
+use crate::{Cluster, file_name, printable, script};
 
 /// The number of servers that is assumed if the files do not give it.
 pub const USUAL_SIZE: usize = 3;
@@ -41,8 +44,21 @@ pub struct Draft {
     notes: Vec<Text>,
     assumptions: Vec<Text>,
     /// The number of servers in the title.
-    pub server_count: usize,
-    pub zones: Zones,
+    server_count: usize,
+    /// The number of those that are simulated.
+    node_count: usize,
+    is_size_known: bool,
+    /// What the files say about n1, n2 and so on. It may have fewer or more entries than there are servers.
+    pub servers: Vec<Server>,
+    /// The containers that run the servers.
+    pub workloads: Vec<Workload>,
+    /// The name and address of another node that the servers depend on.
+    pub database: Option<(&'static str, Server)>,
+    /// The names of the files that are needed but were not given.
+    pub missing: Vec<String>,
+    /// The simulated settings whose value is a placeholder.
+    placeholders: Vec<SettingName>,
+    refused: Vec<SettingName>,
     pub dynamic_file: Option<u32>,
     pub has_session_model: bool,
 }
@@ -58,7 +74,14 @@ impl Draft {
             notes: Vec::new(),
             assumptions: Vec::new(),
             server_count: 0,
-            zones: Zones::default(),
+            node_count: 0,
+            is_size_known: true,
+            servers: Vec::new(),
+            workloads: Vec::new(),
+            database: None,
+            missing: Vec::new(),
+            placeholders: Vec::new(),
+            refused: Vec::new(),
             dynamic_file: None,
             has_session_model: false,
         }
@@ -78,6 +101,7 @@ impl Draft {
         let name = last.label();
         if last.is_placeholder() {
             self.assume(text!("The value of {name} is a placeholder, so the default is used"));
+            self.placeholders.push(last.listed());
             return None;
         }
         if all.iter().any(|other| other.value != last.value) {
@@ -89,6 +113,30 @@ impl Draft {
     pub fn assume(&mut self, assumption: Text) {
         if !self.assumptions.contains(&assumption) {
             self.assumptions.push(assumption);
+        }
+    }
+
+    /// Records that the files do not determine the number of servers, and what is assumed instead.
+    pub fn assume_size(&mut self, assumption: Text) {
+        self.is_size_known = false;
+        self.assume(assumption);
+    }
+
+    pub fn assume_usual_size(&mut self, option: &'static str) {
+        self.assume_size(text!("The files do not list the servers, so 3 are assumed (option {option})"));
+    }
+
+    /// Records that the product would not start with a setting, or without it, although the import goes on.
+    pub fn mark_refused(&mut self, setting: &Setting) {
+        self.refused.push(setting.listed());
+    }
+
+    /// For a product that refuses unknown names: marks the settings whose key is a misspelling of one of `keys`.
+    pub fn refuse_misspelled<'a>(&mut self, settings: impl IntoIterator<Item = &'a Setting>, keys: &[&str]) {
+        for setting in settings.into_iter().filter(|setting| !keys.contains(&setting.key.as_str())) {
+            if worker_api::closest(&setting.key, keys.iter().copied()).is_some() {
+                self.mark_refused(setting);
+            }
         }
     }
 
@@ -130,7 +178,8 @@ impl Draft {
         if count > max {
             self.notes.push(text!("The file has {count} {noun}; the simulation is limited to {max}"));
         }
-        self.server_count += count;
+        self.server_count = self.server_count.saturating_add(count);
+        self.node_count += count.min(max);
         self.set(option, count.min(max), source);
         count.min(max)
     }
@@ -151,7 +200,7 @@ impl Draft {
         self.set(option, format!("{nearest}ms"), Some(source));
     }
 
-    fn note_if_limited(&mut self, source: &Setting, is_limited: bool, nearest: String) {
+    pub fn note_if_limited(&mut self, source: &Setting, is_limited: bool, nearest: String) {
         if is_limited {
             let name = source.label();
             self.notes.push(text!("{name} is outside the simulated range, so {nearest} is used"));
@@ -160,6 +209,11 @@ impl Draft {
 
     pub fn has_option(&self, option: &str) -> bool {
         self.model.options.iter().any(|spec| spec.name == option)
+    }
+
+    /// The default of a duration.
+    pub fn default_millis(&self, option: &str) -> u64 {
+        Settings::defaults(self.model.options).span(option).0 / 1_000
     }
 
     /// The bounds of a number, or of a duration in microseconds.
@@ -190,18 +244,117 @@ impl Draft {
         })
     }
 
-    pub fn finish(mut self, files: &[InputFile]) -> Result<Cluster, ImportError> {
-        self.validate()?;
-        self.assume(match self.zones.assumption() {
+    /// Compares the number of servers with that of their containers, and adds what those say about machines and zones.
+    fn add_containers(&mut self) {
+        let workloads = std::mem::take(&mut self.workloads);
+        let (started, count) = (started_count(&workloads), self.server_count);
+        let replicas: Vec<&Setting> = workloads.iter().filter_map(|workload| workload.replicas.as_ref()).collect();
+        if started == count {
+            let effect = self.options.first().map(|(option, value, _)| format!("{option} {value}")).unwrap_or_default();
+            replicas.into_iter().for_each(|replicas| self.mark_used(replicas, effect.clone()));
+        } else if started > 1 || !replicas.is_empty() {
+            self.assume_size(text!(
+                "The number of containers ({started}) differs from the number of servers in the settings ({count}), which is used"
+            ));
+        } else {
+            // The other servers have files of their own.
+            return;
+        }
+        if servers::add_containers(&mut self.servers, &workloads) {
+            self.assume(text!("The containers of one Compose file, or of one Kubernetes node, share a machine"));
+        } else if count > 1 && workloads.iter().any(|workload| workload.may_share_machine) {
+            self.assume(text!(
+                "The pods are assumed to run on different machines, although no anti-affinity rule requires it"
+            ));
+        }
+    }
+
+    fn zones(&mut self) -> Zones {
+        let names = servers::zones(&self.servers);
+        let labels = self.servers.iter().zip(&names).filter_map(|(server, name)| server.zone.clone().zip(name.clone()));
+        let labels: Vec<_> = labels.collect();
+        labels.iter().for_each(|(label, name)| self.mark_used(label, format!("zone {name}")));
+        let origin = if labels.is_empty() {
+            text!("Zones are taken from the servers' names")
+        } else {
+            text!("Zones are taken from the servers' labels")
+        };
+        let zones = Zones::new(&names, origin);
+        self.assume(match zones.assumption() {
             Some(assumption) => assumption,
             None => text!("The files give no zones or latencies, so all servers are on one local network"),
         });
-        self.assume(text!("Clients, their timeouts and the speed of disks are the simulator's defaults"));
-        let mut ignored: Vec<_> =
-            self.settings.iter().filter(|setting| !self.consumed.contains(&setting.key)).map(Setting::listed).collect();
+        zones
+    }
+
+    /// The settings that are neither used nor noted, once per file and name.
+    fn ignored(&self, input: &Input) -> Vec<SettingName> {
+        let unused = self.settings.iter().filter(|setting| !self.consumed.contains(&setting.key));
+        let mut ignored: Vec<_> = unused.map(Setting::listed).collect();
+        let used: BTreeSet<_> = self.used.iter().map(|used| (used.setting.file, &used.setting.name)).collect();
+        for launch in &input.launches {
+            let replicas = launch.workload.iter().flat_map(|workload| &workload.replicas);
+            let fields = launch.unread.iter().chain(replicas).map(Setting::listed);
+            ignored.extend(fields.filter(|field| !used.contains(&(field.file, &field.name))));
+        }
+        ignored.retain(|setting| self.used.iter().all(|used| used.setting != *setting));
         ignored.sort_by_key(|setting| (setting.file, setting.line));
         let mut seen = BTreeSet::new();
         ignored.retain(|setting| seen.insert((setting.file, setting.name.clone())));
+        ignored
+    }
+
+    fn deployment(&self, zones: &Zones, ignored: &[SettingName], files: &[InputFile]) -> Deployment {
+        let located = |setting: &SettingName| {
+            let file = printable(files.get(setting.file as usize).map_or("", |file| file_name(&file.name)));
+            let line = if setting.line > 0 { format!(":{}", setting.line) } else { String::new() };
+            format!("{} ({file}{line})", setting.name)
+        };
+        let size = self.options.first().filter(|_| !self.is_size_known);
+        let mut nodes: Vec<_> = self.servers.iter().enumerate().map(|(index, server)| (node(index), server)).collect();
+        nodes.extend(self.database.iter().map(|(name, server)| ((*name).to_owned(), server)));
+        Deployment {
+            unknown_size: size.map(|(option, count, _)| AssumedSize {
+                option: (*option).to_owned(),
+                count: count.parse().unwrap_or(0),
+            }),
+            unknown_zones: (0..self.node_count).filter(|index| !zones.contains(index + 1)).map(node).collect(),
+            omitted_servers: u32::try_from(self.server_count - self.node_count).unwrap_or(u32::MAX),
+            names: servers::names(&self.servers),
+            shared_hosts: servers::shared_hosts(&nodes),
+            missing: distinct(self.missing.iter().cloned().chain(self.placeholders.iter().map(located))),
+            refused: distinct(self.refused.iter().map(located)),
+            ignored: distinct(ignored.iter().map(|setting| setting.name.clone())),
+        }
+    }
+
+    pub fn finish(mut self, input: &Input, files: &[InputFile]) -> Result<Cluster, ImportError> {
+        self.validate()?;
+        input.assumptions.iter().for_each(|assumption| self.assume(assumption.clone()));
+        for launch in &input.launches {
+            launch.followed.iter().for_each(|setting| self.mark_used(setting, setting.value.clone()));
+            self.missing.extend(launch.missing.iter().cloned());
+        }
+        for name in distinct(self.missing.clone()) {
+            self.assume(text!("{name} was not given, so its settings are missing", name = Text::verbatim(name)));
+        }
+        self.servers.resize(self.node_count, Server::default());
+        self.add_containers();
+        let zones = self.zones();
+        let ignored = self.ignored(input);
+        let deployment = self.deployment(&zones, &ignored, files);
+        let nodes = |nodes: &[String]| Text::list(nodes.iter().map(Text::verbatim));
+        if (1..self.node_count).contains(&deployment.unknown_zones.len()) {
+            self.assume(text!("The files give no zone for {nodes}", nodes = nodes(&deployment.unknown_zones)));
+        }
+        for group in &deployment.shared_hosts {
+            self.assume(text!("{nodes} run on one machine, so they fail together", nodes = nodes(group)));
+        }
+        for setting in &deployment.refused {
+            let (product, setting) = (Text::verbatim(self.model.product), Text::verbatim(setting));
+            self.assume(text!("{product} would refuse to start because of {setting}"));
+        }
+        self.assume(text!("Clients, their timeouts and the speed of disks are the simulator's defaults"));
         self.used.sort_by_key(|used| (used.setting.file, used.setting.line));
         let (product, count) = (Text::verbatim(self.model.product), self.server_count);
         let mut import = Import {
@@ -213,14 +366,20 @@ impl Draft {
             used: self.used,
             ignored,
             assumptions: self.notes.iter().cloned().chain(self.assumptions).collect(),
-            deployment: worker_api::deployment::Deployment::default(),
+            deployment,
             script: String::new(),
             has_session_model: self.has_session_model,
         };
         let options: Vec<_> = self.options.into_iter().map(|(name, value, _)| (name, value)).collect();
-        import.script = script::write(&import, files, &self.model, &options, &self.zones);
+        import.script = script::write(&import, files, &self.model, &options, &zones);
         Ok(Cluster { import, product: self.model.product, options, notes: self.notes, dynamic_file: self.dynamic_file })
     }
+}
+
+/// Keeps the first of equal items.
+fn distinct(items: impl IntoIterator<Item = String>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    items.into_iter().filter(|item| seen.insert(item.clone())).collect()
 }
 
 pub fn refusal(product: &str, place: Place, reason: Text) -> ImportError {

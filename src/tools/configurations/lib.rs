@@ -1,10 +1,11 @@
 //! Converts the configuration files of an etcd, Consul, Nacos or ZooKeeper cluster into a script.
 //!
-//! `detect` recognises each file and parses it (`syntax`) into settings. The product's module maps the settings that it
-//! knows to options of a `Draft`, which validates them and lists all others as ignored.
+//! `detect` recognises each file and parses it (`syntax`) into settings, or into the processes that it starts (`launch`).
+//! `input` puts the files together. The product's module maps the settings that it knows to options of a `Draft`, which
+//! validates them and lists all others as ignored. What the files leave open is handed on as a `Deployment`.
 //!
-//! Files contain secrets. Only numbers, switches, zone names and the names of settings may leave this crate, also in
-//! errors.
+//! Files contain secrets. Only numbers, switches and the names of zones, members, files and settings may leave this crate,
+//! also in errors.
 //!
 //! The crate reads no files. The caller looks for those that [`references`] names, and adds them to the request.
 
@@ -12,8 +13,12 @@ mod consul;
 mod detect;
 mod draft;
 mod etcd;
+mod input;
+mod launch;
 mod nacos;
+mod product;
 mod script;
+mod servers;
 mod setting;
 mod syntax;
 mod zones;
@@ -23,12 +28,18 @@ mod zookeeper;
 mod tests;
 
 use text::{Diagnostic, Text, text};
-use worker_api::import::{Import, ImportError, ImportRequest, InputFile};
+use worker_api::import::{Import, ImportError, ImportRequest};
 
-use self::detect::{Document, Product};
+use self::detect::Document;
+use self::input::Input;
+use self::product::Product;
 use self::setting::Setting;
 
+pub use self::input::references;
 pub use self::script::comments;
+
+/// The most files that one import takes.
+pub const MAX_FILES: usize = 32;
 
 /// The simulated cluster that a configuration describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,11 +64,26 @@ pub struct Reference {
     pub line: u32,
     /// Whether the import fails without it.
     pub is_required: bool,
+    /// Whether it is needed even if other files were given, as a container's files are.
+    pub is_exact: bool,
+    /// Whether the path may be that of a folder of configuration files.
+    pub may_be_folder: bool,
 }
 
 impl Reference {
     fn of(setting: &Setting, is_required: bool) -> Reference {
-        Reference { path: setting.value.clone(), line: setting.place.line, is_required }
+        Reference {
+            path: setting.value.clone(),
+            line: setting.place.line,
+            is_required,
+            is_exact: false,
+            may_be_folder: false,
+        }
+    }
+
+    /// A file that the product looks for in the same folder.
+    fn beside(name: &str) -> Reference {
+        Reference { path: format!("./{name}"), line: 0, is_required: false, is_exact: false, may_be_folder: false }
     }
 
     /// The path without its folders.
@@ -79,27 +105,20 @@ impl Reference {
 /// A file is too large, malformed or of an unknown kind, the files belong to different products, or the product would
 /// refuse to start with them.
 pub fn import(request: &ImportRequest) -> Result<Cluster, ImportError> {
-    let (product, documents) = detect::parse_all(&request.files)?;
-    let draft = match product {
-        Product::Etcd => etcd::import(documents),
-        Product::Consul => consul::import(documents),
-        Product::Nacos => nacos::import(documents),
-        Product::ZooKeeper => zookeeper::import(&documents, request.with_sessions),
+    let input = Input::read(&request.files)?;
+    let draft = match input.product {
+        Product::Etcd => etcd::import(&input),
+        Product::Consul => consul::import(&input),
+        Product::Nacos => nacos::import(&input),
+        Product::ZooKeeper => zookeeper::import(&input, request.with_sessions),
     };
-    draft?.finish(&request.files)
+    draft?.finish(&input, &request.files)
 }
 
-/// The other files that `file` names. Empty if it cannot be parsed.
-pub fn references(file: &InputFile) -> Vec<Reference> {
-    let Ok(document) = detect::parse(0, file, None) else { return Vec::new() };
-    match document.product {
-        Product::Etcd => etcd::references(&document),
-        Product::Consul => Vec::new(),
-        Product::Nacos => nacos::references(&document),
-        Product::ZooKeeper => {
-            zookeeper::dynamic_file(&document).map(|file| Reference::of(file, true)).into_iter().collect()
-        }
-    }
+/// A name that fits into a comment of the script.
+fn printable(name: &str) -> String {
+    const MAX_CHARS: usize = 100;
+    name.chars().take(MAX_CHARS).map(|char| if char.is_control() { ' ' } else { char }).collect()
 }
 
 fn file_name(path: &str) -> &str {

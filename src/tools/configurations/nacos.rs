@@ -7,14 +7,23 @@ use worker_api::import::ImportError;
 use crate::Reference;
 use crate::detect::Document;
 use crate::draft::{Draft, Model, USUAL_SIZE};
+use crate::input::Input;
+use crate::launch::{Kind, Launch};
+use crate::servers::{Server, started_count};
 use crate::setting::Setting;
 use crate::syntax::Source;
-use crate::zones::{Zones, host};
 
 const COMMANDS: &str = "until elected\nrun 5s\nworkload c1 mixed every 2s\nrun 10s\n";
 const CLUSTER_CONF: &str = "cluster.conf";
 /// The name of an entry of `cluster.conf`. It is no valid key of a properties file.
 const MEMBER: &str = "member list";
+
+const STANDALONE: &str = "nacos.standalone";
+const MEMBER_LIST: &str = "nacos.member.list";
+const EMBEDDED_STORAGE: &str = "embeddedStorage";
+const DATABASE_URL: &str = "db.url.0";
+/// The usual ports of ZooKeeper, etcd and Consul. A list of addresses with one of them is no `cluster.conf`.
+const OTHER_PORTS: [&str; 8] = [":2181", ":2888", ":2379", ":2380", ":8300", ":8301", ":8500", ":8501"];
 
 /// In milliseconds (`DistroConstants`, `ClientConstants`).
 const DURATIONS: [(&str, &str); 4] = [
@@ -34,7 +43,7 @@ pub fn is_distinctive(key: &str) -> bool {
     let sections =
         ["cmdb", "console", "core", "inetutils", "istio", "member", "naming", "security", "server", "standalone"];
     let section = key.strip_prefix("nacos.").and_then(|rest| rest.split('.').next());
-    section.is_some_and(|section| sections.contains(&section)) || key == "db.url.0"
+    section.is_some_and(|section| sections.contains(&section)) || key == DATABASE_URL
 }
 
 /// The entries of a `cluster.conf` with their lines (`EnvUtil.analyzeClusterConf`).
@@ -49,6 +58,7 @@ fn is_address(entry: &str) -> bool {
     let address = entry.split('?').next().unwrap_or_default();
     let port = address.rsplit(']').next().and_then(|after_host| after_host.split_once(':')).map(|(_, port)| port);
     address.chars().all(|char| char.is_ascii_alphanumeric() || "._-:[]".contains(char))
+        && address.contains(']') == address.starts_with('[')
         && port.is_none_or(|port| port.parse::<u16>().is_ok())
 }
 
@@ -57,7 +67,8 @@ pub fn is_cluster_conf(name: &str, text: &str) -> bool {
     let is_certain =
         |entry: &str| is_address(entry) && entry.contains(':') || entry.parse::<std::net::Ipv4Addr>().is_ok();
     let mut entries = addresses(text).peekable();
-    name.contains(CLUSTER_CONF) || entries.peek().is_some() && entries.all(|(entry, _)| is_certain(entry))
+    let is_own = |entry: &str| is_certain(entry) && !OTHER_PORTS.iter().any(|port| entry.ends_with(port));
+    name.contains(CLUSTER_CONF) || entries.peek().is_some() && entries.all(|(entry, _)| is_own(entry))
 }
 
 pub fn cluster_conf(source: &Source) -> Result<Vec<Setting>, ImportError> {
@@ -75,23 +86,72 @@ pub fn cluster_conf(source: &Source) -> Result<Vec<Setting>, ImportError> {
 /// Nacos reads both files from one folder.
 pub fn references(document: &Document) -> Vec<Reference> {
     let is_cluster_conf = document.settings.iter().any(|setting| setting.key == MEMBER);
-    let path = if is_cluster_conf { "./application.properties" } else { "./cluster.conf" }.to_owned();
-    vec![Reference { path, line: 0, is_required: false }]
+    let is_properties = !is_cluster_conf && !document.settings.is_empty();
+    let names = [("application.properties", is_cluster_conf), (CLUSTER_CONF, is_properties)];
+    let is_launch = document.launches.iter().any(|launch| launch.kind == Kind::Command && launch.image.is_empty());
+    names
+        .into_iter()
+        .filter(|(_, is_needed)| *is_needed || is_launch)
+        .map(|(name, _)| Reference::beside(name))
+        .collect()
 }
 
-pub fn import(documents: Vec<Document>) -> Result<Draft, ImportError> {
-    let mut settings: Vec<Setting> = documents.into_iter().flat_map(|document| document.settings).collect();
+/// The settings in the variables of the official image (`docker-startup.sh`), and in the flags of `startup.sh` or Java.
+fn launch_settings(launch: &Launch) -> Vec<Setting> {
+    let switch = |setting: &Setting, key: &str, value: &str| {
+        let value = if setting.is_placeholder() { setting.value.clone() } else { (setting.value == value).to_string() };
+        Setting { value, ..setting.with_key(key) }
+    };
+    let mut settings = launch.convert_environment(|variable| match variable.name.as_str() {
+        "MODE" => vec![switch(variable, STANDALONE, "standalone")],
+        "EMBEDDED_STORAGE" => vec![switch(variable, EMBEDDED_STORAGE, "embedded")],
+        "MEMBER_LIST" => vec![variable.with_key(MEMBER_LIST)],
+        "MYSQL_SERVICE_HOST" => vec![variable.with_key(DATABASE_URL)],
+        "NACOS_SERVERS" if variable.is_placeholder() && !variable.value.contains(':') => Vec::new(),
+        "NACOS_SERVERS" => {
+            let entries = variable.value.split([' ', ',', '\n']).filter(|entry| !entry.is_empty());
+            entries.map(|entry| Setting::new(variable.place, &variable.name, entry).with_key(MEMBER)).collect()
+        }
+        // Spring's relaxed binding.
+        name if name.starts_with("NACOS_") || name.starts_with("SPRING_") => {
+            vec![variable.with_key(&name.replace('_', "."))]
+        }
+        _ => Vec::new(),
+    });
+    settings.extend(launch.flags.iter().map(|flag| match flag.name.as_str() {
+        "-m" => switch(flag, STANDALONE, "standalone"),
+        "-p" => switch(flag, EMBEDDED_STORAGE, "embedded"),
+        "-c" => flag.with_key(MEMBER_LIST),
+        _ => flag.clone(),
+    }));
+    settings
+}
+
+pub fn import(input: &Input) -> Result<Draft, ImportError> {
+    let mut settings: Vec<Setting> = input.all_documents().flat_map(|document| document.settings.clone()).collect();
     let mut has_variables = false;
     for setting in &mut settings {
         // Spring's `${NAME:default}`.
         let inner = setting.value.strip_prefix("${").and_then(|value| value.strip_suffix('}'));
-        if let Some((_, default)) = inner.and_then(|inner| inner.split_once(':')) {
-            setting.value = default.trim_matches('"').to_owned();
-            has_variables = true;
+        let Some((name, default)) =
+            inner.map(|inner| inner.split_once(':').map_or((inner, None), |(name, default)| (name, Some(default))))
+        else {
+            continue;
+        };
+        let given = input.launches.iter().rev().find_map(|launch| launch.variable(name));
+        has_variables |= given.is_none() && default.is_some();
+        if let Some(value) = given.map(|variable| variable.value.as_str()).or(default) {
+            setting.value = value.trim_matches('"').to_owned();
         }
     }
+    settings.extend(input.launches.iter().flat_map(launch_settings));
     let mut draft = Draft::new(Model::of::<Nacos>("Nacos", COMMANDS), settings);
+    draft.workloads = input.workloads();
     let is_standalone = import_servers(&mut draft)?;
+    let needs_file = |launch: &Launch| launch.kind == Kind::Command && launch.image.is_empty();
+    if input.launches.iter().any(needs_file) && input.documents.is_empty() {
+        draft.missing.push("application.properties".to_owned());
+    }
     if has_variables {
         draft.assume(text!("Environment variables are assumed to be unset, so their defaults in the file apply"));
     }
@@ -120,47 +180,54 @@ pub fn import(documents: Vec<Document>) -> Result<Draft, ImportError> {
 /// Finds the servers like `LookupFactory` and `EnvUtil.readClusterConf`. Returns whether Nacos runs standalone.
 fn import_servers(draft: &mut Draft) -> Result<bool, ImportError> {
     let noun = text!("servers");
-    if let Some(standalone) = draft.get("nacos.standalone")
-        && standalone.boolean()?
-    {
-        draft.set_count("servers", 1, noun, Some(&standalone));
+    let standalone = draft.get(STANDALONE);
+    if standalone.as_ref().map(Setting::boolean).transpose()? == Some(true) {
+        draft.set_count("servers", 1, noun, standalone.as_ref());
         return Ok(true);
     }
     let mut members = draft.all(MEMBER);
     if members.is_empty()
-        && let Some(list) = draft.get("nacos.member.list")
+        && let Some(list) = draft.get(MEMBER_LIST)
     {
-        let member = |(entry, _): (&str, usize)| Setting::new(list.place, &list.name, entry);
-        members = addresses(&list.value).take(100).map(member).collect();
+        members = addresses(&list.value)
+            .map(|(entry, _)| Setting::new(list.place, &list.name, entry).with_key(MEMBER_LIST))
+            .collect();
     }
     let mut seen = std::collections::BTreeSet::new();
     members.retain(|member| seen.insert(member.value.split('?').next().unwrap_or_default().to_owned()));
-    let uses_address_server =
-        draft.get("nacos.core.member.lookup.type").is_some_and(|lookup| lookup.value == "address-server");
-    if members.is_empty() || uses_address_server {
-        draft
-            .assume(text!("The files do not list the servers, so 3 are assumed (option {option})", option = "servers"));
-        draft.set_count("servers", USUAL_SIZE, noun, None);
+    let lookup = draft.get("nacos.core.member.lookup.type");
+    let started = started_count(&draft.workloads);
+    let count = if !members.is_empty() && lookup.is_none_or(|lookup| lookup.value != "address-server") {
+        draft.servers = members.iter().map(|member| Server::at(&member.value)).collect();
+        draft.set_count("servers", members.len(), noun, members.first())
+    } else if started > 1 {
+        draft.assume(text!("The containers are assumed to find each other, as with the peer-finder plugin"));
+        draft.set_count("servers", started, noun, None)
     } else {
-        let count = draft.set_count("servers", members.len(), noun, members.first());
-        draft.zones = Zones::from_hosts(members[..count].iter().map(|member| host(&member.value))).unwrap_or_default();
-    }
+        draft.assume_usual_size("servers");
+        draft.set_count("servers", USUAL_SIZE, noun, None)
+    };
+    standalone.iter().for_each(|mode| draft.mark_used(mode, format!("servers {count}")));
     Ok(false)
 }
 
 /// Chooses the storage like `DatasourceConfiguration`.
 fn import_storage(draft: &mut Draft, is_standalone: bool) {
-    match PLATFORMS.into_iter().find_map(|key| draft.get(key)) {
-        Some(platform) if platform.value.eq_ignore_ascii_case("derby") => {
-            draft.set("storage", "embedded", Some(&platform))
+    let platform = PLATFORMS.into_iter().find_map(|key| draft.get(key));
+    let embedded = draft.get(EMBEDDED_STORAGE).filter(|embedded| embedded.value == "true");
+    match (platform, embedded) {
+        (Some(platform), _) if platform.value.eq_ignore_ascii_case("derby") => {
+            return draft.set("storage", "embedded", Some(&platform));
         }
-        Some(platform) => draft.set("storage", "mysql", Some(&platform)),
-        None if is_standalone => {}
-        None => {
+        (Some(platform), _) => draft.set("storage", "mysql", Some(&platform)),
+        (None, Some(embedded)) => return draft.set("storage", "embedded", Some(&embedded)),
+        (None, None) if is_standalone => return,
+        (None, None) => {
             draft.assume(text!(
                 "No database platform is given; a cluster then uses MySQL, unless it is started with -p embedded (option storage)"
             ));
             draft.set("storage", "mysql", None);
         }
     }
+    draft.database = draft.all(DATABASE_URL).pop().map(|url| ("mysql", Server::at(&url.value)));
 }

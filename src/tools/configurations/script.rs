@@ -5,24 +5,16 @@ use std::fmt::Write as _;
 use worker_api::import::{Import, InputFile};
 
 use crate::draft::Model;
-use crate::file_name;
 use crate::zones::Zones;
+use crate::{file_name, printable};
 
 const LINE_WIDTH: usize = 110;
 
 pub fn write(import: &Import, files: &[InputFile], model: &Model, options: &[(&str, String)], zones: &Zones) -> String {
-    let names: Vec<String> = files.iter().map(|file| file_name(&file.name).replace(char::is_control, " ")).collect();
+    let names: Vec<String> = files.iter().map(|file| printable(file_name(&file.name))).collect();
     let mut script = format!("# {}\n#\n# Imported from {}.\n#\n", import.title, names.join(", "));
     script += &comments(import, &names);
-    if !import.ignored.is_empty() {
-        let mut ignored: Vec<&str> = Vec::new();
-        for setting in &import.ignored {
-            if !ignored.contains(&setting.name.as_str()) {
-                ignored.push(&setting.name);
-            }
-        }
-        script += &wrapped("# ", &format!("Ignored settings: {}.", ignored.join(", ")));
-    }
+    script += &import.deployment.to_string();
     let _infallible = writeln!(script, "\nsystem {}", model.system);
     for (name, value) in options {
         let _infallible = writeln!(script, "option {name} {value}");

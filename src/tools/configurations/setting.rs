@@ -37,6 +37,10 @@ impl Setting {
         Setting { place, name: name.to_owned(), key: name.to_ascii_lowercase(), value: value.trim().to_owned() }
     }
 
+    pub fn with_key(&self, key: &str) -> Setting {
+        Setting { key: key.to_ascii_lowercase(), ..self.clone() }
+    }
+
     /// Returns a copy that no look-up finds, so that it is listed as ignored.
     pub fn overridden(&self) -> Setting {
         Setting { key: String::new(), ..self.clone() }

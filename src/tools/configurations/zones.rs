@@ -32,7 +32,6 @@ const CONTINENTS: [&str; 16] = [
 ];
 
 /// Displays as lines of a script.
-#[derive(Default)]
 pub struct Zones {
     /// Each zone's name and the numbers of its servers.
     zones: Vec<(String, Vec<usize>)>,
@@ -41,22 +40,23 @@ pub struct Zones {
 }
 
 impl Zones {
-    /// `names` has the zone of each server, starting at n1. Returns `None` unless there are 2 to 9 zones.
-    pub fn new(names: impl IntoIterator<Item = String>, origin: Text) -> Option<Zones> {
+    /// `names` has the zone of each server, starting at n1. Zones beyond the limit of a script are left out.
+    pub fn new(names: &[Option<String>], origin: Text) -> Zones {
         let mut zones: Vec<(String, Vec<usize>)> = Vec::new();
-        for (name, server) in names.into_iter().zip(1..) {
-            match zones.iter_mut().find(|(known, _)| *known == name) {
+        for (name, server) in names.iter().zip(1..) {
+            let Some(name) = name else { continue };
+            match zones.iter_mut().find(|(known, _)| known == name) {
                 Some((_, servers)) => servers.push(server),
-                None => zones.push((name, vec![server])),
+                None => zones.push((name.clone(), vec![server])),
             }
         }
-        (2..=MAX_ZONES).contains(&zones.len()).then_some(Zones { zones, origin })
+        zones.truncate(MAX_ZONES);
+        Zones { zones, origin }
     }
 
-    /// Finds the zones in the servers' names or addresses, if each has one.
-    pub fn from_hosts<'a>(hosts: impl IntoIterator<Item = &'a str>) -> Option<Zones> {
-        let names: Option<Vec<_>> = hosts.into_iter().map(zone_in_host).collect();
-        Zones::new(names?, text!("Zones are taken from the servers' names"))
+    /// Whether the server with this number is in a zone.
+    pub fn contains(&self, server: usize) -> bool {
+        self.zones.iter().any(|(_, servers)| servers.contains(&server))
     }
 
     fn pairs(&self) -> impl Iterator<Item = (&str, &str, &'static str)> {
@@ -77,7 +77,8 @@ impl Zones {
         } else {
             text!("The round-trip time between zones is taken to be 2 ms")
         };
-        (!self.zones.is_empty()).then(|| Text::sentences([text!("{origin}: {zones}"), latency]))
+        let sentences = [text!("{origin}: {zones}")].into_iter().chain((self.zones.len() > 1).then_some(latency));
+        (!self.zones.is_empty()).then(|| Text::sentences(sentences))
     }
 }
 
@@ -96,7 +97,10 @@ fn nodes(servers: &[usize]) -> String {
 pub fn host(address: &str) -> &str {
     let address = address.rsplit('@').next().unwrap_or(address);
     let address = address.split_once("://").map_or(address, |(_, rest)| rest);
-    address.split([':', '/', '?']).next().unwrap_or(address)
+    match address.strip_prefix('[') {
+        Some(ipv6) => ipv6.split(']').next().unwrap_or(ipv6),
+        None => address.split([':', '/', '?']).next().unwrap_or(address),
+    }
 }
 
 /// Finds `us-east-1a`, `europe-west1-b`, `cn-hangzhou-h`, `az1` or `zone-b` in a host name.

@@ -66,6 +66,26 @@ fn play_reports_the_cluster_of_a_zoo_cfg_and_its_dynamic_file() {
 }
 
 #[test]
+fn import_reads_the_files_that_a_compose_file_names() {
+    let compose = b"services:
+  a: {image: consul, command: agent -server, env_file: server.env, volumes: ['./a:/consul/config']}
+  b: {image: consul, command: agent -server, volumes: ['./b/agent.hcl:/consul/config/agent.hcl']}
+  c: {image: consul, command: 'agent -server -node-meta zone:${ZONE}'}
+";
+    let variables = br#"CONSUL_LOCAL_CONFIG='{"performance": {"raft_multiplier": 2}}'"#;
+    let folder =
+        Folder::new("compose", &[("compose.yml", compose), ("server.env", variables), (".env", b"ZONE=north")]);
+    for (service, zone) in [("a", "east"), ("b", "west")] {
+        fs::create_dir(folder.path(service)).expect("a folder can be created");
+        let text = format!("node_meta {{ zone = \"{zone}\" }}");
+        fs::write(folder.path(&format!("{service}/agent.hcl")), text).expect("a file can be written");
+    }
+    let (_, script, error) = run(&["import", &folder.path("compose.yml")]);
+    let setup = "option servers 3\noption raft_multiplier 2\nzone east n1\nzone west n2\nzone north n3\n";
+    assert!(script.contains(setup) && !script.contains("# Missing input"), "{script}{error}");
+}
+
+#[test]
 fn a_configuration_that_cannot_be_played_is_an_error_with_its_cause() {
     let folder = Folder::new("missing", &[("zoo.cfg", ZOO_CFG), ("etcd.yml", b"name: infra1\n")]);
     let config = folder.path("zoo.cfg");

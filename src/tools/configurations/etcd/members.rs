@@ -1,16 +1,21 @@
-//! The members in `initial-cluster`.
+//! The members of an etcd cluster.
+
+use std::collections::BTreeSet;
 
 use text::{Text, text};
 use worker_api::import::ImportError;
 
-use super::PRODUCT;
+use super::{PRODUCT, kubeadm, member_list};
 use crate::draft::{Draft, USUAL_SIZE, refusal};
+use crate::input::Input;
+use crate::launch::Kind;
+use crate::servers::{Server, started_count};
 use crate::setting::{Setting, is_placeholder};
-use crate::zones::{Zones, host, zone_in_host};
 
+const OPTION: &str = "members";
 const INITIAL_CLUSTER: &str = "initial-cluster";
 const STATE: &str = "initial-cluster-state";
-const MAX_URLS: usize = 200;
+const DISCOVERY: [&str; 3] = ["discovery", "discovery-srv", "discovery-endpoints"];
 
 /// The name and peer URL of each entry; a member with several URLs has several. `None` if a template generates the list.
 fn entries(list: &Setting) -> Result<Option<Vec<(&str, &str)>>, ImportError> {
@@ -18,7 +23,7 @@ fn entries(list: &Setting) -> Result<Option<Vec<(&str, &str)>>, ImportError> {
     let entry = |part| str::split_once(part, '=').filter(|(_, url)| url.contains("://") || is_placeholder(url));
     match parts.map(entry).collect::<Option<Vec<_>>>() {
         _ if ["{%", "<%", "range "].iter().any(|mark| list.value.contains(mark)) => Ok(None),
-        Some(entries) if (1..=MAX_URLS).contains(&entries.len()) => Ok(Some(entries)),
+        Some(entries) if !entries.is_empty() => Ok(Some(entries)),
         _ if list.is_placeholder() => Ok(None),
         _ => Err(list.invalid(text!("write NAME=URL for each member, separated by commas"))),
     }
@@ -32,12 +37,12 @@ pub fn validate(settings: &[Setting]) -> Result<(), ImportError> {
         return Err(state.invalid(text!("write new or existing")));
     }
     let Some(list) = known(INITIAL_CLUSTER) else { return Ok(()) };
-    if let Some(discovery) = ["discovery", "discovery-srv", "discovery-endpoints"].into_iter().find_map(known) {
+    if let Some(discovery) = DISCOVERY.into_iter().find_map(known) {
         let reason = Text::verbatim("multiple discovery or bootstrap flags are set");
         return Err(refusal(PRODUCT, discovery.place, reason));
     }
     let Some(entries) = entries(list)? else { return Ok(()) };
-    if entries.iter().enumerate().any(|(index, (_, url))| entries[..index].iter().any(|(_, other)| other == url)) {
+    if entries.iter().map(|(_, url)| url).collect::<BTreeSet<_>>().len() < entries.len() {
         return Err(refusal(PRODUCT, list.place, text!("{name} has a duplicate URL", name = list.label())));
     }
     match known("name") {
@@ -48,43 +53,80 @@ pub fn validate(settings: &[Setting]) -> Result<(), ImportError> {
     }
 }
 
-/// Sets the number of members and their zones, from the longest list: a member that joins lists those before it.
-pub fn import(draft: &mut Draft, is_in_pod: bool) -> Result<(), ImportError> {
-    let lists = draft.all(INITIAL_CLUSTER);
-    let mut longest: Option<(&Setting, Vec<(&str, &str)>)> = None;
-    for list in &lists {
-        let mut members: Vec<(&str, &str)> = Vec::new();
-        for (name, url) in entries(list)?.unwrap_or_default() {
-            if members.iter().all(|(known, _)| *known != name) {
-                members.push((name, url));
-            }
-        }
-        if members.len() > longest.as_ref().map_or(0, |(_, longest)| longest.len()) {
-            longest = Some((list, members));
+/// Sets the members: from `etcdctl member list`, or else from `initial-cluster`.
+pub fn import(draft: &mut Draft, input: &Input) -> Result<(), ImportError> {
+    draft.workloads = input.workloads();
+    let voters = draft.all(member_list::VOTER);
+    if let Some(first) = voters.first() {
+        import_member_list(draft, &voters);
+        draft.set_count(OPTION, draft.servers.len(), text!("members"), Some(first));
+        return Ok(());
+    }
+    // A member that joins lists only those before it.
+    let mut longest = None;
+    for list in draft.all(INITIAL_CLUSTER) {
+        let mut names = BTreeSet::new();
+        let members = entries(&list)?.unwrap_or_default().into_iter().filter(|(name, _)| names.insert(*name));
+        let members: Vec<Server> = members.map(|(name, url)| Server::named(name, url)).collect();
+        if members.len() > draft.servers.len() {
+            (draft.servers, longest) = (members, Some(list));
         }
     }
-    let noun = text!("members");
-    let Some((list, members)) = longest else {
-        draft
-            .assume(text!("The files do not list the servers, so 3 are assumed (option {option})", option = "members"));
-        draft.set_count("members", USUAL_SIZE, noun, None);
+    let Some(list) = longest else {
+        import_without_list(draft, input);
         return Ok(());
     };
-    if is_in_pod && members.len() == 1 {
-        draft.assume(text!(
-            "The manifest names only its own member, as kubeadm writes it on the first control plane node, so 3 members \
-             are assumed (option members). If there really is only one, it survives no failure"
+    let count = draft.servers.len();
+    draft.set_count(OPTION, count, text!("members"), Some(&list));
+    let has_joined =
+        draft.all(STATE).iter().any(|state| state.value == "existing" && state.place.file == list.place.file);
+    if count == 1 && input.launches.iter().any(|launch| launch.kind == Kind::Pod) {
+        draft.assume_size(text!(
+            "The manifest names only its own member, as kubeadm writes it on the first control plane node; others may have \
+             joined since (option members)"
         ));
-        draft.set_count("members", USUAL_SIZE, noun, Some(list));
-        return Ok(());
-    }
-    let count = draft.set_count("members", members.len(), noun, Some(list));
-    if draft.all(STATE).iter().any(|state| state.value == "existing" && state.place.file == list.place.file) {
-        draft.assume(text!(
+    } else if has_joined && started_count(&draft.workloads) != count {
+        draft.assume_size(text!(
             "The list of members is from when this member joined; no member is assumed to have joined since"
         ));
     }
-    let hosts = members[..count].iter().map(|(name, url)| if zone_in_host(name).is_some() { *name } else { host(url) });
-    draft.zones = Zones::from_hosts(hosts).unwrap_or_default();
     Ok(())
+}
+
+fn import_member_list(draft: &mut Draft, voters: &[Setting]) {
+    // etcdctl sorts by ID, which is a hash.
+    let members: BTreeSet<(&str, &str)> = voters.iter().filter_map(|voter| voter.value.split_once('=')).collect();
+    if members.iter().any(|(name, _)| name.is_empty()) {
+        draft.assume_size(text!("A member has not started, but counts towards the quorum; it is simulated as running"));
+    }
+    if !draft.all(member_list::LEARNER).is_empty() {
+        draft.assume(text!("Learners do not vote, and are not simulated"));
+    }
+    draft.servers = members.into_iter().map(|(name, url)| Server::named(name, url)).collect();
+}
+
+/// etcd starts as a cluster of one, unless it discovers the others or something else lists them.
+fn import_without_list(draft: &mut Draft, input: &Input) {
+    let noun = text!("members");
+    let source = DISCOVERY.into_iter().chain([INITIAL_CLUSTER]).find_map(|key| draft.all(key).pop());
+    let started = started_count(&draft.workloads);
+    let endpoints = draft.all(kubeadm::EXTERNAL_ENDPOINT);
+    let has_joined = draft.all(STATE).iter().any(|state| state.value == "existing");
+    if started > 1 {
+        if source.is_none() {
+            draft.assume_size(text!("No setting joins the containers into one cluster; they are assumed to form one"));
+        }
+        draft.set_count(OPTION, started, noun, source.as_ref());
+    } else if !endpoints.is_empty() {
+        draft.assume_size(text!("Each address in {name} is assumed to be a server", name = endpoints[0].label()));
+        draft.servers = endpoints.iter().map(|endpoint| Server::at(&endpoint.value)).collect();
+        draft.set_count(OPTION, endpoints.len(), noun, endpoints.first());
+    } else if source.is_some() || has_joined || input.is_incomplete() || !draft.all(kubeadm::KIND).is_empty() {
+        draft.assume_usual_size(OPTION);
+        draft.set_count(OPTION, USUAL_SIZE, noun, None);
+    } else {
+        draft.assume(text!("Without initial-cluster or discovery, etcd starts a cluster of one member"));
+        draft.servers = draft.all("name").pop().map(|name| Server::named(&name.value, "")).into_iter().collect();
+        draft.set_count(OPTION, 1, noun, None);
+    }
 }

@@ -1,21 +1,20 @@
 //! etcd's settings, with the precedence of `etcdmain.config.parse` and the checks of `embed.Config.Validate`.
 
-mod launch;
-mod manifest;
+pub mod kubeadm;
+pub mod member_list;
 mod members;
 
 use catalogue::Etcd;
-use text::{Text, text};
+use text::text;
 use worker_api::import::ImportError;
 
-use crate::detect::Document;
 use crate::draft::{Draft, Model, refusal};
+use crate::input::Input;
+use crate::launch::Launch;
+use crate::product::Product;
 use crate::setting::Setting;
 use crate::syntax::tree::Node;
-use crate::{Reference, referenced};
-
-pub use self::launch::{Launch, launches_in_text};
-pub use self::manifest::launches_in_manifests;
+use crate::{Reference, printable, referenced};
 
 const PRODUCT: &str = "etcd";
 const COMMANDS: &str = "until elected\nworkload c1 writes every 2s\nrun 10s\n";
@@ -30,6 +29,17 @@ const NUMBERS: [(&str, &str); 4] = [
     ("quota-backend-bytes", "quota"),
 ];
 const SWITCHES: [(&str, &str); 2] = [("pre-vote", "pre_vote"), ("strict-reconfig-check", "strict_reconfig_check")];
+
+const PROGRESS_INTERVALS: [&str; 2] = ["experimental-watch-progress-notify-interval", "watch-progress-notify-interval"];
+
+/// The key of the flag that a variable stands for.
+pub fn variable_key(name: &str) -> Option<String> {
+    Some(name.strip_prefix("ETCD_")?.to_ascii_lowercase().replace('_', "-"))
+}
+
+pub fn is_switch(key: &str) -> bool {
+    SWITCHES.iter().any(|(name, _)| *name == key)
+}
 
 /// Whether no other product has a setting of this name.
 pub fn is_distinctive(key: &str) -> bool {
@@ -48,60 +58,94 @@ pub fn is_config_file(root: &Node, is_expected: bool) -> bool {
     root.entries().iter().any(|(key, _)| is_distinctive(key) || is_expected && ["name", "data-dir"].contains(&&**key))
 }
 
-pub fn references(document: &Document) -> Vec<Reference> {
-    let of_launch = |launch: &Launch| {
-        let environment = launch.environment_files.iter().map(|file| Reference::of(file, false));
-        environment.chain(launch.config_file().map(|file| Reference::of(file, true))).collect::<Vec<_>>()
-    };
-    document.launches.iter().flat_map(of_launch).collect()
+/// The setting that names the configuration file of an etcd process.
+pub fn config_file(launch: &Launch) -> Option<Setting> {
+    let flag = launch.flags.iter().rfind(|flag| flag.key == CONFIG_FILE && !flag.value.is_empty());
+    let setting = flag.or(launch.variable("ETCD_CONFIG_FILE")).filter(|_| launch.product == Some(Product::Etcd));
+    setting.map(|setting| setting.with_key(CONFIG_FILE))
 }
 
-pub fn import(documents: Vec<Document>) -> Result<Draft, ImportError> {
-    let mut assumptions = Vec::new();
-    let launches = launch::combine(&documents, &mut assumptions);
+pub fn import(input: &Input) -> Result<Draft, ImportError> {
     // The settings of each process, and those that no process reads.
     let (mut processes, mut overridden) = (Vec::new(), Vec::new());
-    let mut config_files = Vec::new();
-    for launch in &launches {
-        if let Some(path) = launch.config_file() {
-            referenced(path, &documents, |document| !document.settings.is_empty())?;
-            assumptions.push(text!("With a configuration file, etcd ignores all flags and environment variables"));
-            let others = launch.environment.iter().chain(&launch.flags).filter(|setting| setting.key != CONFIG_FILE);
+    let (mut config_files, mut duplicates) = (Vec::new(), Vec::new());
+    for launch in &input.launches {
+        let environment = launch.convert_environment(|variable| {
+            variable_key(&variable.name).map(|key| variable.with_key(&key)).into_iter().collect()
+        });
+        if let Some(path) = config_file(launch) {
+            if launch.documents.is_empty() {
+                referenced(&path, &input.documents, |document| !document.settings.is_empty())?;
+            }
+            let others = environment.iter().chain(&launch.flags).filter(|setting| setting.key != CONFIG_FILE);
             overridden.extend(others.map(Setting::overridden));
             config_files.push(path);
         } else {
-            processes.push(flags_and_environment(launch, &mut assumptions)?);
+            duplicates.extend(duplicate_variables(&environment, &launch.flags)?);
+            processes.push([environment, launch.flags.clone()].concat());
         }
     }
-    processes.extend(documents.iter().map(|document| document.settings.clone()));
+    processes.extend(input.all_documents().map(|document| document.settings.clone()));
     processes.iter().try_for_each(|settings| members::validate(settings))?;
 
     let settings = processes.into_iter().flatten().chain(overridden).collect();
     let mut draft = Draft::new(Model::of::<Etcd>(PRODUCT, COMMANDS), settings);
-    members::import(&mut draft, launches.iter().any(|launch| launch.is_in_pod))?;
-    assumptions.into_iter().for_each(|assumption| draft.assume(assumption));
+    members::import(&mut draft, input)?;
+    for variable in duplicates {
+        draft.mark_refused(&variable);
+        draft.assume(text!(
+            "Some settings are both a flag and an environment variable, which current versions of etcd refuse; the flag is used"
+        ));
+    }
+    // etcd skips unknown variables and keys of its file, but not flags.
+    let modelled = DURATIONS.iter().chain(&NUMBERS).map(|(key, _)| *key);
+    let keys: Vec<&str> = modelled.chain(["initial-cluster", "initial-cluster-state"]).collect();
+    draft.refuse_misspelled(input.launches.iter().flat_map(|launch| &launch.flags), &keys);
     for path in config_files {
-        draft.mark_used(path, Reference::of(path, true).name().replace(char::is_control, " "));
+        draft.assume(text!("With a configuration file, etcd ignores all flags and environment variables"));
+        draft.mark_used(&path, printable(Reference::of(&path, true).name()));
     }
     import_tuning(&mut draft)?;
+    import_compaction(&mut draft)?;
     draft.assume(text!("Settings that are not given have the defaults of etcd 3.6"));
     Ok(draft)
 }
 
-/// A flag overrides its variable up to etcd 3.3. Later versions refuse to start with both (`flags.verifyEnv`).
-fn flags_and_environment(launch: &Launch, assumptions: &mut Vec<Text>) -> Result<Vec<Setting>, ImportError> {
-    for variable in launch.environment.iter().filter(|variable| !variable.value.is_empty()) {
-        let Some(flag) = launch.flags.iter().rfind(|flag| flag.key == variable.key) else { continue };
+/// The variables that repeat a flag. etcd 3.3 lets the flag win; later versions refuse to start (`flags.verifyEnv`).
+fn duplicate_variables(environment: &[Setting], flags: &[Setting]) -> Result<Vec<Setting>, ImportError> {
+    let mut duplicates = Vec::new();
+    for variable in environment.iter().filter(|variable| !variable.value.is_empty()) {
+        let Some(flag) = flags.iter().rfind(|flag| flag.key == variable.key) else { continue };
         let (name, flag_name) = (variable.label(), flag.label());
         if flag.value != variable.value && !flag.is_placeholder() && !variable.is_placeholder() {
             let reason = text!("the environment variable {name} conflicts with the flag {flag_name}");
             return Err(refusal(PRODUCT, variable.place, reason));
         }
-        assumptions.push(text!(
-            "Some settings are both a flag and an environment variable, which current versions of etcd refuse; the flag is used"
-        ));
+        duplicates.push(variable.clone());
     }
-    Ok(launch.environment.iter().chain(&launch.flags).cloned().collect())
+    Ok(duplicates)
+}
+
+/// `embed.parseCompactionRetention`
+fn import_compaction(draft: &mut Draft) -> Result<(), ImportError> {
+    const HOUR_MS: u64 = 3_600_000;
+    let mode = draft.get("auto-compaction-mode");
+    let is_periodic = match &mode {
+        Some(mode) if mode.value == "revision" => false,
+        Some(mode) if mode.value != "periodic" => return Err(mode.invalid(text!("write periodic or revision"))),
+        _ => true,
+    };
+    let Some(retention) = draft.get("auto-compaction-retention") else { return Ok(()) };
+    let option = if is_periodic { "auto_compaction_period" } else { "auto_compaction_revisions" };
+    match retention.value.parse::<u64>() {
+        Ok(hours) if is_periodic => draft.set_millis(option, hours.saturating_mul(HOUR_MS), &retention),
+        Ok(revisions) => draft.set_number(option, revisions, &retention),
+        Err(_) if is_periodic => draft.set_millis(option, retention.duration()?.0 / 1_000, &retention),
+        // etcd takes the nanoseconds as the number of revisions.
+        Err(_) => draft.set_number(option, retention.duration()?.0.saturating_mul(1_000), &retention),
+    }
+    mode.iter().for_each(|mode| draft.mark_used(mode, option.to_owned()));
+    Ok(())
 }
 
 fn import_tuning(draft: &mut Draft) -> Result<(), ImportError> {
@@ -122,6 +166,15 @@ fn import_tuning(draft: &mut Draft) -> Result<(), ImportError> {
             // A negative quota disables it.
             Err(_) if option == "quota" => draft.set_number(option, u64::MAX, &setting),
             Err(_) => return Err(setting.invalid(text!("write a number that is not negative"))),
+        }
+    }
+    for key in PROGRESS_INTERVALS {
+        let Some(setting) = draft.get(key) else { continue };
+        // A configuration file gives nanoseconds.
+        let nanos = setting.value.parse::<u64>();
+        match nanos.map(|nanos| nanos / 1_000_000).or_else(|_| setting.duration().map(|span| span.0 / 1_000))? {
+            0 => draft.mark_used(&setting, "progress_notify_interval (default)".to_owned()),
+            millis => draft.set_millis("progress_notify_interval", millis, &setting),
         }
     }
     for (key, option) in SWITCHES {

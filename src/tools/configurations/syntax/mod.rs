@@ -20,6 +20,8 @@ pub struct Source {
     pub file: u32,
     pub text: String,
     line_starts: Vec<usize>,
+    /// The number of lines before this text, if it is a value in another file.
+    lines_before: u32,
 }
 
 impl Source {
@@ -31,7 +33,13 @@ impl Source {
         let lines: Vec<_> = text.split('\n').map(|line| if line.starts_with("```") { "" } else { line }).collect();
         let text = lines.join("\n");
         let line_starts = [0].into_iter().chain(text.match_indices('\n').map(|(at, _)| at + 1)).collect();
-        Source { file, text, line_starts }
+        Source { file, text, line_starts, lines_before: 0 }
+    }
+
+    /// A file that is the value of the key at `place`. One of several lines is taken to start below its key.
+    pub fn embedded(place: Place, text: &str) -> Source {
+        let lines_before = place.line.saturating_sub(u32::from(!text.contains('\n')));
+        Source { lines_before, ..Source::decode(place.file, text.as_bytes()) }
     }
 
     /// The place of a byte offset.
@@ -45,7 +53,7 @@ impl Source {
     }
 
     pub fn at(&self, line: usize, column: usize) -> Place {
-        Place { file: self.file, line: line as u32, column: column as u32 }
+        Place { file: self.file, line: self.lines_before + line as u32, column: column as u32 }
     }
 }
 

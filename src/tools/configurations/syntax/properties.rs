@@ -6,7 +6,7 @@ use java_properties::{LineContent, PropertiesIter};
 use worker_api::import::ImportError;
 
 use super::{Source, syntax_error};
-use crate::detect::MAX_SETTINGS;
+use crate::detect::{MAX_SETTINGS, too_many_settings};
 use crate::setting::Setting;
 
 /// Returns the properties in file order, including repeated keys. Lines that are more likely to be prose are left out.
@@ -24,9 +24,8 @@ pub fn parse(source: &Source) -> Result<Vec<Setting>, ImportError> {
             let column = written.len() - written.trim_start().len() + 1;
             settings.push(Setting::new(source.at(line.line_number(), column), key, value));
         }
-        // The caller refuses such a file.
         if settings.len() > MAX_SETTINGS {
-            break;
+            return Err(too_many_settings(source.at(0, 0)));
         }
     }
     Ok(settings)

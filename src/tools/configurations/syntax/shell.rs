@@ -1,6 +1,6 @@
 //! The commands of a shell script, an environment file or a systemd unit, and the variables in them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use text::text;
 use worker_api::import::{ImportError, MAX_FILE_BYTES};
@@ -96,11 +96,17 @@ pub struct Variables {
     values: BTreeMap<String, String>,
     /// Limited, because each assignment can double a value.
     inserted_bytes: usize,
+    expanded: BTreeSet<String>,
 }
 
 impl Variables {
     pub fn set(&mut self, name: &str, value: &str) {
         self.values.insert(name.to_owned(), value.to_owned());
+    }
+
+    /// The names of the variables that have been replaced.
+    pub fn expanded(&self) -> BTreeSet<String> {
+        self.expanded.clone()
     }
 
     /// Replaces `$NAME`, `${NAME}`, `${NAME:-default}` and Kubernetes' `$(NAME)`. Unknown variables stay as they are.
@@ -112,9 +118,13 @@ impl Variables {
                 Some(split) => split,
                 None => part.split_at(part.find(|char| !is_name_char(char)).unwrap_or(part.len())),
             };
-            let (name, default) = inner.split_once(":-").map_or((inner, None), |(name, default)| (name, Some(default)));
+            let (name, modifier) = inner.split_at(inner.find(|char| !is_name_char(char)).unwrap_or(inner.len()));
+            let default = modifier.trim_start_matches(':').strip_prefix('-');
+            let is_plain =
+                modifier.is_empty() || default.is_some() || modifier.trim_start_matches(':').starts_with('?');
             match self.values.get(name).map(String::as_str).or(default) {
-                Some(value) if self.inserted_bytes < MAX_FILE_BYTES => {
+                Some(value) if is_plain && self.inserted_bytes < MAX_FILE_BYTES => {
+                    self.expanded.insert(name.to_owned());
                     self.inserted_bytes += value.len();
                     expanded.extend([value, rest]);
                 }

@@ -41,14 +41,33 @@ impl Node {
         self.entries().iter().rfind(|(name, _)| **name == *key).map(|(_, node)| node)
     }
 
+    /// About the number of bytes that it takes to write.
+    pub fn size(&self) -> usize {
+        1 + match &self.value {
+            Value::Scalar(text) => text.len(),
+            Value::List(items) => items.iter().map(Node::size).sum(),
+            Value::Map(entries) => entries.iter().map(|(key, node)| key.len() + node.size()).sum(),
+        }
+    }
+
+    /// The value below a path of keys.
+    pub fn at(&self, path: &[&str]) -> Option<&Node> {
+        path.iter().try_fold(self, |node, key| node.get(key))
+    }
+
+    /// Empty unless there is a scalar below the path.
+    pub fn text_at(&self, path: &[&str]) -> &str {
+        self.at(path).map_or("", Node::text)
+    }
+
     /// One setting per entry of a map, or per item if the entry is a list. The maps named in `sections` are entered, which
     /// gives names such as `autopilot.min_quorum`; the keys of other maps may be secrets.
     pub fn settings(&self, sections: &[&str]) -> Vec<Setting> {
-        // Every item repeats the name.
-        const MAX_REPEATED_BYTES: usize = 1_000;
+        // Every item repeats the name, and no list that is simulated has a longer one.
+        const MAX_LIST_NAME_BYTES: usize = 16;
         let mut settings = Vec::new();
         for (name, node) in self.entries() {
-            for item in node.items().iter().take(1 + MAX_REPEATED_BYTES / name.len().max(10)) {
+            for item in node.items().iter().take(if name.len() > MAX_LIST_NAME_BYTES { 1 } else { usize::MAX }) {
                 if sections.contains(&&**name) {
                     let inner = item.entries().iter();
                     settings.extend(

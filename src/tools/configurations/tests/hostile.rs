@@ -49,6 +49,23 @@ fn large_deep_and_expanding_files_are_refused() {
         (format!("server = true\na = {}1", many("-")), "invalid HCL"),
         (format!("server = true\na = {}", many("\"${")), "invalid HCL"),
         (format!("server = true\na = {}", "{ a = [".repeat(16)), "invalid HCL"),
+        (format!("services:\n{}", "  a: {image: etcd}\n".repeat(40)), "too many containers"),
+        (
+            format!(
+                "services:\n  a: {{image: etcd, command: [{}]}}\n{}",
+                "-a,".repeat(2_000),
+                "  b: {extends: a}\n".repeat(600)
+            ),
+            "too many containers",
+        ),
+        (
+            format!(
+                "services: {{a: {{image: etcd, command: [{}], volumes: [{}]}}}}",
+                "-a,".repeat(1_000),
+                "./a:/a,".repeat(5_000)
+            ),
+            "more than 4 MB",
+        ),
         ("ETCD_A=1\n".repeat(3_000), "more than 2000 settings"),
     ] {
         let error = import_files(&[("text", &text)]).expect_err(message);

@@ -1,9 +1,12 @@
+mod deployments;
 mod hostile;
 mod products;
+mod servers;
 mod zookeeper;
 
 use engine::script::Script;
 use engine::system::RecordOptions;
+use worker_api::deployment::Deployment;
 use worker_api::import::{ImportError, ImportRequest, InputFile};
 
 use crate::Cluster;
@@ -15,7 +18,7 @@ macro_rules! sample {
 }
 
 /// Names and texts. Every secret in them is spelled `SECRET`.
-const SAMPLES: [(&str, &str); 10] = [
+const SAMPLES: [(&str, &str); 12] = [
     sample!("etcd.yml"),
     sample!("etcd.env"),
     sample!("etcd.service"),
@@ -26,6 +29,8 @@ const SAMPLES: [(&str, &str); 10] = [
     sample!("application.properties"),
     sample!("cluster.conf"),
     sample!("zoo.cfg"),
+    sample!("compose.yml"),
+    sample!("statefulset.yaml"),
 ];
 
 fn sample(name: &str) -> (&'static str, &'static str) {
@@ -39,6 +44,18 @@ fn request(files: &[(&str, &str)]) -> ImportRequest {
 
 fn import_files(files: &[(&str, &str)]) -> Result<Cluster, ImportError> {
     crate::import(&request(files))
+}
+
+fn cluster(files: &[(&str, &str)]) -> Cluster {
+    import_files(files).unwrap_or_else(|error| panic!("{files:?}: {error:?}"))
+}
+
+fn options(files: &[(&str, &str)]) -> String {
+    script_lines(&cluster(files), "option").join(", ")
+}
+
+fn deployment(files: &[(&str, &str)]) -> Deployment {
+    cluster(files).import.deployment
 }
 
 /// The rest of each line of the script that starts with `keyword`.

@@ -1,16 +1,7 @@
 //! The settings of etcd, Consul and Nacos.
 
-use super::{SAMPLES, assert_plays, assumes, import_files, sample, script_lines};
-use crate::Cluster;
+use super::{SAMPLES, assert_plays, assumes, cluster, import_files, options, sample, script_lines};
 use crate::zones::zone_in_host;
-
-fn cluster(files: &[(&str, &str)]) -> Cluster {
-    import_files(files).unwrap_or_else(|error| panic!("{files:?}: {error:?}"))
-}
-
-fn options(files: &[(&str, &str)]) -> String {
-    script_lines(&cluster(files), "option").join(", ")
-}
 
 #[test]
 fn every_sample_plays_and_is_recognised_without_its_name() {
@@ -27,6 +18,8 @@ fn every_form_of_an_etcd_configuration_gives_the_same_cluster() {
     for name in ["etcd.yml", "etcd.env", "etcd.service", "etcd.sh"] {
         assert_eq!(options(&[sample(name)]), expected, "{name}");
     }
+    // Without a list of members, etcd is a cluster of one.
+    let expected = expected.replace("members 3", "members 1");
     for text in [
         "--heartbeat-interval=200\n--election-timeout 2000\n--pre-vote=false",
         "ETCD_HEARTBEAT_INTERVAL = 200\nETCD_OPTS=\"--election-timeout=2000 --pre-vote=false\"",
@@ -50,7 +43,7 @@ fn a_kubeadm_manifest_gives_members_and_zones() {
 
     let first = "kind: Pod\nspec:\n  containers:\n  - command: [etcd, '--initial-cluster=a=https://10.0.0.1:2380']\n";
     assert!(assumes(&cluster(&[(name, first)]), "names only its own member"));
-    assert_eq!(options(&[(name, first)]), "members 3");
+    assert_eq!(options(&[(name, first)]), "members 1");
     assert!(options(&[(name, text), ("first.yaml", first)]).starts_with("members 5"));
     assert_eq!(options(&[("text", "etcd --initial-cluster a=http://a:1,a=http://a:2")]), "members 1");
 }
@@ -61,10 +54,22 @@ fn a_unit_reads_its_environment_file_or_its_configuration_file() {
         ("etcd.service", "[Service]\nEnvironmentFile=-/etc/default/etcd\nExecStart=/bin/etcd --snapshot-count=$COUNT");
     assert!(assumes(&cluster(&[unit]), "etcd was not given") && assumes(&cluster(&[unit]), "placeholder"));
     let environment = ("etcd", "COUNT=7\nETCD_ELECTION_TIMEOUT=900\n");
-    assert_eq!(options(&[unit, environment]), "members 3, election_timeout 900ms, snapshot_count 7");
+    assert_eq!(options(&[unit, environment]), "members 1, election_timeout 900ms, snapshot_count 7");
 
     let command = ("start.sh", "etcd --config-file /etc/etcd.yml --snapshot-count 7");
     assert_eq!(options(&[command, sample("etcd.yml")]), options(&[sample("etcd.yml")]));
+}
+
+#[test]
+fn auto_compaction_and_progress_notifications_are_simulated() {
+    for (flags, expected) in [
+        ("--auto-compaction-retention 1", "auto_compaction_period 3600000ms"),
+        ("--auto-compaction-retention 5m --auto-compaction-mode periodic", "auto_compaction_period 300000ms"),
+        ("--auto-compaction-retention 1000 --auto-compaction-mode revision", "auto_compaction_revisions 1000"),
+        ("--experimental-watch-progress-notify-interval 5s", "progress_notify_interval 5000ms"),
+    ] {
+        assert_eq!(options(&[("text", &format!("etcd {flags}"))]), format!("members 1, {expected}"));
+    }
 }
 
 #[test]
@@ -74,8 +79,8 @@ fn consul_reads_hcl_and_json_alike() {
                         leave_on_terminate on";
         assert_eq!(options(&[sample(name)]), expected);
         let cluster = cluster(&[sample(name)]);
-        assert_eq!(script_lines(&cluster, "zone"), ["us-east-1a n1 n4", "other-1 n2 n5", "other-2 n3"]);
-        assert!(assumes(&cluster, "the zone of only some servers"));
+        assert_eq!(script_lines(&cluster, "zone"), ["us-east-1a n1"]);
+        assert!(assumes(&cluster, "no zone for n2, n3, n4, n5"));
     }
     let later = ("tuning.hcl", "performance { raft_multiplier = 3 }\nlimits { rpc_client_timeout = \"5s\" }");
     let merged = options(&[sample("consul.json"), later, ("acl.hcl", "acl { enabled = true }")]);

@@ -32,7 +32,7 @@ fn a_typical_file_becomes_a_script() {
     let Cluster { import: Import { script, ignored, .. }, notes, .. } = import(TYPICAL, None).expect("it is valid");
     let ignored: Vec<_> = ignored.iter().map(|line| (line.line, line.name.as_str())).collect();
     assert_eq!((ignored, notes), (vec![(5, "dataDir"), (6, "clientPort")], vec![]));
-    assert!(script.contains("# Ignored settings: dataDir, clientPort.\n\nsystem zab\noption voters 3\n"), "{script}");
+    assert!(script.contains("# Ignored: dataDir, clientPort\n\nsystem zab\noption voters 3\n"), "{script}");
 }
 
 #[test]
@@ -111,7 +111,7 @@ fn other_files_are_not_recognised() {
 #[test]
 fn weights_and_groups_give_the_same_quorums() {
     let cluster = import(include_str!("../samples/zoo.cfg"), None).expect("it is valid");
-    assert_eq!(script_lines(&cluster, "zone"), ["group-1 n1 n2", "group-2 n3 n4", "group-3 n5 n6"]);
+    assert_eq!(script_lines(&cluster, "zone"), [""; 0], "a group need not be a zone");
     // Equal weights in the first group change no quorum, so only n3 outweighs its peer.
     assert_eq!(script_lines(&cluster, "option")[2..4], ["groups 3", "heavy 3"]);
     assert!(cluster.import.used.iter().any(|used| used.setting.name == "server.5" && used.effect == "n3"));
@@ -131,6 +131,23 @@ fn sessions_select_the_other_model() {
     assert!(cluster.import.script.contains("system zookeeper\noption servers 3\noption observers 1\n"));
     assert!(script_lines(&cluster, "option").contains(&"tcp_keep_alive on"));
     super::assert_plays(&cluster);
+}
+
+#[test]
+fn the_session_timeout_is_moved_into_its_bounds() {
+    for (bounds, timeout, is_exact) in [
+        ("minSessionTimeout=30000\nmaxSessionTimeout=60000", 30_000, true),
+        ("maxSessionTimeout=6000", 6_000, true),
+        ("minSessionTimeout=4000", 10_000, true),
+        // The model allows at most 20 ticks.
+        ("minSessionTimeout=50000\nmaxSessionTimeout=60000", 40_000, false),
+    ] {
+        let text = format!("{TYPICAL}{bounds}");
+        let request = worker_api::import::ImportRequest { with_sessions: true, ..request(&[("zoo.cfg", &text)]) };
+        let cluster = crate::import(&request).expect("it is valid");
+        assert_eq!(cluster.options.last(), Some(&("session_timeout", format!("{timeout}ms"))), "{bounds}");
+        assert_eq!(cluster.notes.is_empty(), is_exact, "{bounds}");
+    }
 }
 
 #[test]
@@ -184,10 +201,11 @@ proptest! {
     #[test]
     fn any_text_gives_a_script_or_a_diagnostic(text in fragments(), dynamic in fragments()) {
         match import(&text, Some(&dynamic)) {
-            Ok(Cluster { import: Import { script, .. }, options, .. }) => {
+            Ok(Cluster { import: Import { script, .. }, options, product, .. }) => {
                 // No part of the input may escape from the description into a command.
                 let commands = script.split(['\n', '\r']).filter(|line| !line.is_empty() && !line.starts_with('#'));
-                prop_assert_eq!(commands.count(), options.len() + 4, "{}", script);
+                // A list of addresses is a Nacos cluster, whose script has one more command.
+                prop_assert_eq!(commands.count(), options.len() + 4 + usize::from(product == "Nacos"), "{}", script);
             }
             Err(error) => prop_assert!(!error.diagnostic.hint.is_empty()),
         }

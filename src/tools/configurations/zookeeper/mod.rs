@@ -1,21 +1,41 @@
 //! `zoo.cfg` and its dynamic configuration file, as `QuorumPeerConfig.parse` reads them.
 
+mod images;
 mod quorum;
 mod servers;
 
 use catalogue::{Zab, ZooKeeper};
+use sim::Protocol as _;
 use text::{Text, text};
 use worker_api::import::ImportError;
 
 use self::servers::{Ensemble, is_membership, server_hint, server_id};
 use crate::detect::Document;
 use crate::draft::{Draft, Model};
-use crate::referenced;
+use crate::input::Input;
 use crate::setting::{Place, Setting};
+use crate::{printable, referenced};
+
+pub use self::images::needs_file;
 
 const PRODUCT: &str = "ZooKeeper";
 const COMMANDS: &str = "until established\nworkload c1 writes every 2s\nrun 10s\n";
 const DYNAMIC_CONFIG_FILE: &str = "dynamicConfigFile";
+/// The key of a list of servers that is only known when the container starts.
+const GENERATED_SERVERS: &str = "generated servers";
+const SESSION_BOUNDS: [&str; 2] = ["minSessionTimeout", "maxSessionTimeout"];
+/// ZooKeeper does not start unless these are whole numbers.
+const INTEGERS: [&str; 9] = [
+    "tickTime",
+    "initLimit",
+    "syncLimit",
+    "minSessionTimeout",
+    "maxSessionTimeout",
+    "clientPort",
+    "maxClientCnxns",
+    "electionAlg",
+    "autopurge.snapRetainCount",
+];
 
 #[derive(Clone, Copy)]
 enum Kind {
@@ -26,11 +46,13 @@ enum Kind {
     AtLeast(u64),
     /// Hours, or a number with a unit such as `30m`; on if it is positive.
     Interval,
+    /// A fraction such as 0.33, for an option in percent.
+    Fraction,
     Switch,
 }
 
 /// ZooKeeper's keys and their options. Each of the two models has only some of them.
-const OPTIONS: [(&str, &str, Kind); 12] = [
+const OPTIONS: [(&str, &str, Kind); 14] = [
     ("tickTime", "tick_time", Kind::Millis),
     ("initLimit", "init_limit", Kind::Positive),
     ("syncLimit", "sync_limit", Kind::Positive),
@@ -40,6 +62,8 @@ const OPTIONS: [(&str, &str, Kind); 12] = [
     ("autopurge.purgeInterval", "purge", Kind::Interval),
     ("globalOutstandingLimit", "outstanding_limit", Kind::AtLeast(0)),
     ("fastleader.maxNotificationInterval", "notification_max", Kind::Millis),
+    ("fastleader.minNotificationInterval", "notification_min", Kind::Millis),
+    ("snapshotSizeFactor", "snapshot_factor", Kind::Fraction),
     ("readonlymode.enabled", "read_only", Kind::Switch),
     ("extendedTypesEnabled", "extended_types", Kind::Switch),
     ("tcpKeepAlive", "tcp_keep_alive", Kind::Switch),
@@ -57,7 +81,19 @@ pub fn dynamic_file(document: &Document) -> Option<&Setting> {
 }
 
 /// `with_sessions` selects the system `zookeeper` instead of `zab`, if it can simulate this many servers.
-pub fn import(documents: &[Document], with_sessions: bool) -> Result<Draft, ImportError> {
+pub fn import(input: &Input, with_sessions: bool) -> Result<Draft, ImportError> {
+    let mut documents: Vec<Document> = input.all_documents().cloned().collect();
+    let mut lacks_file = false;
+    for launch in &input.launches {
+        let has_file = !input.documents.is_empty() || !launch.documents.is_empty();
+        lacks_file |= !has_file && needs_file(launch);
+        documents.push(Document {
+            file: launch.place.file,
+            settings: images::settings(launch, has_file),
+            ..Document::default()
+        });
+    }
+    let documents = &documents[..];
     let path = documents.iter().find_map(dynamic_file);
     let dynamic = path.map(|path| check_dynamic_file(path, documents)).transpose()?;
     let mut settings = Vec::new();
@@ -81,19 +117,54 @@ pub fn import(documents: &[Document], with_sessions: bool) -> Result<Draft, Impo
     };
     (draft.dynamic_file, draft.has_session_model) = (dynamic, has_session_model);
     if let Some((path, document)) = path.zip(documents.iter().find(|document| Some(document.file) == dynamic)) {
-        draft.mark_used(path, document.name.replace(char::is_control, " "));
+        draft.mark_used(path, printable(&document.name));
     }
-    ensemble.import(&mut draft, size_option);
-    validate(&draft)?;
+    if lacks_file && !input.is_incomplete() {
+        draft.missing.push("zoo.cfg".to_owned());
+    }
+    let is_complete = !lacks_file && !input.is_incomplete() && draft.all(GENERATED_SERVERS).is_empty();
+    let is_replicated = ensemble.is_replicated();
+    draft.workloads = input.workloads();
+    ensemble.import(&mut draft, size_option, is_complete);
+    validate(&mut draft)?;
+    let is_static_file = is_static_file && !lacks_file;
     if draft.all("tickTime").is_empty() && is_static_file {
         draft.assume(text!("tickTime is not given, so it is ZooKeeper's default of 3 s"));
         draft.set("tick_time", "3000ms", None);
     }
     import_options(&mut draft)?;
-    if draft.all("initLimit").is_empty() || draft.all("syncLimit").is_empty() {
-        draft.assume(text!("Missing timeouts are taken from zoo_sample.cfg"));
+    import_session_bounds(&mut draft);
+    for key in ["initLimit", "syncLimit"] {
+        if draft.all(key).is_empty() {
+            draft.assume(text!("Missing timeouts are taken from zoo_sample.cfg"));
+            match documents.first().filter(|_| is_replicated) {
+                Some(first) if is_static_file => draft.mark_refused(&Setting::new(
+                    Place { file: first.file, ..Place::default() },
+                    &format!("missing {key}"),
+                    "",
+                )),
+                Some(_) => draft.missing.push("zoo.cfg".to_owned()),
+                None => {}
+            }
+        }
     }
     Ok(draft)
+}
+
+/// The server moves the timeout that a client requests into its bounds (`ZooKeeperServer.processConnectRequest`). The
+/// model's bounds are always 2 and 20 ticks, so its clients request the result instead.
+fn import_session_bounds(draft: &mut Draft) {
+    const OPTION: &str = "session_timeout";
+    let number = |setting: &Setting| setting.value.parse::<u64>().ok();
+    let [min, max] = SESSION_BOUNDS.map(|key| draft.get(key).filter(|bound| number(bound).is_some()));
+    let Some(any_bound) = min.as_ref().or(max.as_ref()) else { return };
+    let tick = draft.all("tickTime").last().and_then(number).unwrap_or(3_000);
+    let (lowest, highest) = (tick.saturating_mul(2), tick.saturating_mul(20));
+    let raised = draft.default_millis(OPTION).max(min.as_ref().and_then(number).unwrap_or(lowest));
+    let timeout = raised.min(max.as_ref().and_then(number).unwrap_or(highest));
+    let nearest = if draft.model.system == ZooKeeper::NAME { timeout.clamp(lowest, highest) } else { timeout };
+    draft.note_if_limited(any_bound, nearest != timeout, format!("{nearest}ms"));
+    min.iter().chain(&max).for_each(|bound| draft.set_millis(OPTION, nearest, bound));
 }
 
 /// Returns the index of the file that `path` names.
@@ -116,14 +187,18 @@ fn check_dynamic_file(path: &Setting, documents: &[Document]) -> Result<u32, Imp
 }
 
 /// The checks of `QuorumPeerConfig.parseProperties` on settings that are not modelled.
-fn validate(draft: &Draft) -> Result<(), ImportError> {
+fn validate(draft: &mut Draft) -> Result<(), ImportError> {
+    for key in INTEGERS {
+        let malformed =
+            draft.all(key).pop().filter(|setting| !setting.is_placeholder() && setting.value.parse::<i32>().is_err());
+        malformed.iter().for_each(|setting| draft.mark_refused(setting));
+    }
     let number = |key| draft.all(key).pop().and_then(|setting| Some((setting.integer().ok()?, setting.place)));
     if let Some((_, place)) = number("electionAlg").filter(|(algorithm, _)| *algorithm != 3) {
         return Err(draft.refusal(place, "Invalid electionAlg value. Only 3 is supported."));
     }
     let tick = number("tickTime").map_or(3_000, |(tick, _)| tick);
-    let [min, max] =
-        ["minSessionTimeout", "maxSessionTimeout"].map(|key| number(key).filter(|(value, _)| *value != -1));
+    let [min, max] = SESSION_BOUNDS.map(|key| number(key).filter(|(value, _)| *value != -1));
     let or_ticks = |bound: Option<(i64, Place)>, ticks| bound.map_or(tick.saturating_mul(ticks), |(value, _)| value);
     match min.or(max) {
         Some((_, place)) if or_ticks(min, 2) > or_ticks(max, 20) => {
@@ -146,6 +221,14 @@ fn import_options(draft: &mut Draft) -> Result<(), ImportError> {
         match (kind, digits.parse::<i64>().map(|number| number.max(0).unsigned_abs())) {
             // `Boolean.getBoolean`
             (Kind::Switch, _) => draft.set_switch(option, setting.value.eq_ignore_ascii_case("true"), &setting),
+            (Kind::Fraction, _) => match setting.value.parse::<f32>() {
+                Ok(fraction) if fraction > 0.0 => {
+                    draft.set_number(option, (fraction * 100.0).round().max(1.0) as u64, &setting)
+                }
+                // The model cannot turn off the synchronization from the log.
+                Ok(_) => {}
+                Err(_) => draft.skip_malformed(&setting),
+            },
             (_, Err(_)) => draft.skip_malformed(&setting),
             (Kind::Millis | Kind::Positive, Ok(0)) => return Err(setting.invalid(text!("write a positive number"))),
             (Kind::Millis, Ok(millis)) => draft.set_millis(option, millis, &setting),

@@ -7,9 +7,9 @@ use worker_api::import::ImportError;
 
 use super::PRODUCT;
 use super::quorum::{self, Vote};
-use crate::draft::{Draft, refusal};
+use crate::draft::{Draft, USUAL_SIZE, refusal};
+use crate::servers::{self, started_count};
 use crate::setting::{Setting, is_plausible_name};
-use crate::zones::{Zones, host};
 
 struct Server {
     id: u64,
@@ -53,10 +53,23 @@ fn role(server: &str) -> Option<&str> {
     })
 }
 
+/// Whether a server's first address has its two ports (`QuorumServer.initializeWithAddressString`).
+fn has_ports(server: &str) -> bool {
+    let address = server.split([';', '|']).next().unwrap_or_default();
+    let ports = address.rsplit(']').next().unwrap_or_default().split(':').skip(1).take(2);
+    ports.filter(|port| port.parse::<u16>().is_ok()).count() == 2
+}
+
 impl Ensemble {
     pub fn parse(settings: &[Setting]) -> Result<Ensemble, ImportError> {
         let with_prefix = |prefix| -> BTreeMap<u64, &Setting> {
-            settings.iter().filter_map(|setting| Some((numbered(&setting.key, prefix)?, setting))).collect()
+            // In its own file, a server may have the wildcard address.
+            let (own, others): (Vec<_>, Vec<_>) =
+                settings.iter().partition(|setting| setting.value.starts_with("0.0.0.0"));
+            own.into_iter()
+                .chain(others)
+                .filter_map(|setting| Some((numbered(&setting.key, prefix)?, setting)))
+                .collect()
         };
         let (groups, weights) = (with_prefix("group."), with_prefix("weight."));
         let (mut voters, mut observers) = (Vec::new(), Vec::new());
@@ -85,17 +98,41 @@ impl Ensemble {
         self.voters.len() as u64 <= max_voters && self.observers.len() as u64 <= max_observers
     }
 
-    /// Sets the numbers of servers, the quorum and the zones. `size_option` is the model's name for the number of voters.
-    pub fn import(mut self, draft: &mut Draft, size_option: &'static str) {
-        if self.voters.is_empty() {
-            draft.assume(text!("There is no server line, so ZooKeeper runs standalone"));
-        }
-        let voters = draft.set_count(size_option, self.voters.len().max(1), text!("voters"), None);
+    pub fn is_replicated(&self) -> bool {
+        self.voters.len() > 1
+    }
+
+    /// Sets the servers and the quorum. `size_option` is the model's name for the number of voters. `is_complete` is unset
+    /// if something that was not given may list the servers.
+    pub fn import(mut self, draft: &mut Draft, size_option: &'static str, is_complete: bool) {
+        let count = match (self.voters.len(), started_count(&draft.workloads)) {
+            (0, _) if is_complete => {
+                draft.assume(text!("There is no server line, so ZooKeeper runs standalone"));
+                1
+            }
+            (0, 0) => {
+                draft.assume_usual_size(size_option);
+                USUAL_SIZE
+            }
+            (0, started) => {
+                draft.assume_size(text!(
+                    "No setting joins the containers into one cluster; they are assumed to form one"
+                ));
+                started
+            }
+            (listed, _) => listed,
+        };
+        let voters = draft.set_count(size_option, count, text!("voters"), None);
+        let lines = self.voters.iter().chain(&self.observers).map(|server| &server.line);
+        lines
+            .filter(|line| !line.is_placeholder() && !has_ports(&line.value))
+            .for_each(|line| draft.mark_refused(line));
         let first_observer = self.observers.first().map(|server| &server.line);
         let observers = draft.set_count("observers", self.observers.len(), text!("observers"), first_observer);
         if !self.groups.is_empty() {
             self.import_quorum(draft, voters);
-        } else if !self.weights.is_empty() {
+        } else if let Some(weight) = self.weights.first() {
+            draft.mark_refused(weight);
             draft.assume(text!(
                 "ZooKeeper does not start with weights unless every voter is in a group; they are ignored"
             ));
@@ -105,17 +142,21 @@ impl Ensemble {
         for (server, number) in simulated.iter().zip(1..) {
             draft.mark_used(&server.line, format!("n{number}{}", if number > voters { " (observer)" } else { "" }));
         }
-        let group_names = simulated.iter().take(voters).map(|server| format!("group-{}", server.vote.group));
-        draft.zones = Zones::from_hosts(simulated.iter().map(|server| host(&server.line.value)))
-            .or_else(|| Zones::new(group_names, text!("Each group is assumed to be a zone")))
-            .unwrap_or_default();
+        draft.servers = simulated.iter().map(|server| servers::Server::at(&server.line.value)).collect();
+        // Servers without host names of their own are known by their ids.
+        if servers::names(&draft.servers).len() < simulated.len() {
+            for (server, listed) in draft.servers.iter_mut().zip(simulated) {
+                server.name = format!("server.{}", listed.id);
+            }
+        }
     }
 
     /// Sets the options that give the same quorums, and puts the voters in the order that they need.
     fn import_quorum(&mut self, draft: &mut Draft, simulated_voters: usize) {
         let votes: Vec<Vote> = self.voters.iter().map(|server| server.vote).collect();
         let Some(layout) = (votes.len() == simulated_voters).then(|| quorum::find_layout(&votes)).flatten() else {
-            draft.assume(text!(
+            // The servers that count are then not those of the files, so that no verdict may pass.
+            draft.assume_size(text!(
                 "These groups and weights cannot be simulated, so a simple majority is used, which survives other failures"
             ));
             return;

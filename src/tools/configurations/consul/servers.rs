@@ -1,0 +1,148 @@
+//! Finds Consul's servers. No setting lists them: `bootstrap_expect` is the least number that starts a cluster, and
+//! `retry_join` may leave out the agent itself.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use text::text;
+use worker_api::import::ImportError;
+
+use super::agent::Agent;
+use crate::draft::{Draft, USUAL_SIZE};
+use crate::servers::{Server, node, started_count};
+use crate::setting::Setting;
+
+const OPTION: &str = "servers";
+
+/// Sets the number of servers. `agents` are the servers whose files were given; there are none if only clients' were.
+pub fn import(draft: &mut Draft, agents: &[Agent]) -> Result<(), ImportError> {
+    draft.workloads = agents.iter().filter_map(|agent| agent.workload.clone()).collect();
+    let started = started_count(&draft.workloads);
+    // Records a placeholder.
+    draft.get("bootstrap_expect");
+    let number = |setting: &Setting| setting.value.parse::<usize>().unwrap_or(0);
+    let expect = draft.all("bootstrap_expect").into_iter().max_by_key(number).filter(|expect| number(expect) > 0);
+    let expected = expect.as_ref().map_or(0, number);
+    let joined = joined_addresses(draft);
+    let minimum = draft.range(OPTION).0 as usize;
+
+    let is_all_started = started >= expected.max(joined.len()).max(1) && (started > 1 || joined.is_empty());
+    let servers = if is_all_started { started_servers(agents) } else { listed_servers(&joined, agents, expected) };
+    let found = if is_all_started { started } else { servers.len() };
+    let (count, source) = if found >= expected.max(minimum) {
+        if !is_all_started && joined.len() >= minimum - 1 {
+            draft.assume(text!("Each address in {name} is assumed to be a server", name = joined[0].label()));
+        }
+        if agents.is_empty() {
+            draft.assume_size(text!("A client may list only some of the servers"));
+        }
+        (found, joined.first().filter(|_| !is_all_started))
+    } else if expected >= minimum {
+        draft.assume_size(text!("The cluster is assumed to have exactly as many servers as bootstrap_expect"));
+        (expected, None)
+    } else if expected > 0 || is_all_started {
+        let place = expect.iter().chain(draft.all("server").first()).map(|setting| setting.place).next();
+        let message = text!("a Consul cluster of fewer than {minimum} servers cannot be simulated");
+        let hint = text!("it would not survive the loss of one server; try bootstrap_expect = 3");
+        return Err(place.unwrap_or_default().error(message, hint));
+    } else {
+        draft.assume_usual_size(OPTION);
+        (USUAL_SIZE, None)
+    };
+    let count = draft.set_count(OPTION, count, text!("servers"), source);
+    let server = draft.get("server").filter(|_| !agents.is_empty());
+    for setting in expect.iter().chain(&server) {
+        draft.mark_used(setting, format!("{OPTION} {count}"));
+    }
+    for name in agents.iter().filter_map(|agent| agent.get("node_name")) {
+        if let Some(index) = servers.iter().take(count).position(|server| server.name == name.value) {
+            draft.mark_used(name, node(index));
+        }
+    }
+    if let Some(tag) = draft.get("autopilot.redundancy_zone_tag") {
+        draft.assume(text!(
+            "Every server is assumed to be a voter; the standby servers of redundancy zones are not simulated"
+        ));
+        draft.mark_used(&tag, "zone".to_owned());
+    }
+    draft.servers = servers;
+    Ok(())
+}
+
+/// The distinct addresses in `retry_join` and `start_join`.
+fn joined_addresses(draft: &Draft) -> Vec<Setting> {
+    let mut seen = BTreeSet::new();
+    let mut joined = [draft.all("retry_join"), draft.all("start_join")].concat();
+    // `provider=aws …` is cloud auto-join.
+    joined.retain(|address| {
+        !address.value.contains('=') && seen.insert(address.value.trim_end_matches(":8301").to_owned())
+    });
+    joined
+}
+
+/// The agent as a server. Its host is known only if it is a specific IP address.
+fn own_server(agent: &Agent) -> Server {
+    let addresses = ["advertise_addr", "bind_addr"].into_iter().filter_map(|key| agent.get(key));
+    let address = addresses.filter_map(|setting| setting.value.parse::<IpAddr>().ok()).find(|ip| !ip.is_unspecified());
+    Server {
+        name: agent.get("node_name").map(|name| name.value.clone()).unwrap_or_default(),
+        host: address.map(|address| address.to_string()).unwrap_or_default(),
+        zone: agent.zone().cloned(),
+    }
+}
+
+fn started_servers(agents: &[Agent]) -> Vec<Server> {
+    // More than can be simulated.
+    const MAX_REPLICAS: usize = 16;
+    let replicas = |agent: &Agent| {
+        vec![own_server(agent); agent.workload.as_ref().map_or(0, |workload| workload.count.min(MAX_REPLICAS))]
+    };
+    agents.iter().flat_map(replicas).collect()
+}
+
+/// The joined addresses, and the agents that are evidently not among them.
+fn listed_servers(joined: &[Setting], agents: &[Agent], expected: usize) -> Vec<Server> {
+    let mut servers: Vec<Server> = joined.iter().map(|address| Server::at(&address.value)).collect();
+    // The indices of the servers that are known to be one of the agents.
+    let mut matched = BTreeSet::new();
+    let mut unmatched = Vec::new();
+    for own in agents.iter().map(own_server) {
+        let is_same = |server: &Server| {
+            !own.host.is_empty() && server.host == own.host
+                || !own.name.is_empty()
+                    && [&server.name, &server.host].iter().any(|name| name.eq_ignore_ascii_case(&own.name))
+        };
+        match (0..servers.len()).find(|index| !matched.contains(index) && is_same(&servers[*index])) {
+            Some(index) => {
+                matched.insert(index);
+                describe(&mut servers[index], own);
+            }
+            None => unmatched.push(own),
+        }
+    }
+    for own in unmatched {
+        let listed = &servers[..joined.len()];
+        let stem = |name: &str| name.replace(|char: char| char.is_ascii_digit(), "").to_ascii_lowercase();
+        let is_like_peers = !own.name.is_empty() && listed.iter().all(|server| stem(&server.name) == stem(&own.name));
+        let has_other_address =
+            !own.host.is_empty() && listed.iter().all(|server| server.host.parse::<IpAddr>().is_ok());
+        let is_additional =
+            is_like_peers || has_other_address || joined.len() + 1 == expected && servers.len() < expected;
+        match (0..joined.len()).find(|index| !matched.contains(index)).filter(|_| !is_additional) {
+            // It is one of the list, but it is not known which.
+            Some(index) => {
+                matched.insert(index);
+                servers[index].zone = own.zone;
+            }
+            None => servers.push(own),
+        }
+    }
+    servers
+}
+
+fn describe(server: &mut Server, own: Server) {
+    server.zone = own.zone;
+    if !own.name.is_empty() {
+        server.name = own.name;
+    }
+}

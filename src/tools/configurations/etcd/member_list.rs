@@ -1,0 +1,40 @@
+//! The output of `etcdctl member list`: plain, as a table, or as JSON.
+
+use crate::setting::{Place, Setting};
+use crate::syntax::Source;
+use crate::syntax::tree::Node;
+
+/// The keys of the rows. Their values are `NAME=PEER_URL`, where a member that has never started has no name.
+pub const VOTER: &str = "member list";
+pub const LEARNER: &str = "learner member";
+
+fn member(place: Place, name: &str, url: &str, is_learner: bool) -> Setting {
+    Setting::new(place, if is_learner { LEARNER } else { VOTER }, &format!("{name}={url}"))
+}
+
+/// The columns are ID, status, name, peer URLs, client URLs and, since etcd 3.4, whether it is a learner.
+fn row(line: &str, place: Place) -> Option<Setting> {
+    let line = line.trim();
+    let separator = if line.starts_with(['|', '│']) { &line[..line.chars().next()?.len_utf8()] } else { ", " };
+    let columns: Vec<&str> = line.trim_start_matches(separator).split(separator).map(str::trim).take(6).collect();
+    let [id, "started" | "unstarted", name, urls, ..] = columns[..] else { return None };
+    u64::from_str_radix(id, 16).ok()?;
+    Some(member(place, name, urls.split(',').next()?, columns.get(5) == Some(&"true")))
+}
+
+pub fn is_member_list(text: &str) -> bool {
+    text.lines().any(|line| row(line, Place::default()).is_some())
+}
+
+pub fn from_text(source: &Source) -> Vec<Setting> {
+    source.text.lines().zip(1..).filter_map(|(line, number)| row(line, source.at(number, 1))).collect()
+}
+
+/// Empty for other JSON.
+pub fn from_json(root: &Node) -> Vec<Setting> {
+    let convert = |node: &Node| {
+        let url = node.get("peerURLs")?.items().first()?;
+        Some(member(url.place, node.text_at(&["name"]), url.text(), node.text_at(&["isLearner"]) == "true"))
+    };
+    root.get("members").map_or(&[][..], Node::items).iter().filter_map(convert).collect()
+}
