@@ -13,10 +13,12 @@ use engine::script::Script;
 use engine::system::RecordOptions;
 
 use comparison::{
-    Group, Sample, agree, align_columns, cell, known_served_difference, measurements, parse_recording, summarize,
+    Group, Mismatch, Sample, align_columns, cell, is_served, known_difference_note, known_served_difference,
+    measurements, mismatch, parse_recording, summarize,
 };
 
 const SEEDS: u64 = 24;
+const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/conformance");
 const RESULTS_PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/conformance-results.md");
 /// The systems that `netsplit serve` runs, with the products' names.
 const SERVED: [(&str, &str); 2] = [("etcd", "etcd"), ("zookeeper", "ZooKeeper")];
@@ -39,11 +41,9 @@ fn consul_matches_the_real_servers() {
 /// The samples from `netsplit serve` are recorded too, because measuring them takes minutes and real clients.
 #[test]
 fn the_recorded_results_of_serve_match_the_real_servers() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    for (system, product) in SERVED {
-        let [real, served] =
-            ["", "-serve"].map(|side| read(&root.join(format!("tests/data/conformance/{system}{side}.tsv"))));
-        let (_, differences) = comparison::compare_served(product, &real, &served);
+    for (system, _) in SERVED {
+        let [real, served] = ["", "-serve"].map(|side| read(&Path::new(DATA).join(format!("{system}{side}.tsv"))));
+        let (_, differences) = comparison::compare_served(system, &real, &served, &serve_differences(), |_| true);
         assert!(differences.is_empty(), "measurement | real | served\n{}", differences.join("\n"));
     }
 }
@@ -52,17 +52,28 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
+fn serve_differences() -> String {
+    read(&Path::new(DATA).join("serve-differences.tsv"))
+}
+
+fn read_scripts(system: &str) -> Vec<String> {
+    let entries = fs::read_dir(Path::new(DATA).join(system)).expect("a folder of scripts");
+    entries.map(|entry| read(&entry.expect("a directory entry").path())).collect()
+}
+
+/// Removes the script of an experiment from `scripts`.
+fn take_script(scripts: &mut Vec<String>, experiment: &str) -> String {
+    let index = scripts.iter().position(|script| script.starts_with(&format!("# {experiment}\n")));
+    scripts.swap_remove(index.unwrap_or_else(|| panic!("no script has the title `{experiment}`")))
+}
+
 fn check(system: &str, product: &str) {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let data = root.join("tests/data/conformance");
+    let data = PathBuf::from(DATA);
     // `cargo xtask conformance` sets this to compare with results that are not committed.
     let new_results = env::var_os("NETSPLIT_CONFORMANCE_RESULTS").map(PathBuf::from);
     let recording = read(&new_results.as_ref().unwrap_or(&data).join(format!("{system}.tsv")));
     let version = comparison::version(&recording);
-    let mut scripts: Vec<String> = fs::read_dir(data.join(system))
-        .expect("a folder of scripts")
-        .map(|entry| read(&entry.expect("a directory entry").path()))
-        .collect();
+    let mut scripts = read_scripts(system);
     let served = SERVED.contains(&(system, product)).then(|| read(&data.join(format!("{system}-serve.tsv"))));
     let served = served.as_deref().map(parse_recording);
 
@@ -71,21 +82,20 @@ fn check(system: &str, product: &str) {
         format!("| Measurement | {product} {version} | Simulation | Result |{heading}\n|---|---|---|---|{rule}\n");
     let mut errors = Vec::new();
     for (experiment, real) in parse_recording(&recording) {
-        let script = scripts.iter().position(|script| script.starts_with(&format!("# {experiment}\n")));
-        let script = scripts.swap_remove(script.unwrap_or_else(|| panic!("no script has the title `{experiment}`")));
-        let simulated: Vec<Sample> = (1..=SEEDS).flat_map(|seed| simulate(&script, seed)).collect();
+        let script = take_script(&mut scripts, experiment);
+        let simulated = simulate_all_seeds(&script);
         writeln!(table, "| **{experiment}** | | | |{blank}").unwrap();
         for name in measurements(real.iter().chain(&simulated)) {
             let [real, simulated] = [&real, &simulated].map(|samples| summarize(samples, name));
             let row = format!("{name} | {} | {}", cell(&real), cell(&simulated));
-            let result = match (agree(&real, &simulated), known_difference(&script, name)) {
-                (true, None) => "agrees".to_owned(),
-                (false, Some(reason)) => format!("**Known difference.** {reason}"),
-                (false, None) => {
-                    errors.push(format!("{experiment}: {row}"));
+            let result = match (mismatch(system, &real, &simulated), known_difference(&script, name)) {
+                (None, None) => "agrees".to_owned(),
+                (Some(found), Some((kind, reason))) if found.name() == kind => known_difference_note(found, reason),
+                (Some(found), _) => {
+                    errors.push(format!("{experiment}: {row}: the {} differ", found.name()));
                     "**differs**".to_owned()
                 }
-                (true, Some(_)) => {
+                (None, Some(_)) => {
                     if new_results.is_none() {
                         errors.push(format!("{experiment}: `{name}` agrees now; remove its known difference"));
                     }
@@ -94,21 +104,34 @@ fn check(system: &str, product: &str) {
             };
             write!(table, "| {row} | {result} |").unwrap();
             if let Some(served) = &served {
-                let samples = served.iter().find(|(title, _)| *title == experiment);
-                let served = samples.map(|(_, samples)| summarize(samples, name)).unwrap_or_default();
-                let difference = known_served_difference(experiment, name).filter(|_| !agree(&real, &served));
-                let note = difference.map(|reason| format!("<br>**Known difference.** {reason}")).unwrap_or_default();
-                write!(table, " {}{note} |", cell(&served)).unwrap();
+                write!(table, " {} |", served_cell(system, served, experiment, name, &real)).unwrap();
             }
             table.push('\n');
         }
     }
-    assert!(scripts.is_empty(), "scripts without a recording: {scripts:?}");
     println!("\n{}", align_columns(&table));
     if new_results.is_none() {
+        assert!(scripts.is_empty(), "scripts without a recording: {scripts:?}");
         errors.extend(check_table(system, &table).err());
     }
     assert!(errors.is_empty(), "measurement | real | simulated\n{}", errors.join("\n"));
+}
+
+fn served_cell(
+    system: &str,
+    recording: &[(&str, Vec<Sample>)],
+    experiment: &str,
+    measurement: &str,
+    real: &[Group],
+) -> String {
+    if !is_served(experiment) {
+        return "not run".to_owned();
+    }
+    let samples = recording.iter().find(|(title, _)| *title == experiment);
+    let served = samples.map(|(_, samples)| summarize(samples, measurement)).unwrap_or_default();
+    let note = mismatch(system, real, &served)
+        .and_then(|found| known_served_difference(&serve_differences(), [system, experiment, measurement], found));
+    cell(&served) + &note.map(|note| format!("<br>{note}")).unwrap_or_default()
 }
 
 /// Splits a line `# KIND: TEXT`.
@@ -116,8 +139,14 @@ fn annotation(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("# ")?.split_once(": ")
 }
 
-fn known_difference<'a>(script: &'a str, measurement: &str) -> Option<&'a str> {
-    script.lines().find_map(|line| line.strip_prefix("# difference: ")?.strip_prefix(measurement)?.strip_prefix(" | "))
+/// The kind of mismatch that a script declares for a measurement, and its reason.
+fn known_difference<'a>(script: &'a str, measurement: &str) -> Option<(&'a str, &'a str)> {
+    let declared = |line: &'a str| line.strip_prefix("# difference: ")?.strip_prefix(measurement)?.strip_prefix(" | ");
+    Some(script.lines().find_map(declared)?.split_once(" | ").expect("`# difference: NAME | KIND | REASON`"))
+}
+
+fn simulate_all_seeds(script: &str) -> Vec<Sample> {
+    (1..=SEEDS).flat_map(|seed| simulate(script, seed)).collect()
 }
 
 /// Plays a script with one seed and takes the measurements that it is annotated with.
@@ -140,13 +169,12 @@ fn simulate(script: &str, seed: u64) -> Vec<Sample> {
     let lines: Vec<&str> = experiment.lines().collect();
     let measure = |(index, line): (usize, &&str)| {
         let (kind, name) = annotation(line)?;
-        let complete = |index: usize| {
-            let repetition = lines[..index].iter().filter(|line| **line == lines[index]).count();
-            completion(&transcript, lines[index], repetition)
-        };
+        let complete = |index: usize| completion(from_command(&transcript, &lines, index), lines[index]);
         Some(match kind {
             "event" => {
                 let (name, text) = name.split_once(" | ").expect("`# event: NAME | TEXT`");
+                let command = lines[..index].iter().rposition(|line| !line.starts_with('#'));
+                let transcript = from_command(&transcript, &lines, command.expect("a command before the event"));
                 let event = transcript.iter().find(|(_, line)| !line.starts_with('>') && line.contains(text));
                 let seconds = event.map(|(time, _)| time - transcript[0].0);
                 Sample::new(name, if event.is_some() { "yes" } else { "no" }, seconds)
@@ -171,18 +199,20 @@ fn simulate(script: &str, seed: u64) -> Vec<Sample> {
     lines.iter().enumerate().filter_map(measure).collect()
 }
 
-/// The response or the error of a client command, and its latency. `repetition` counts earlier identical commands.
-fn completion<'a>(
-    transcript: &[(f64, &'a str)],
-    command: &str,
-    repetition: usize,
-) -> (Result<&'a str, &'a str>, Option<f64>) {
-    let mut starts = (0..transcript.len()).filter(|at| transcript[*at].1.strip_prefix("> ") == Some(command));
-    let start = starts.nth(repetition).unwrap_or_else(|| panic!("`{command}` is not in the transcript"));
-    let end = transcript[start..].iter().find_map(|(time, line)| {
+/// The transcript from the echo of the command in `lines[index]` on.
+fn from_command<'a, 'b>(transcript: &'b [(f64, &'a str)], lines: &[&str], index: usize) -> &'b [(f64, &'a str)] {
+    let command = lines[index];
+    let repetition = lines[..index].iter().filter(|line| **line == command).count();
+    let mut echoes = (0..transcript.len()).filter(|at| transcript[*at].1.strip_prefix("> ") == Some(command));
+    &transcript[echoes.nth(repetition).unwrap_or_else(|| panic!("`{command}` is not in the transcript"))..]
+}
+
+/// The response or the error of the client command that `transcript` begins with, and its latency.
+fn completion<'a>(transcript: &[(f64, &'a str)], command: &str) -> (Result<&'a str, &'a str>, Option<f64>) {
+    let end = transcript.iter().find_map(|(time, line)| {
         let (status, text) = line.strip_prefix(command)?.strip_prefix(' ')?.split_once(' ')?;
         let result = if status == "->" { Ok(text) } else { status.ends_with(':').then_some(Err(text))? };
-        Some((result, Some(time - transcript[start].0)))
+        Some((result, Some(time - transcript[0].0)))
     });
     end.unwrap_or((Err("no response"), None))
 }
@@ -206,15 +236,102 @@ fn check_table(system: &str, table: &str) -> Result<(), String> {
     }
 }
 
+/// Models with one wrong option: the system, the option, and an experiment that must notice it. Each main timeout is
+/// 25% too short and too long, or as near to that as an integer option allows. The short test takes the first five.
+const WRONG_MODELS: [(&str, &str, &str); 20] = [
+    ("etcd", "election_timeout 1250ms", "Kill both followers"),
+    ("zookeeper", "session_timeout 12500ms", "Pause a follower just after a request"),
+    ("zookeeper", "session_timeout 14s", "Kill a session holder"),
+    ("consul", "pre_vote on", "Kill the leader"),
+    ("consul", "lock_delay 12s", "Kill a lock holder and its agent; a waiter comes at 9 s"),
+    ("etcd", "election_timeout 750ms", "Kill both followers"),
+    ("etcd", "election_timeout 1500ms", "Kill the leader"),
+    ("etcd", "ttl 7500ms", "Kill a lease holder"),
+    ("etcd", "ttl 12500ms", "Kill a lease holder"),
+    ("zookeeper", "session_timeout 7500ms", "Kill a session holder"),
+    ("zookeeper", "tick_time 1500ms", "Cut off a follower"),
+    ("zookeeper", "tick_time 2500ms", "Cut off a follower"),
+    ("zookeeper", "sync_limit 4", "Cut off a follower"),
+    ("zookeeper", "sync_limit 6", "Cut off a follower"),
+    ("consul", "raft_multiplier 4", "Kill both followers"),
+    ("consul", "raft_multiplier 7", "Kill both followers"),
+    ("consul", "lock_delay 11250ms", "Kill a lock holder and its agent; a waiter comes at 9 s"),
+    ("consul", "lock_delay 18750ms", "Kill a lock holder and its agent"),
+    ("consul", "session_ttl 11250ms", "Kill a lock holder but not its agent"),
+    ("consul", "session_ttl 18750ms", "Kill a lock holder but not its agent"),
+];
+
+#[test]
+fn a_model_with_a_wrong_timeout_is_rejected() {
+    let mut accepted = Vec::new();
+    let count = if crate::is_long_test() { WRONG_MODELS.len() } else { 5 };
+    for (system, option, experiment) in &WRONG_MODELS[..count] {
+        let recording = read(&Path::new(DATA).join(format!("{system}.tsv")));
+        let (_, real) =
+            parse_recording(&recording).into_iter().find(|(title, _)| title == experiment).expect(experiment);
+        let script = take_script(&mut read_scripts(system), experiment);
+        let simulated = simulate_all_seeds(&with_option(&script, option));
+        let is_rejected = measurements(real.iter()).into_iter().any(|name| {
+            let found = mismatch(system, &summarize(&real, name), &summarize(&simulated, name));
+            // The right model has its known differences too, so they do not count.
+            found.is_some_and(|found| known_difference(&script, name).is_none_or(|(kind, _)| found.name() != kind))
+        });
+        if !is_rejected {
+            accepted.push(format!("{system} with `{option}`, in `{experiment}`"));
+        }
+    }
+    assert!(accepted.is_empty(), "these wrong models agree with the real servers:\n{}", accepted.join("\n"));
+}
+
+/// Sets an option, given as `NAME VALUE`, in place of any value that the script has for it.
+fn with_option(script: &str, option: &str) -> String {
+    let (name, _) = option.split_once(' ').expect("`NAME VALUE`");
+    let lines = script.lines().filter(|line| !line.starts_with(&format!("option {name} ")));
+    lines
+        .map(
+            |line| if line.starts_with("system ") { format!("{line}\noption {option}\n") } else { format!("{line}\n") },
+        )
+        .collect()
+}
+
+/// `count` samples with times that are spread evenly from `min` to `max`.
+fn group(outcome: &str, count: usize, min: f64, max: f64) -> Group<'_> {
+    let times = (0..count).map(|index| min + (max - min) * index as f64 / (count - 1).max(1) as f64).collect();
+    Group { outcome, count, times }
+}
+
 #[test]
 fn the_comparison_rejects_other_outcomes_and_disjoint_times() {
-    let group = |outcome, count, min, max| Group { outcome, count, range: Some((min, max)) };
     let real = [group("ok", 8, 1.0, 2.0)];
-    assert!(agree(&real, &[group("ok", 24, 2.2, 3.0)]));
-    assert!(!agree(&real, &[group("ok", 24, 2.4, 3.0)]));
-    assert!(!agree(&real, &[group("ok", 24, 0.0, 0.6)]));
-    assert!(!agree(&real, &[group("timeout", 24, 1.0, 2.0)]));
-    assert!(agree(&real, &[group("ok", 18, 1.0, 2.0), group("timeout", 6, 7.0, 7.0)]));
-    assert!(!agree(&real, &[group("ok", 17, 1.0, 2.0), group("timeout", 7, 7.0, 7.0)]));
-    assert!(!agree(&real, &[]) && !agree(&[], &real));
+    assert_eq!(mismatch("etcd", &real, &[group("ok", 24, 2.4, 3.0)]), Some(Mismatch::Ranges));
+    assert_eq!(mismatch("etcd", &real, &[group("ok", 24, 0.0, 0.6)]), Some(Mismatch::Ranges));
+    assert_eq!(mismatch("etcd", &real, &[group("timeout", 24, 1.0, 2.0)]), Some(Mismatch::Outcomes));
+    assert_eq!(mismatch("etcd", &real, &[group("ok", 18, 1.0, 2.0), group("timeout", 6, 7.0, 7.0)]), None);
+    assert_eq!(
+        mismatch("etcd", &real, &[group("ok", 17, 1.0, 2.0), group("timeout", 7, 7.0, 7.0)]),
+        Some(Mismatch::Outcomes)
+    );
+    assert_eq!([mismatch("etcd", &real, &[]), mismatch("etcd", &[], &real)], [Some(Mismatch::Outcomes); 2]);
+}
+
+#[test]
+fn the_comparison_rejects_other_medians_although_the_ranges_overlap() {
+    let real = [group("ok", 8, 1.0, 2.0)];
+    assert_eq!(mismatch("etcd", &real, &[group("ok", 24, 1.3, 2.3)]), None);
+    assert_eq!(mismatch("etcd", &real, &[group("ok", 24, 1.7, 2.7)]), Some(Mismatch::Medians));
+    assert_eq!(mismatch("etcd", &real, &[group("ok", 24, 2.2, 3.0)]), Some(Mismatch::Medians));
+    // Without spread, only the tolerance is left.
+    assert_eq!(mismatch("etcd", &[group("ok", 8, 7.1, 7.1)], &[group("ok", 24, 7.0, 7.0)]), None);
+    assert_eq!(mismatch("etcd", &[group("ok", 8, 7.2, 7.2)], &[group("ok", 24, 7.0, 7.0)]), Some(Mismatch::Medians));
+    assert_eq!(mismatch("etcd", &[group("ok", 1, 7.1, 7.1)], &[group("ok", 1, 7.0, 7.0)]), None);
+}
+
+#[test]
+fn the_comparison_rejects_other_shares_of_the_same_outcomes() {
+    let side = |ok, timeouts| [group("ok", ok, 1.0, 1.0), group("timeout", timeouts, 7.0, 7.0)];
+    assert_eq!(mismatch("etcd", &side(6, 2), &side(12, 12)), None);
+    assert_eq!(mismatch("etcd", &side(6, 2), &side(4, 20)), Some(Mismatch::Shares));
+    // More samples show a smaller difference.
+    assert_eq!(mismatch("etcd", &side(5, 3), &side(7, 17)), None);
+    assert_eq!(mismatch("etcd", &side(20, 12), &side(28, 68)), Some(Mismatch::Shares));
 }

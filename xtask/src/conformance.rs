@@ -24,8 +24,10 @@ const DEFAULT_RUNS: u32 = 8;
 pub fn conformance(mut args: Args) -> TaskResult {
     let record = args.flag("--record");
     let runs = args.positive("--runs")?.unwrap_or(DEFAULT_RUNS);
+    let experiment = args.value("--experiment")?;
     let (only, suite, product) = (args.value("--only")?, args.value("--suite")?, args.positional());
     args.finish()?;
+    ensure!(experiment.is_none() || product.is_some(), "--experiment needs a product");
     let (parts, products) =
         (select("part", only.as_deref(), &PARTS)?, select("product", product.as_deref(), &PRODUCTS)?);
     ensure!(cfg!(target_os = "linux"), "the conformance experiments need Linux");
@@ -36,9 +38,9 @@ pub fn conformance(mut args: Args) -> TaskResult {
     let recorded = root().join("tests/data/conformance");
     let results = if record { recorded.clone() } else { target().join("conformance") };
     let served: Vec<&str> = products.iter().copied().filter(|product| SERVED_PRODUCTS.contains(product)).collect();
+    let tests: Vec<String> = products.iter().map(|product| format!("conformance::{product}_")).collect();
     if parts.contains(&"model") {
-        run(runner("dev").arg("real").arg(&results).arg(runs.to_string()).args(&products))?;
-        let tests: Vec<String> = products.iter().map(|product| format!("conformance::{product}_")).collect();
+        run(runner("dev").arg("real").arg(&results).arg(runs.to_string()).args(&products).arg("--").args(&experiment))?;
         run_tests(&tests, (!record).then_some(&results))?;
     }
     if served.is_empty() || parts == ["model"] {
@@ -54,12 +56,14 @@ pub fn conformance(mut args: Args) -> TaskResult {
             .arg("serve")
             .args([&results, real])
             .arg(runs.to_string())
-            .args(&served))?;
+            .args(&served)
+            .arg("--")
+            .args(&experiment))?;
         if record {
-            run_tests(&["conformance::the_manual_shows_".to_owned()], None)?;
+            run_tests(&tests, None)?;
         }
     }
-    if parts.contains(&"suites") { run_suites(&netsplit, &served) } else { Ok(()) }
+    if parts.contains(&"suites") && experiment.is_none() { run_suites(&netsplit, &served) } else { Ok(()) }
 }
 
 /// The one of `all` that was chosen, or else all of them.

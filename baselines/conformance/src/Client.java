@@ -7,7 +7,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs.Ids;
-import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.admin.ZooKeeperAdmin;
 
 /**
  * Runs sessions of ZooKeeper's own client. The argument is the connect string.
@@ -17,7 +17,7 @@ import org.apache.zookeeper.ZooKeeper;
  */
 public class Client {
     private static final int SESSION_TIMEOUT_MS = 10_000;
-    private static final Map<String, ZooKeeper> sessions = new ConcurrentHashMap<>();
+    private static final Map<String, ZooKeeperAdmin> sessions = new ConcurrentHashMap<>();
 
     public static void main(String[] args) throws Exception {
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
@@ -29,7 +29,7 @@ public class Client {
     }
 
     private static String run(String servers, String[] words) {
-        ZooKeeper session = sessions.get(words[1]);
+        ZooKeeperAdmin session = sessions.get(words[1]);
         String argument = words[3];
         byte[] data = {'1'};
         try {
@@ -39,6 +39,8 @@ public class Client {
                 case "ephemeral" -> session.create(argument, data, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
                 case "set" -> session.setData(argument, data, -1);
                 case "get" -> session.getData(argument, false, null);
+                case "add" -> session.reconfigure(argument, null, null, -1, null);
+                case "remove" -> session.reconfigure(null, argument, null, -1, null);
                 default -> throw new IllegalArgumentException(words[2]);
             }
             return "ok";
@@ -53,7 +55,7 @@ public class Client {
     private static void connect(String servers, String name, String port) throws Exception {
         while (true) {
             CountDownLatch connected = new CountDownLatch(1);
-            ZooKeeper session = new ZooKeeper(servers, SESSION_TIMEOUT_MS, event -> {
+            ZooKeeperAdmin session = new ZooKeeperAdmin(servers, SESSION_TIMEOUT_MS, event -> {
                 if (event.getState() == KeeperState.SyncConnected) {
                     connected.countDown();
                 }

@@ -5,9 +5,25 @@ use std::collections::BTreeSet;
 /// The largest gap between two time ranges that still counts as an overlap, in seconds. It covers what the real side
 /// adds: starting a client process, polling, and scheduling delays.
 const TOLERANCE: f64 = 0.3;
+/// By how many standard errors two medians, or two shares, may differ by chance.
+const MAX_STANDARD_ERRORS: f64 = 2.5;
+/// The standard error of a median relative to that of a mean, for a normal distribution: the root of pi / 2.
+const MEDIAN_ERROR_FACTOR: f64 = 1.253;
 /// The largest share of one side's samples whose outcomes the other side never had. Samples are small, and can miss a
 /// rare outcome.
 const MAX_UNMATCHED_SHARE: f64 = 0.25;
+
+/// The difference between two medians that is put down to the same overhead, in seconds. It is less than `TOLERANCE`,
+/// because the slowest samples do not move a median, and it depends on the client.
+fn median_tolerance(system: &str) -> f64 {
+    match system {
+        // Every request starts etcdctl.
+        "etcd" => 0.15,
+        // Requests go through a pipe to a JVM, and its output is polled.
+        "zookeeper" => 0.1,
+        _ => 0.05,
+    }
+}
 
 /// Errors are compared by the first of these that they contain, because the products wrap them in text that depends on
 /// the route of the request. Any other error is compared in full.
@@ -20,14 +36,8 @@ const ERRORS: [&str; 6] = [
     "EOF",
 ];
 
-/// The measurements in which `netsplit serve` may differ from real servers: experiment, measurement and reason.
-const SERVED_DIFFERENCES: [(&str, &str, &str); 1] = [(
-    "Kill the leader",
-    "Set by a follower's client, at 0.1 s",
-    "The Java client fails its queued requests 0.1 s after its connection closes. Real followers close it a little later \
-     than Netsplit's, where this request can miss that moment and be sent after reconnecting. At 0.3 s, both sides have \
-     both outcomes.",
-)];
+/// The experiments that do not run against `netsplit serve`, by the start of their titles.
+const REAL_ONLY: [&str; 2] = ["Wipe ", "Add "];
 
 pub struct Sample {
     measurement: String,
@@ -57,16 +67,34 @@ pub fn parse_recording(recording: &str) -> Vec<(&str, Vec<Sample>)> {
 pub struct Group<'a> {
     pub outcome: &'a str,
     pub count: usize,
-    pub range: Option<(f64, f64)>,
+    /// In seconds and ascending. Empty if the measurement has no time.
+    pub times: Vec<f64>,
+}
+
+impl Group<'_> {
+    fn range(&self) -> Option<(f64, f64)> {
+        Some((*self.times.first()?, *self.times.last()?))
+    }
+
+    fn median(&self) -> Option<f64> {
+        let last = self.times.len().checked_sub(1)?;
+        Some(f64::midpoint(self.times[last / 2], self.times[last.div_ceil(2)]))
+    }
+
+    /// The sum of the squared deviations from the mean time.
+    fn squared_deviations(&self) -> f64 {
+        let mean = self.times.iter().sum::<f64>() / self.count as f64;
+        self.times.iter().map(|time| (time - mean).powi(2)).sum()
+    }
 }
 
 pub fn summarize<'a>(samples: &'a [Sample], measurement: &str) -> Vec<Group<'a>> {
     let mut samples: Vec<&Sample> = samples.iter().filter(|sample| sample.measurement == measurement).collect();
     samples.sort_by_key(|sample| &sample.outcome);
     let groups = samples.chunk_by(|a, b| a.outcome == b.outcome).map(|samples| {
-        let times = || samples.iter().filter_map(|sample| sample.seconds);
-        let range = times().reduce(f64::min).zip(times().reduce(f64::max));
-        Group { outcome: &samples[0].outcome, count: samples.len(), range }
+        let mut times: Vec<f64> = samples.iter().filter_map(|sample| sample.seconds).collect();
+        times.sort_by(f64::total_cmp);
+        Group { outcome: &samples[0].outcome, count: samples.len(), times }
     });
     groups.collect()
 }
@@ -75,26 +103,88 @@ fn total(groups: &[Group]) -> usize {
     groups.iter().map(|group| group.count).sum()
 }
 
-/// Whether both sides have the same outcomes, apart from rare ones, and each shared outcome has overlapping times.
-pub fn agree(real: &[Group], simulated: &[Group]) -> bool {
+/// How two sides differ, in the order in which that is checked.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Mismatch {
+    /// One side has a common outcome that the other never had.
+    Outcomes,
+    /// The times of a shared outcome do not overlap.
+    Ranges,
+    /// A shared outcome is more frequent on one side than chance explains.
+    Shares,
+    /// The median times of a shared outcome are further apart than chance and the tolerance explain.
+    Medians,
+}
+
+impl Mismatch {
+    pub fn name(self) -> &'static str {
+        match self {
+            Mismatch::Outcomes => "outcomes",
+            Mismatch::Ranges => "ranges",
+            Mismatch::Shares => "shares",
+            Mismatch::Medians => "medians",
+        }
+    }
+}
+
+/// The first check that the two sides fail, or `None` if they agree.
+pub fn mismatch(system: &str, real: &[Group], simulated: &[Group]) -> Option<Mismatch> {
     let is_covered = |side: &[Group], other: &[Group]| {
         let unmatched = side.iter().filter(|group| other.iter().all(|other| other.outcome != group.outcome));
         unmatched.map(|group| group.count).sum::<usize>() as f64 <= MAX_UNMATCHED_SHARE * total(side) as f64
     };
-    let overlap = |a: &Group, b: &Group| match (a.range, b.range) {
+    let shared = || real.iter().filter_map(|a| Some((a, simulated.iter().find(|b| a.outcome == b.outcome)?)));
+    if !is_covered(real, simulated) || !is_covered(simulated, real) {
+        Some(Mismatch::Outcomes)
+    } else if !shared().all(|(a, b)| ranges_overlap(a, b)) {
+        Some(Mismatch::Ranges)
+    } else if !shared().all(|(a, b)| shares_agree([a.count, b.count], [total(real), total(simulated)])) {
+        Some(Mismatch::Shares)
+    } else if !shared().all(|(a, b)| medians_agree(a, b, median_tolerance(system))) {
+        Some(Mismatch::Medians)
+    } else {
+        None
+    }
+}
+
+fn ranges_overlap(a: &Group, b: &Group) -> bool {
+    match (a.range(), b.range()) {
         (Some(a), Some(b)) => a.0 <= b.1 + TOLERANCE && b.0 <= a.1 + TOLERANCE,
         (a, b) => a.is_none() && b.is_none(),
-    };
-    is_covered(real, simulated)
-        && is_covered(simulated, real)
-        && real.iter().all(|a| simulated.iter().all(|b| a.outcome != b.outcome || overlap(a, b)))
+    }
+}
+
+/// The standard error of the difference between the means of two samples of these sizes.
+fn standard_error(variance: f64, sizes: [usize; 2]) -> f64 {
+    (variance / sizes[0] as f64 + variance / sizes[1] as f64).sqrt()
+}
+
+/// A two-proportion z-test. A difference of up to `MAX_UNMATCHED_SHARE` always passes, as for a rare outcome.
+fn shares_agree(counts: [usize; 2], totals: [usize; 2]) -> bool {
+    let [a, b] = [0, 1].map(|side| counts[side] as f64 / totals[side] as f64);
+    let pooled = (counts[0] + counts[1]) as f64 / (totals[0] + totals[1]) as f64;
+    (a - b).abs() <= MAX_UNMATCHED_SHARE.max(MAX_STANDARD_ERRORS * standard_error(pooled * (1.0 - pooled), totals))
+}
+
+/// Whether the medians are within the tolerance and the sampling error, which is estimated from the pooled variance.
+fn medians_agree(a: &Group, b: &Group, tolerance: f64) -> bool {
+    let Some((median_a, median_b)) = a.median().zip(b.median()) else { return true };
+    let variance = (a.squared_deviations() + b.squared_deviations()) / (a.count + b.count - 2).max(1) as f64;
+    let error = MEDIAN_ERROR_FACTOR * standard_error(variance, [a.count, b.count]);
+    (median_a - median_b).abs() <= tolerance + MAX_STANDARD_ERRORS * error
+}
+
+/// The text of the table for a mismatch that is declared.
+pub fn known_difference_note(mismatch: Mismatch, reason: &str) -> String {
+    format!("**The {} differ.** {reason}", mismatch.name())
 }
 
 pub fn cell(groups: &[Group]) -> String {
     let describe = |group: &Group| {
-        let time = match group.range.map(|(min, max)| (format!("{min:.1}"), format!("{max:.1}"))) {
-            Some((min, max)) if min == max => format!(" after {min} s"),
-            Some((min, max)) => format!(" after {min} to {max} s"),
+        let times = group.range().zip(group.median()).map(|((min, max), median)| [min, max, median]);
+        let time = match times.map(|times| times.map(|time| format!("{time:.1}"))) {
+            Some([min, max, _]) if min == max => format!(" after {min} s"),
+            Some([min, max, median]) => format!(" after {min} to {max} s, median {median} s"),
             None => String::new(),
         };
         format!("`{}`{time} ({}/{})", group.outcome, group.count, total(groups))
@@ -125,25 +215,37 @@ pub fn measurements<'a>(samples: impl Iterator<Item = &'a Sample>) -> Vec<&'a st
     samples.map(|sample| sample.measurement.as_str()).filter(|name| seen.insert(*name)).collect()
 }
 
-/// Compares a recording from `netsplit serve` with one from real servers. Returns a Markdown table, and the rows with
-/// an unknown difference.
-pub fn compare_served(product: &str, real: &str, served: &str) -> (String, Vec<String>) {
+/// Whether an experiment also runs against `netsplit serve`.
+pub fn is_served(experiment: &str) -> bool {
+    !REAL_ONLY.iter().any(|start| experiment.starts_with(start))
+}
+
+/// Compares the selected experiments of a recording from `netsplit serve` with one from real servers. Returns a
+/// Markdown table, and the rows with a difference that is not in `known`, the text of serve-differences.tsv.
+pub fn compare_served(
+    system: &str,
+    real: &str,
+    served: &str,
+    known: &str,
+    is_selected: impl Fn(&str) -> bool,
+) -> (String, Vec<String>) {
     let mut table =
-        format!("| Measurement | {product} {} | `netsplit serve` | Result |\n|---|---|---|---|\n", version(real));
+        format!("| Measurement | {system} {} | `netsplit serve` | Result |\n|---|---|---|---|\n", version(real));
     let (served, mut differences) = (parse_recording(served), Vec::new());
-    for (experiment, real) in parse_recording(real) {
+    for (experiment, real) in
+        parse_recording(real).into_iter().filter(|(title, _)| is_served(title) && is_selected(title))
+    {
         let served = served.iter().find(|(name, _)| *name == experiment).map_or(&[][..], |(_, samples)| samples);
         table += &format!("| **{experiment}** | | | |\n");
         for name in measurements(real.iter().chain(served)) {
             let (real, served) = (summarize(&real, name), summarize(served, name));
             let row = format!("{name} | {} | {}", cell(&real), cell(&served));
-            let result = match (agree(&real, &served), known_served_difference(experiment, name)) {
-                (true, _) => "agrees".to_owned(),
-                (false, Some(reason)) => format!("**Known difference.** {reason}"),
-                (false, None) => {
-                    differences.push(format!("{experiment}: {row}"));
+            let result = match mismatch(system, &real, &served) {
+                None => "agrees".to_owned(),
+                Some(found) => known_served_difference(known, [system, experiment, name], found).unwrap_or_else(|| {
+                    differences.push(format!("{experiment}: {row}: the {} differ", found.name()));
                     "**differs**".to_owned()
-                }
+                }),
             };
             table += &format!("| {row} | {result} |\n");
         }
@@ -151,9 +253,11 @@ pub fn compare_served(product: &str, real: &str, served: &str) -> (String, Vec<S
     (table, differences)
 }
 
-/// The reason why `netsplit serve` may differ from the real servers in a measurement.
-pub fn known_served_difference(experiment: &str, measurement: &str) -> Option<&'static str> {
-    SERVED_DIFFERENCES.iter().find(|known| (known.0, known.1) == (experiment, measurement)).map(|known| known.2)
+/// The note for the table, if `known` declares this mismatch between `netsplit serve` and the real servers. `key` is
+/// the system, the experiment and the measurement.
+pub fn known_served_difference(known: &str, key: [&str; 3], found: Mismatch) -> Option<String> {
+    let start = format!("{}\t{}\t", key.join("\t"), found.name());
+    known.lines().find_map(|line| line.strip_prefix(&start)).map(|reason| known_difference_note(found, reason))
 }
 
 /// The version of the product that a recording was made with.

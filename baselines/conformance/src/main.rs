@@ -15,6 +15,7 @@ mod probes;
 mod process;
 mod relay;
 mod served;
+mod server;
 mod suites;
 mod zookeeper;
 
@@ -23,11 +24,12 @@ use std::process::ExitCode;
 use std::{env, fs};
 
 use cluster::Run;
+use experiments::Selection;
 use probes::Sample;
 
 const USAGE: &str = "\
-usage: conformance real OUTPUT_FOLDER RUNS PRODUCT...
-       conformance serve OUTPUT_FOLDER FOLDER_OF_REAL_RESULTS RUNS PRODUCT...
+usage: conformance real OUTPUT_FOLDER RUNS PRODUCT... [-- EXPERIMENT...]
+       conformance serve OUTPUT_FOLDER FOLDER_OF_REAL_RESULTS RUNS PRODUCT... [-- EXPERIMENT...]
        conformance suites DOWNLOAD_FOLDER SUITE_OR_PRODUCT... [-- PYTEST_ARGUMENT...]
        conformance bench [speed | memory]";
 
@@ -59,19 +61,19 @@ fn main() -> ExitCode {
 }
 
 fn run(args: &[&str], scratch: &Path) -> Result {
+    let mut parts = args.splitn(2, |arg| *arg == "--");
+    let (args, rest) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
     let count = |runs: &str| runs.parse().ok().filter(|runs| *runs > 0).ok_or("RUNS must be a positive integer");
     match args {
         ["real", output, runs, products @ ..] => {
-            experiments::measure_real(Path::new(output), count(runs)?, products, scratch)
+            let selection = Selection { products, experiments: rest, runs: count(runs)? };
+            experiments::measure_real(Path::new(output), &selection, scratch)
         }
         ["serve", output, real, runs, products @ ..] => {
-            experiments::measure_served(Path::new(output), Path::new(real), count(runs)?, products, scratch)
+            let selection = Selection { products, experiments: rest, runs: count(runs)? };
+            experiments::measure_served(Path::new(output), Path::new(real), &selection, scratch)
         }
-        ["suites", downloads, rest @ ..] => {
-            let mut parts = rest.splitn(2, |arg| *arg == "--");
-            let (names, pytest_args) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
-            suites::run(names, &std::path::absolute(downloads)?, pytest_args, scratch)
-        }
+        ["suites", downloads, names @ ..] => suites::run(names, &std::path::absolute(downloads)?, rest, scratch),
         ["bench"] => bench::speed(scratch).and_then(|()| bench::memory(scratch)),
         ["bench", "speed"] => bench::speed(scratch),
         ["bench", "memory"] => bench::memory(scratch),

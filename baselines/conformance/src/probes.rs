@@ -1,5 +1,6 @@
 //! Measurements that are scheduled relative to a fault and run concurrently.
 
+use std::ops::Range;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -36,12 +37,24 @@ impl<'a> Probes<'a> {
     }
 
     /// Records when `has_happened` is first true, or `no` if that is not before `until`.
-    pub fn event(mut self, measurement: &'static str, until: f64, has_happened: impl Fn() -> bool + Send + 'a) -> Self {
+    pub fn event(self, measurement: &'static str, until: f64, has_happened: impl Fn() -> bool + Send + 'a) -> Self {
+        self.event_during(measurement, 0.0..until, has_happened)
+    }
+
+    /// Records how long after the start of `period` `has_happened` is first true, or `no` if that is not within it.
+    pub fn event_during(
+        mut self,
+        measurement: &'static str,
+        period: Range<f64>,
+        has_happened: impl Fn() -> bool + Send + 'a,
+    ) -> Self {
+        let Range { start, end } = period;
         let probe = move |fault: Instant| {
-            let time = poll(until, has_happened).then(|| fault.elapsed());
+            let time = poll(end - start, has_happened).then(|| fault.elapsed());
+            let time = time.map(|time| time.saturating_sub(Duration::from_secs_f64(start)));
             Ok(Some(Sample { measurement, outcome: if time.is_some() { "yes" } else { "no" }.to_owned(), time }))
         };
-        self.0.push((0.0, Box::new(probe)));
+        self.0.push((start, Box::new(probe)));
         self
     }
 

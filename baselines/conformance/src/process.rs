@@ -118,6 +118,11 @@ impl Process {
         }
     }
 
+    /// Sends SIGTERM, and does not wait for the exit.
+    pub fn terminate(&self) -> Result {
+        self.signal("TERM")
+    }
+
     pub fn pause(&self) -> Result {
         self.signal("STOP")
     }

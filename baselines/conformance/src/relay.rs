@@ -27,7 +27,7 @@ struct State {
 struct Cut {
     member: usize,
     pids: Vec<u32>,
-    /// The nodes' sockets as last read. Reading them is expensive, so they are read again only for a new connection.
+    /// The nodes' sockets as last read. Reading them is expensive, so they are read again only for an unknown connection.
     sockets: Mutex<Sockets>,
 }
 
@@ -42,10 +42,13 @@ impl State {
 
 impl Cut {
     /// The node that opened a connection, or `None` if it has closed it again.
-    fn opener(&self, connection: &(String, String), is_new: bool) -> Option<usize> {
+    fn opener(&self, connection: &(String, String)) -> Option<usize> {
         let mut sockets = self.sockets.lock().expect("no panic under the lock");
-        if is_new && !sockets.contains_key(connection) {
-            sockets.extend(read_sockets(&self.pids));
+        // /proc/net/tcp is not a snapshot: a read can miss a socket while others are opened and closed.
+        for _ in 0..3 {
+            if !sockets.contains_key(connection) {
+                sockets.extend(read_sockets(&self.pids));
+            }
         }
         sockets.get(connection).copied()
     }
@@ -147,11 +150,10 @@ impl Drop for Relays {
 fn relay_connection(inbound: &TcpStream, to: usize, port: u16, rewrite: fn(&mut [u8]), state: &State) -> Result {
     let (source, target) = (inbound.peer_addr()?, inbound.local_addr()?);
     let connection = (proc_address(source)?, proc_address(target)?);
-    let is_new = state.cut.get().is_some();
     let is_cut = OnceLock::new();
     let wait_while_cut = || {
         let Some(cut) = state.cut.get() else { return };
-        let is_cut = *is_cut.get_or_init(|| cut.opener(&connection, is_new).is_none_or(|from| cut.separates(from, to)));
+        let is_cut = *is_cut.get_or_init(|| cut.opener(&connection).is_none_or(|from| cut.separates(from, to)));
         while is_cut && !state.is_closed() {
             thread::sleep(POLL_INTERVAL);
         }
@@ -202,5 +204,7 @@ fn read_sockets(pids: &[u32]) -> Sockets {
         let member = open_files.iter().position(|files| files.contains(Path::new(&socket)))?;
         Some(((local.to_owned(), remote.to_owned()), member))
     };
-    fs::read_to_string("/proc/net/tcp").unwrap_or_default().lines().filter_map(parse).collect()
+    // Polling leaves thousands of sockets in TIME_WAIT (state 06), which have no owner and are slow to parse.
+    let table = fs::read_to_string("/proc/net/tcp").unwrap_or_default();
+    table.lines().filter(|line| !line.contains(" 06 ")).filter_map(parse).collect()
 }
