@@ -8,6 +8,8 @@ use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use text::{Diagnostic, Text};
 
 const EXIT_BAD_INPUT: u8 = 2;
+/// A longer line is not shown, because rendering it takes seconds.
+const MAX_QUOTED_BYTES: usize = 4096;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{origin}: {diagnostic}")]
@@ -32,7 +34,10 @@ impl BadInput {
     pub fn in_file(origin: impl Into<String>, content: &str, diagnostic: Diagnostic) -> BadInput {
         let content = worker_api::normalize_line_ends(content);
         let line = diagnostic.line.checked_sub(1).and_then(|index| content.lines().nth(index as usize));
-        BadInput { line: line.map(str::to_owned), ..BadInput::of(origin, diagnostic) }
+        BadInput {
+            line: line.filter(|line| line.len() <= MAX_QUOTED_BYTES).map(str::to_owned),
+            ..BadInput::of(origin, diagnostic)
+        }
     }
 
     /// `action` completes "cannot …".
