@@ -97,7 +97,7 @@ pub fn parse_source(name: &str, source: &Source, product: Option<Product>) -> Re
         Format::ZooCfg => return document(Product::ZooKeeper, properties::parse(source)?),
         Format::NacosProperties => return document(Product::Nacos, properties::parse(source)?),
         Format::ClusterConf => return document(Product::Nacos, nacos::cluster_conf(source)?),
-        Format::MemberList => return document(Product::Etcd, member_list::from_text(source)),
+        Format::MemberList => return document(Product::Etcd, member_list::from_text(source)?),
         Format::Shell => {
             let launches = launch::launches_in_text(source)?;
             if launches.iter().map(Launch::size).sum::<usize>() > MAX_SETTINGS {

@@ -193,6 +193,9 @@ fn import_servers(draft: &mut Draft) -> Result<bool, ImportError> {
             .map(|(entry, _)| Setting::new(list.place, &list.name, entry).with_key(MEMBER_LIST))
             .collect();
     }
+    if let Some(member) = members.iter().find(|member| !is_address(&member.value) && !member.is_placeholder()) {
+        return Err(member.invalid(text!("write HOST:PORT for each server")));
+    }
     let mut seen = std::collections::BTreeSet::new();
     members.retain(|member| seen.insert(member.value.split('?').next().unwrap_or_default().to_owned()));
     let lookup = draft.get("nacos.core.member.lookup.type");

@@ -1,5 +1,8 @@
 //! The output of `etcdctl member list`: plain, as a table, or as JSON.
 
+use text::text;
+use worker_api::import::ImportError;
+
 use crate::setting::{Place, Setting};
 use crate::syntax::Source;
 use crate::syntax::tree::Node;
@@ -26,8 +29,26 @@ pub fn is_member_list(text: &str) -> bool {
     text.lines().any(|line| row(line, Place::default()).is_some())
 }
 
-pub fn from_text(source: &Source) -> Vec<Setting> {
-    source.text.lines().zip(1..).filter_map(|(line, number)| row(line, source.at(number, 1))).collect()
+/// Skips the table's frame, and the command above it.
+///
+/// # Errors
+/// A line starts with a member's ID, but is no row.
+pub fn from_text(source: &Source) -> Result<Vec<Setting>, ImportError> {
+    const MIN_ID_DIGITS: usize = 10;
+    let mut members = Vec::new();
+    for (line, number) in source.text.lines().zip(1..) {
+        let place = source.at(number, 1);
+        let id = line.trim_start_matches(['|', '│', ' ']).bytes().take_while(u8::is_ascii_hexdigit);
+        match row(line, place) {
+            Some(member) => members.push(member),
+            None if id.count() >= MIN_ID_DIGITS => {
+                let hint = text!("import the output of `etcdctl member list` unchanged");
+                return Err(place.error(text!("invalid row in the list of members"), hint));
+            }
+            None => {}
+        }
+    }
+    Ok(members)
 }
 
 /// Empty for other JSON.

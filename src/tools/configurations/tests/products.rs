@@ -120,6 +120,8 @@ fn a_setting_that_the_product_rejects_is_reported_at_its_position() {
         ("server = true\nbootstrap_expect = 1", 2, 1, "fewer than 3 servers"),
         ("{\"bootstrap_expect\": 3,\n}", 2, 1, "invalid JSON"),
         ("server = true\nnode_name = \"a\n", 2, 13, "invalid HCL"),
+        ("MODE=cluster\nNACOS_SERVERS=a:8848 b:port", 2, 1, "invalid value for NACOS_SERVERS"),
+        ("8211f1d0f64f3269, started, a, http://a:1, http://a:2\n91bc3c398fb3c146, b", 2, 1, "invalid row"),
         ("nacos.naming.client.expired.time=3min", 1, 1, "invalid value"),
     ] {
         let error = import_files(&[("text", text)]).expect_err(text).diagnostic;
