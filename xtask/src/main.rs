@@ -75,6 +75,7 @@ cargo xtask <command>
            run other projects' test suites against `netsplit serve`
              --only <part>     only model, serve or suites
              --suite <name>    only python-etcd3, kubernetes, kazoo, curator, zkcli or example
+             --experiment <title>  only this experiment of the product; keeps the other samples
              <product>         only etcd, zookeeper or consul
              --runs <n>        real runs per experiment, instead of 8
              --record          replace the results in tests/data/conformance and the tables in the manual

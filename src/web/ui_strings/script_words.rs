@@ -51,6 +51,8 @@ pub fn fault(verb: &str) -> Option<&'static str> {
         "slow-disk" => "磁盘变慢",
         "disk-error" => "磁盘错误",
         "wipe" => "清空磁盘",
+        "save-disk" => "备份磁盘",
+        "restore-disk" => "回滚磁盘",
         "restart" => "重启",
         "resume" => "恢复进程",
         "rejoin" => "解除隔离",

@@ -58,6 +58,7 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
     assumptions: &[
         "An ephemeral registration succeeds once one server has it; when subscribers see it is not measured",
         "Configurations are not measured: with embedded storage they depend on Raft, and otherwise on the database",
+        "A lock is lost after one failed renewal or a closed connection, and its holder is not told",
         "The model follows the Nacos source, but was not measured against a real cluster",
     ],
     ..raft::assessment::PROFILE
