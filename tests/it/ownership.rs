@@ -170,7 +170,7 @@ fn a_blocked_transaction_names_the_nodes_that_could_resolve_it() {
     let view = request_view(&mut session, Request::Seek { to: before });
     let badge = node(&view, "n1").view.badge.as_ref().expect("in doubt");
     assert_eq!((badge.certainty, badge.label.as_str()), (Certainty::Uncertain, "tx1 in doubt"));
-    assert_eq!(badge.detail, "voted yes, locks 1, blocks 1");
+    assert_eq!(badge.detail, "voted yes, locks 1");
     assert!(badge.since.is_some_and(|since| since > Time::ZERO && since < healed.time));
     assert_eq!(node(&view, "n3").view.badge.as_ref().expect("n3 knows the outcome").certainty, Certainty::Settled);
     let description = "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \

@@ -72,7 +72,7 @@ fn thousands_of_operations() {
 /// The transfers before each read must be deduced from the balances: there are too many subsets to try.
 #[test]
 fn banks_of_dozens_of_clients() {
-    let cases = [(20, 250, 0, 3), (20, 1_000, 0, 3), (30, 1_000, 0, 8), (20, 1_000, 2, 8), (50, 400, 0, 8)];
+    let cases = [(12, 1_000, 0, 3), (20, 1_000, 0, 3), (30, 1_000, 0, 8), (20, 1_000, 2, 8), (50, 400, 0, 8)];
     for &(clients, operations, timeout_percent, size) in &cases[..crate::search_size(1, 5) as usize] {
         assert_within_budget(
             &HistoryGenerator { kind: ModelKind::Bank, clients, operations, timeout_percent, size },

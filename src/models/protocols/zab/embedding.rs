@@ -34,3 +34,21 @@ pub fn active_members<P: ZabSystem>(world: &World<P>) -> Arc<Members> {
     let newest = known.max_by_key(|members| members.version).map(Arc::clone);
     newest.unwrap_or_else(|| Arc::new(Members::initial(config)))
 }
+
+/// Whether `id` can lose its disk with no committed transaction at risk, as ZooKeeper's Administrator's Guide allows for
+/// a corrupt server.
+///
+/// The other servers must be a quorum and have the same log and epoch. The configuration must be the initial one,
+/// because a server with an empty disk assumes it.
+pub fn survives_disk_loss<P: ZabSystem>(world: &World<P>, id: NodeId) -> bool {
+    let (config, members) = (P::zab_config(world.config()), active_members(world));
+    let state = |id: NodeId| {
+        let disk = P::zab_stable(world.host(id).disk.stable());
+        (disk.accepted_epoch, disk.current_epoch, disk.last().zxid)
+    };
+    !config.uses_oracle
+        && *members == Members::initial(config)
+        && members.is_voter(id)
+        && members.has_quorum(&|other| other != id)
+        && config.server_ids().all(|other| state(other) == state(id))
+}

@@ -189,6 +189,10 @@ impl Translation for Zab {
 }
 
 impl FuzzHints for Zab {
+    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
+        crate::embedding::survives_disk_loss(world, server)
+    }
+
     /// Earlier releases have known bugs, so the fuzzer does not choose them.
     fn is_fuzzable(settings: &Settings) -> bool {
         settings.is("release", "3.9.3")

@@ -156,7 +156,11 @@ impl Translation for LockService {
         &[include_str!("../chinese.txt"), lock_queue::LockQueue::CHINESE[0], zab::Zab::CHINESE[0]];
 }
 
-impl FuzzHints for LockService {}
+impl FuzzHints for LockService {
+    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
+        zab::embedding::survives_disk_loss(world, server)
+    }
+}
 
 impl ModelCheckHints for LockService {}
 

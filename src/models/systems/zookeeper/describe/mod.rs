@@ -231,6 +231,10 @@ impl FuzzHints for ZooKeeper {
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
 
+    fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
+        zab::embedding::survives_disk_loss(world, server)
+    }
+
     /// Fuzzing needs at least one client.
     fn is_fuzzable(settings: &Settings) -> bool {
         settings.number("clients") > 0
