@@ -87,7 +87,6 @@ fn no_axe_violations_on_a_desktop() {
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
 fn no_axe_violations_on_a_phone() {
-    check_main_states(Device::PHONE, "phone, light");
     check_main_states(Device::PHONE.dark(), "phone, dark");
 }
 
@@ -97,7 +96,8 @@ mod extended {
 
     #[test]
     #[ignore = "needs the built page: `cargo xtask e2e`"]
-    fn no_axe_violations_on_a_dark_desktop() {
+    fn no_axe_violations_in_the_other_themes() {
+        check_main_states(Device::PHONE, "phone, light");
         check_main_states(Device::DESKTOP.dark(), "desktop, dark");
     }
 

@@ -14,6 +14,8 @@ async fn a_report_fills_in_stops_and_links_to_its_worst_runs() {
     page.wait_for_text("Losing zone a loses quorum: it holds 2 of 3 voters.").await;
     page.wait_for_text("The cluster does not survive the loss of one zone.").await;
     page.wait_for_text("etcd advises an election timeout").await;
+    // The verdict follows from the quorum alone, so it can precede the first run of that failure.
+    page.wait_until("the zone's loss has been run", |page| page.count("dialog tr.critical a") > 0).await;
     page.click("button", "Stop").await;
     page.wait_until("the workers have stopped", |page| page.count("dialog [aria-busy=true]") == 0).await;
     assert!(page.text().contains("runs per failure so far") && page.has("button", "Continue"), "{}", page.text());

@@ -39,7 +39,8 @@ pub fn active_members<P: ZabSystem>(world: &World<P>) -> Arc<Members> {
 /// a corrupt server.
 ///
 /// The other servers must be a quorum and have the same log and epoch. The configuration must be the initial one,
-/// because a server with an empty disk assumes it.
+/// because a server with an empty disk assumes it. Observers and spares are excluded: during an election, they and
+/// the voters can answer each other's notifications without a pause, which violates the bound on traffic.
 pub fn survives_disk_loss<P: ZabSystem>(world: &World<P>, id: NodeId) -> bool {
     let (config, members) = (P::zab_config(world.config()), active_members(world));
     let state = |id: NodeId| {
@@ -47,6 +48,7 @@ pub fn survives_disk_loss<P: ZabSystem>(world: &World<P>, id: NodeId) -> bool {
         (disk.accepted_epoch, disk.current_epoch, disk.last().zxid)
     };
     !config.uses_oracle
+        && config.server_count() == config.voters
         && *members == Members::initial(config)
         && members.is_voter(id)
         && members.has_quorum(&|other| other != id)
