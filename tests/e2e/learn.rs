@@ -73,6 +73,8 @@ fn a_challenge_is_solved_on_a_phone_and_its_link_is_graded() {
     page.assert_fits_width();
     assert_accessible(&page, "an unsolved challenge");
 
+    // The moves have scrolled behind the pinned cluster, which WebDriver still takes to be in view.
+    page.run_js("document.querySelector('.challenge-controls').scrollIntoView({ behavior: 'instant' })");
     page.click("button", "Undo");
     page.wait_for_text("3 of 4 used");
     page.click("button", "Reset");
