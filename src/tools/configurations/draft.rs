@@ -252,7 +252,7 @@ impl Draft {
         if started == count {
             let effect = self.options.first().map(|(option, value, _)| format!("{option} {value}")).unwrap_or_default();
             replicas.into_iter().for_each(|replicas| self.mark_used(replicas, effect.clone()));
-        } else if started > 1 || !replicas.is_empty() {
+        } else if started > 1 || !replicas.is_empty() || workloads.iter().any(|workload| workload.is_numbered) {
             self.assume_size(text!(
                 "The number of containers ({started}) differs from the number of servers in the settings ({count}), which is used"
             ));
@@ -261,7 +261,7 @@ impl Draft {
             return;
         }
         if servers::add_containers(&mut self.servers, &workloads) {
-            self.assume(text!("The containers of one Compose file, or of one Kubernetes node, share a machine"));
+            self.assume(text!("The containers of one Compose file, Docker network or Kubernetes node share a machine"));
         } else if count > 1 && workloads.iter().any(|workload| workload.may_share_machine) {
             self.assume(text!(
                 "The pods are assumed to run on different machines, although no anti-affinity rule requires it"

@@ -204,7 +204,7 @@ fn import_servers(draft: &mut Draft) -> Result<bool, ImportError> {
         draft.servers = members.iter().map(|member| Server::at(&member.value)).collect();
         draft.set_count("servers", members.len(), noun, members.first())
     } else if started > 1 {
-        draft.assume(text!("The containers are assumed to find each other, as with the peer-finder plugin"));
+        draft.assume_size(text!("The containers are assumed to find each other, as with the peer-finder plugin"));
         draft.set_count("servers", started, noun, None)
     } else {
         draft.assume_usual_size("servers");

@@ -35,7 +35,12 @@ impl Server {
     /// Equal for servers on one machine. `None` if the address does not tell.
     pub fn machine(&self) -> Option<&str> {
         let is_loopback = self.host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
-        let is_known = !self.host.is_empty() && !is_placeholder(&self.host);
+        // One variable stands for one address. `${NAME:-default}` was cut at its colon, so it does not count.
+        let braced = self.host.strip_prefix("${").and_then(|rest| rest.strip_suffix('}'));
+        let variable = braced.or(self.host.strip_prefix('$'));
+        let is_variable =
+            variable.is_some_and(|name| name.chars().all(|char| char.is_ascii_alphanumeric() || char == '_'));
+        let is_known = !self.host.is_empty() && (is_variable || !is_placeholder(&self.host));
         is_known.then_some(if is_loopback { "localhost" } else { &self.host })
     }
 }

@@ -10,6 +10,7 @@ const ZONE_RTT: &str = "2ms";
 const REGION_RTT: &str = "70ms";
 
 /// The words that are followed by a zone's number or letter, as in `az1` or `zone-b`.
+/// In order of preference. Racks come last, because they can share a zone or a datacenter.
 const ZONE_WORDS: [&str; 4] = ["az", "zone", "dc", "rack"];
 /// The first words of the regions of AWS, Google Cloud and Alibaba Cloud.
 const CONTINENTS: [&str; 16] = [
@@ -30,6 +31,9 @@ const CONTINENTS: [&str; 16] = [
     "northamerica",
     "southamerica",
 ];
+/// What the second word of a region starts with: a direction, or a city of Alibaba Cloud.
+const AREAS: &str = "central east north south west beijing chengdu fuzhou guangzhou hangzhou heyuan hongkong huhehaote \
+    nanjing qingdao shanghai shenzhen wuhan wulanchabu zhangjiakou";
 
 /// Displays as lines of a script.
 pub struct Zones {
@@ -109,22 +113,19 @@ pub fn zone_in_host(host: &str) -> Option<String> {
     let words: Vec<&str> = host.split(|char: char| !char.is_ascii_alphanumeric()).collect();
     let is_index = |word: &str| matches!(word.as_bytes(), [_] | [b'0'..=b'9', _]);
     let cloud = words.windows(3).map(|words| words.join("-")).find(|name| region(name).is_some());
-    let joined = || {
-        let is_zone = |word: &&&str| ZONE_WORDS.iter().any(|prefix| word.strip_prefix(prefix).is_some_and(is_index));
-        words
-            .iter()
-            .filter(|word| word.len() > 4 || word.contains(char::is_numeric))
-            .find(is_zone)
-            .map(|word| (*word).to_owned())
+    let labelled = |prefix: &str| {
+        let is_zone = |word: &&&str| word.strip_prefix(prefix).is_some_and(is_index);
+        let joined = words.iter().filter(|word| word.len() > 4 || word.contains(char::is_numeric)).find(is_zone);
+        let separate = || words.windows(2).find(|pair| pair[0] == prefix && is_index(pair[1]));
+        joined.map(|word| (*word).to_owned()).or_else(|| separate().map(|pair| pair.join("-")))
     };
-    let separate = || words.windows(2).find(|pair| ZONE_WORDS.contains(&pair[0]) && is_index(pair[1]));
-    cloud.or_else(joined).or_else(|| separate().map(|pair| pair.join("-")))
+    cloud.or_else(|| ZONE_WORDS.into_iter().find_map(labelled))
 }
 
 /// The region of a cloud provider's zone: its name without the last letter.
 fn region(zone: &str) -> Option<&str> {
     let [continent, area, last] = zone.split('-').collect::<Vec<_>>()[..] else { return None };
     let is_last = matches!(last.as_bytes(), [b'a'..=b'z'] | [b'1'..=b'9', b'a'..=b'z']);
-    let is_area = (4..=14).contains(&area.len()) && area.starts_with(char::is_alphabetic);
+    let is_area = (4..=14).contains(&area.len()) && AREAS.split(' ').any(|known| area.starts_with(known));
     (CONTINENTS.contains(&continent) && is_area && is_last).then(|| &zone[..zone.len() - 1])
 }

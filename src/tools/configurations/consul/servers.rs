@@ -36,6 +36,13 @@ pub fn import(draft: &mut Draft, agents: &[Agent]) -> Result<(), ImportError> {
         if agents.is_empty() {
             draft.assume_size(text!("A client may list only some of the servers"));
         }
+        let has_join = ["retry_join", "start_join"].iter().any(|key| !draft.all(key).is_empty());
+        if is_all_started && expected == 1 && !has_join {
+            draft.assume_size(text!("No setting joins the containers into one cluster; they are assumed to form one"));
+        }
+        if !is_all_started && expected < minimum && joined.len() == expected && agents.len() < found {
+            draft.assume_size(text!("This agent is assumed not to be one of the addresses that it joins"));
+        }
         (found, joined.first().filter(|_| !is_all_started))
     } else if expected >= minimum {
         draft.assume_size(text!("The cluster is assumed to have exactly as many servers as bootstrap_expect"));

@@ -56,6 +56,9 @@ pub fn validate(settings: &[Setting]) -> Result<(), ImportError> {
 /// Sets the members: from `etcdctl member list`, or else from `initial-cluster`.
 pub fn import(draft: &mut Draft, input: &Input) -> Result<(), ImportError> {
     draft.workloads = input.workloads();
+    if let Some(flag) = draft.all("force-new-cluster").into_iter().find(|flag| flag.boolean() == Ok(true)) {
+        draft.assume_size(text!("With {name}, a member removes all others whenever it starts", name = flag.label()));
+    }
     let voters = draft.all(member_list::VOTER);
     if let Some(first) = voters.first() {
         import_member_list(draft, &voters);

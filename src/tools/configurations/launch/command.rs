@@ -7,6 +7,7 @@ use super::{Kind, Launch, MAX_LAUNCHES};
 use crate::detect::MAX_SETTINGS;
 use crate::draft::refusal;
 use crate::product::{Product, is_docker_run};
+use crate::servers::Workload;
 use crate::setting::{Place, Setting};
 use crate::syntax::shell::{self, Variables, Word, assignment};
 use crate::{etcd, file_name};
@@ -96,6 +97,7 @@ impl Interpreter {
         if is_docker_run(words) {
             let image = words.iter().rfind(|word| word.text.contains(['/', ':']) && is_image(word, product));
             launch.image = image.unwrap_or(program).text.clone();
+            launch.workload = bridged_container(words);
             for (flag, next) in words.iter().zip(&words[1..]) {
                 let path =
                     if flag.text == "--env-file" { Some(&*next.text) } else { flag.text.strip_prefix("--env-file=") };
@@ -217,4 +219,15 @@ pub fn parse_flags(words: &[Word]) -> Result<Vec<Setting>, ImportError> {
         flags.push(Setting { key, ..Setting::new(word.place, name, value.trim_end_matches(';')) });
     }
     Ok(flags)
+}
+
+/// The container of a `docker run` on a named network. Such a network is taken to be a bridge on one machine.
+fn bridged_container(words: &[Word]) -> Option<Workload> {
+    let value = |flag: &str| {
+        let separate = || words.windows(2).find(|pair| pair[0].text == flag).map(|pair| pair[1].text.as_str());
+        words.iter().find_map(|word| word.text.strip_prefix(flag)?.strip_prefix('=')).or_else(separate)
+    };
+    let network = value("--network").or_else(|| value("--net")).filter(|name| !["host", "bridge"].contains(name))?;
+    let workload = Workload::new(value("--name").unwrap_or_default(), None)?;
+    Some(Workload { machine: format!("Docker network {network}"), ..workload })
 }

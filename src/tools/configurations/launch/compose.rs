@@ -39,9 +39,10 @@ impl Reader {
             _ if self.containers.len() >= MAX_CONTAINERS => {}
             _ if ["image", "command", "build", "extends"].iter().any(is_field) => {
                 let (layers, missing) = self.layers(node, services);
-                let container = service(name, &layers, self.is_swarm);
-                self.containers
-                    .extend(container.map(|container| Container { missing: Vec::from_iter(missing), ..container }));
+                if let Some(mut container) = service(name, &layers, self.is_swarm) {
+                    container.missing.extend(missing);
+                    self.containers.push(container);
+                }
             }
             Value::Scalar(_) => {}
             Value::List(items) => items.iter().for_each(|item| self.visit(name, item, node)),
@@ -91,6 +92,8 @@ fn service(name: &str, layers: &[&Node], is_swarm: bool) -> Option<Container> {
 
     let replicas = get(&["deploy", "replicas"]).map(|node| Setting::new(node.place, "replicas", node.text()));
     let replicas = replicas.or(get(&["scale"]).map(|node| Setting::new(node.place, "scale", node.text())));
+    let malformed = replicas.as_ref().filter(|replicas| replicas.value.parse::<u16>().is_err());
+    container.missing.extend(malformed.map(|replicas| replicas.name.clone()));
     let constraints = get(&["deploy", "placement", "constraints"]).map_or(&[][..], Node::items);
     let constraint = |ending: &str| {
         constraints.iter().find_map(|constraint| {

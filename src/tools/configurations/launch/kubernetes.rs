@@ -36,6 +36,7 @@ pub fn containers(root: &Node) -> Vec<Container> {
             continue;
         }
         let kind = object.text_at(&["kind"]);
+        let lacks_count = object.at(&["spec", "replicas"]).is_some_and(|count| count.text().parse::<u16>().is_err());
         // An init container often copies the configuration to its place.
         let init_mounts = items(pod, &["initContainers"]).iter().flat_map(|init| items(init, &["volumeMounts"]));
         let init_mounts: Vec<&Node> = init_mounts.take(MAX_FIELDS).collect();
@@ -60,7 +61,7 @@ pub fn containers(root: &Node) -> Vec<Container> {
                 kind: if kind == "Pod" { Kind::Pod } else { Kind::Container },
                 is_stateful: kind == "StatefulSet",
                 workload: workload.clone(),
-                missing: Vec::new(),
+                missing: Vec::from_iter(lacks_count.then(|| "replicas".to_owned())),
                 unread,
             });
         }
@@ -77,21 +78,22 @@ fn find_pod(node: &Node) -> Option<&Node> {
     node.get("containers").map(|_| node).or_else(|| node.entries().iter().find_map(|(_, child)| find_pod(child)))
 }
 
-/// `None` for the kinds whose number of pods the manifest does not give.
+/// `None` for the kinds whose number of pods the manifest does not give, and for a Pod that may run anywhere.
 fn workload(object: &Node, pod: &Node) -> Option<Workload> {
     let kind = object.text_at(&["kind"]);
-    if !["StatefulSet", "Deployment", "ReplicaSet", "ReplicationController"].contains(&kind) {
+    if !["StatefulSet", "Deployment", "ReplicaSet", "ReplicationController", "Pod"].contains(&kind) {
         return None;
     }
     let replicas = object.at(&["spec", "replicas"]).map(|node| Setting::new(node.place, "replicas", node.text()));
     let node_name = pod.get("nodeName").map(|name| name.text().to_owned());
-    Some(Workload {
+    let workload = Workload {
         is_numbered: kind == "StatefulSet",
         may_share_machine: items(pod, &["affinity", "podAntiAffinity", REQUIRED]).is_empty(),
         machine: node_name.or(required_label(pod, HOSTNAME_LABEL).map(|label| label.value)).unwrap_or_default(),
         zone: ZONE_LABELS.into_iter().find_map(|label| required_label(pod, label)),
         ..Workload::new(object.text_at(&["metadata", "name"]), replicas)?
-    })
+    };
+    Some(workload).filter(|workload| kind != "Pod" || !workload.machine.is_empty() || workload.zone.is_some())
 }
 
 /// The value that a label of the pod's node must have, if `nodeSelector` or the node affinity allows only one.

@@ -174,6 +174,7 @@ fn what_the_files_refer_to_but_lack_is_reported() {
         ("services: {a: {image: zookeeper, volumes: ['./zk.cfg:/conf/zoo.cfg']}}", "zk.cfg"),
         ("services: {a: {image: nacos/nacos-server, volumes: ['./settings:/home/nacos/conf']}}", "settings"),
         ("services: {a: {image: example/zookeeper}}", "zoo.cfg"),
+        ("services: {a: {image: etcd, deploy: {replicas: '${COUNT}'}}}", "replicas"),
         ("services: {a: {image: etcd, environment: [ETCD_ELECTION_TIMEOUT]}}", "ETCD_ELECTION_TIMEOUT (a.yml:1)"),
         (&pod("envFrom: [{configMapRef: {name: tuning}}]"), "ConfigMap tuning"),
         (&pod("env: [{name: ETCD_PRE_VOTE, valueFrom: {secretKeyRef: {name: s}}}]"), "ETCD_PRE_VOTE (a.yml:7)"),

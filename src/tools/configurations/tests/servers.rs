@@ -37,6 +37,11 @@ fn a_size_that_the_files_do_not_determine_is_marked() {
         ("retry_join = [\"a\", \"b\", \"c\"]", 3, false),
         ("nacos.core.auth.enabled=true", 3, false),
         ("tickTime=2000", 1, true),
+        (&format!("etcd {list} --force-new-cluster"), 3, false),
+        (&set(1, &format!("'{list}'")).replace("spec:\n  replicas: 1", "apiVersion: apps/v1\nspec:"), 3, false),
+        ("services: {a: {image: consul, scale: 3}}", 3, false),
+        ("services: {a: {image: nacos/nacos-server, scale: 3}}", 3, false),
+        ("bootstrap_expect = 2\nbind_addr = \"10.1.0.1\"\nretry_join = [\"10.0.0.1\", \"10.0.0.2\"]", 3, false),
     ] {
         let cluster = cluster(&[("text", text)]);
         assert_eq!(cluster.options[0].1, count.to_string(), "{text}");
@@ -83,6 +88,8 @@ fn only_the_zones_in_the_files_are_used() {
         ("bootstrap_expect = 3\nnode_meta { zone = \"east\" }", &["east n1"], &["n2", "n3"]),
         ("bootstrap_expect = 3\nautopilot { redundancy_zone_tag = \"az\" }", &[], &["n1", "n2", "n3"]),
         ("a.az1:8848\nb:8848", &["az1 n1"], &["n2"]),
+        ("a.rack1.dc1:8848\nb.rack2.dc1:8848", &["dc1 n1 n2"], &[]),
+        ("eu-nacos-a:8848\neu-nacos-b:8848", &[], &["n1", "n2"]),
         (pinned, &["eu-west-1b n1 n2"], &[]),
     ] {
         let cluster = cluster(&[("text", text)]);
@@ -94,6 +101,12 @@ fn only_the_zones_in_the_files_are_used() {
 #[test]
 fn servers_with_one_address_share_a_machine() {
     let swarm = "services: {a: {image: etcd, deploy: {replicas: 2, placement: {max_replicas_per_node: 1}}}}";
+    let pod = "---\napiVersion: v1\nkind: Pod\nspec: {nodeName: w, containers: [{image: etcd}]}\n";
+    let pods = pod.repeat(2);
+    let docker_runs = |network: &str| {
+        let cluster = "--initial-cluster a=http://a:2380,b=http://b:2380";
+        ["a", "b"].map(|name| format!("docker run {network} etcd:3 etcd --name {name} {cluster}\n")).concat()
+    };
     for (text, groups) in [
         (
             "nacos.member.list=10.0.0.1:1,10.0.0.1:2,10.0.0.2:1\ndb.url.0=jdbc:mysql://10.0.0.2:3306/a",
@@ -103,6 +116,10 @@ fn servers_with_one_address_share_a_machine() {
         ("ETCD_INITIAL_CLUSTER=a=http://one:1,b=http://two:1,c=http://ONE:2", "n1 n3"),
         ("server = true\nretry_join = [\"a:1\", \"a:2\", \"b:1\"]", "n1 n2"),
         ("server.1=${HOST:-a}:1:2\nserver.2=${HOST:-b}:1:2", ""),
+        ("server.1=${HOST}:1:2\nserver.2=${HOST}:3:4\nserver.3=${OTHER}:1:2", "n1 n2"),
+        (pods.as_str(), "n1 n2"),
+        (&docker_runs("--network kv"), "n1 n2"),
+        (&docker_runs("--net=host"), ""),
         (swarm, ""),
     ] {
         let found: Vec<String> =

@@ -138,7 +138,7 @@ impl<'a> Report<'a> {
             let (count, names) = (voters_among(&servers), cluster.own_names(servers));
             add(
                 text!("Losing the host of {names} loses quorum: it runs {count} of {total} voters"),
-                text!("Servers with one address, or in one Compose file, run on one machine"),
+                text!("Servers with one address, or in one Compose file or Docker network, run on one machine"),
                 text!("Give each voter a host of its own"),
             );
         }
