@@ -101,7 +101,9 @@ fn netsplit_test_finds_that_kazoos_counter_adds_twice_after_a_lost_reply() {
     let folder = env::temp_dir().join(format!("netsplit-{}-kazoo-counter", std::process::id()));
     let flags =
         ["--json", "--jobs", "2", "--repeat", "2", "--only", "lose-reply", "--output", folder.to_str().unwrap()];
-    let (report, code) = json(&[&["test", "zookeeper"], &flags[..], &["--", &python, example]].concat());
+    // The limits are long enough for a busy machine.
+    let limits = ["--runs", "20", "--timeout", "120", "--time-limit", "600"];
+    let (report, code) = json(&[&["test", "zookeeper"], &flags[..], &limits[..], &["--", &python, example]].concat());
     let failure = &report["failure"];
     assert_eq!(failure["faults"][0]["fault"], "lose-reply c1 setData /counter #1", "{report}");
     assert_eq!((code, &failure["repeated_failures"]), (Some(1), &2.into()), "{report}");

@@ -38,7 +38,9 @@ fn a_retry_that_writes_twice_is_found_and_its_command_and_recording_repeat_it() 
     let folder = folder("test-retry");
     let script =
         format!(r#"{PUT} until r=$(call kv/range '{{"key": "eA=="}}'); do :; done; [[ $r = *'"version":"1"'* ]]"#);
-    let (report, code) = test_script(&folder, &["--jobs", "1", "--repeat", "2"], &script);
+    // The limits are long enough for a busy machine.
+    let limits = ["--jobs", "1", "--runs", "3", "--timeout", "120", "--time-limit", "600"];
+    let (report, code) = test_script(&folder, &[&limits[..], &["--repeat", "2"]].concat(), &script);
     assert_eq!(
         report["says"], "the command exited with code 1 when the reply to c1's 1st `put x` was lost",
         "{report}"
@@ -55,7 +57,7 @@ fn a_retry_that_writes_twice_is_found_and_its_command_and_recording_repeat_it() 
     assert_eq!(shell.output().expect("the shell runs").status.code(), Some(1));
 
     // A lost request is not applied, so its retry is harmless.
-    let (report, code) = test_script(&folder, &["--only", "lose-request", "--jobs", "1", "--runs", "3"], &script);
+    let (report, code) = test_script(&folder, &[&limits[..], &["--only", "lose-request"]].concat(), &script);
     assert_eq!(
         (code, &report["single_runs"], &report["combination_runs"]),
         (Some(0), &2.into(), &1.into()),

@@ -25,7 +25,7 @@ const MIN_DEFAULT_JOBS: u64 = 4;
 const MAX_DEFAULT_JOBS: u64 = 16;
 const MAX_SECONDS: f64 = 1e6;
 
-/// Set by Ctrl-C, SIGTERM and SIGHUP.
+/// Set by Ctrl-C, SIGTERM, SIGHUP and SIGQUIT.
 static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 
 #[derive(Args)]
@@ -116,11 +116,15 @@ fn watch_signals() -> io::Result<()> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let context = runtime.handle().enter();
     runtime.spawn(set_interrupted(interruption()?));
-    // The command has its own process group, so it does not get the terminal's hangup.
+    // The command has its own process group, so it does not get the terminal's signals.
     #[cfg(unix)]
     {
-        let mut hangup = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::hangup())?;
-        runtime.spawn(set_interrupted(async move { hangup.recv().await.unwrap_or_default() }));
+        use tokio::signal::unix::{SignalKind, signal};
+
+        for kind in [SignalKind::hangup(), SignalKind::quit()] {
+            let mut signals = signal(kind)?;
+            runtime.spawn(set_interrupted(async move { signals.recv().await.unwrap_or_default() }));
+        }
     }
     drop(context);
     thread::spawn(move || runtime.block_on(std::future::pending::<()>()));

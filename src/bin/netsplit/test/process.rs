@@ -82,6 +82,17 @@ impl Orphans {
             inherited: children(),
         }
     }
+
+    /// Whether a child descends from the command. The orphans of inherited children are adopted too, and lack its
+    /// environment.
+    #[cfg(target_os = "linux")]
+    fn is_own(&self, child: rustix::process::Pid) -> bool {
+        let has_run_variable = || {
+            let environment = std::fs::read(format!("/proc/{}/environ", child.as_raw_nonzero())).unwrap_or_default();
+            environment.split(|byte| *byte == 0).any(|variable| variable.starts_with(b"NETSPLIT_RUN_DIR="))
+        };
+        self.inherited.is_empty() || (!self.inherited.contains(&child) && has_run_variable())
+    }
 }
 
 impl Drop for Orphans {
@@ -91,9 +102,8 @@ impl Drop for Orphans {
             use rustix::process::{Signal, WaitOptions, kill_process, waitpid};
 
             // The children of a killed orphan are adopted in turn.
-            while let Some(orphan) = children()
-                .into_iter()
-                .find(|child| !self.inherited.contains(child) && kill_process(*child, Signal::KILL).is_ok())
+            while let Some(orphan) =
+                children().into_iter().find(|child| self.is_own(*child) && kill_process(*child, Signal::KILL).is_ok())
             {
                 let _reaped = waitpid(Some(orphan), WaitOptions::empty());
             }

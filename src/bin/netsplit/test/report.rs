@@ -62,7 +62,12 @@ fn headline(report: &Report, args: &TestArgs) -> String {
     let ending = |run: &Run| run.failure.map(Failure::description).unwrap_or_default();
     match &report.verdict {
         Verdict::Passed if args.faults.is_empty() => {
-            format!("the command passed {} with faults", counted(report.coverage.runs(), "run"))
+            let Coverage { single_faults, single_runs, missed_runs, .. } = report.coverage;
+            let runs = counted(report.coverage.runs() - missed_runs, "run");
+            match single_faults.saturating_sub(single_runs) {
+                0 => format!("the command passed {runs} with faults"),
+                untried => format!("the command passed {runs} with faults; single faults not tried: {untried}"),
+            }
         }
         Verdict::Passed => format!("the command passed when {}", sentence(&args.faults)),
         Verdict::Failed(Counterexample { run, .. }) => {
