@@ -83,31 +83,6 @@ const CHANGED_PIXELS_JS: &str = "const canvas = document.querySelector('.diagram
     window.previousPixels = now;
     return now.filter((value, i) => Math.abs(value - then[i]) > 8).length / now.length";
 
-/// Reopening the view discards the cache, so the picture must not change, wherever the playhead has been.
-#[wasm_bindgen_test]
-async fn cached_diagram_tiles_match_a_fresh_drawing() {
-    let page = open_partitioned_run().await;
-    page.press("1").await;
-    page.wait_until("the trace has loaded", |page| !page.text().contains("Loading …")).await;
-    let changed = async || {
-        page.wait_for_rest().await;
-        page.run_js(CHANGED_PIXELS_JS).as_f64().expect("a fraction")
-    };
-    for keys in [&["Home", "ArrowRight", "ArrowRight"][..], &["End"], &["Home", "Space", "Space"]] {
-        for key in keys {
-            page.press(key).await;
-            page.run_frames(10).await;
-        }
-        assert!(changed().await > 0.005, "the diagram shows another time");
-        page.press("1").await;
-        page.wait_until("the diagram is closed", |page| !page.has("application", "Space-time diagram…")).await;
-        page.press("1").await;
-        page.wait_until("the trace has loaded", |page| !page.text().contains("Loading …")).await;
-        let fraction = changed().await;
-        assert!(fraction < 0.001, "{fraction} of the pixels differ after {keys:?}");
-    }
-}
-
 #[wasm_bindgen_test]
 async fn charts_properties_and_a_seed_sweep_are_shown() {
     let page = open_partitioned_run().await;
@@ -135,5 +110,35 @@ pub async fn check_every_view(page: &Page) {
         page.wait_until("the view has loaded", |page| !page.text().contains("Loading …")).await;
         page.assert_fits_width();
         page.assert_controls_are_named();
+    }
+}
+
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
+
+    /// Reopening the view discards the cache, so the picture must not change, wherever the playhead has been.
+    #[wasm_bindgen_test]
+    async fn cached_diagram_tiles_match_a_fresh_drawing() {
+        let page = open_partitioned_run().await;
+        page.press("1").await;
+        page.wait_until("the trace has loaded", |page| !page.text().contains("Loading …")).await;
+        let changed = async || {
+            page.wait_for_rest().await;
+            page.run_js(CHANGED_PIXELS_JS).as_f64().expect("a fraction")
+        };
+        for keys in [&["Home", "ArrowRight", "ArrowRight"][..], &["End"], &["Home", "Space", "Space"]] {
+            for key in keys {
+                page.press(key).await;
+                page.run_frames(10).await;
+            }
+            assert!(changed().await > 0.005, "the diagram shows another time");
+            page.press("1").await;
+            page.wait_until("the diagram is closed", |page| !page.has("application", "Space-time diagram…")).await;
+            page.press("1").await;
+            page.wait_until("the trace has loaded", |page| !page.text().contains("Loading …")).await;
+            let fraction = changed().await;
+            assert!(fraction < 0.001, "{fraction} of the pixels differ after {keys:?}");
+        }
     }
 }

@@ -38,21 +38,26 @@ async fn a_lease_outlives_its_leader_and_a_watch_is_compacted_away() {
     }
 }
 
-#[wasm_bindgen_test]
-async fn an_outage_is_repaired_with_force_new_cluster() {
-    let script = "system etcd\nfire n1 election\nuntil elected\nrun 1s\ncrash n2 power\ncrash n3 power\nrun 3s";
-    let page = Page::open_script(script).await;
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
 
-    page.click("button", "n1, …").await;
-    page.click("button", "Crash").await;
-    page.wait_until("n1 is down", |page| page.has_status("n1", "down")).await;
-    page.click("button", "More").await;
-    page.click("button", "Restart with --force-new-cluster").await;
-    page.press("Escape").await;
-    page.step_until("n1 leads alone", |page| page.has_status("n1", "leading")).await;
+    #[wasm_bindgen_test]
+    async fn an_outage_is_repaired_with_force_new_cluster() {
+        let script = "system etcd\nfire n1 election\nuntil elected\nrun 1s\ncrash n2 power\ncrash n3 power\nrun 3s";
+        let page = Page::open_script(script).await;
 
-    page.open_options().await;
-    let timeout = page.names("textbox").into_iter().find(|name| name.contains("election-timeout"));
-    page.submit(&timeout.expect("a field for the election timeout"), "400ms").await;
-    page.wait_for_text("should be at least as 5 times as --heartbeat-interval[100ms]").await;
+        page.click("button", "n1, …").await;
+        page.click("button", "Crash").await;
+        page.wait_until("n1 is down", |page| page.has_status("n1", "down")).await;
+        page.click("button", "More").await;
+        page.click("button", "Restart with --force-new-cluster").await;
+        page.press("Escape").await;
+        page.step_until("n1 leads alone", |page| page.has_status("n1", "leading")).await;
+
+        page.open_options().await;
+        let timeout = page.names("textbox").into_iter().find(|name| name.contains("election-timeout"));
+        page.submit(&timeout.expect("a field for the election timeout"), "400ms").await;
+        page.wait_for_text("should be at least as 5 times as --heartbeat-interval[100ms]").await;
+    }
 }

@@ -35,42 +35,6 @@ async fn first_failing_seed(system: &str, bug: &str) -> u64 {
 }
 
 #[wasm_bindgen_test]
-async fn a_counterexample_is_found_replayed_and_shared() {
-    let page = Page::open_at("#lock_queue/contention").await;
-    page.pause().await;
-    assert!(!page.has("image", "Harmed"), "{}", page.text());
-    page.press("9").await;
-    page.find("button", "Find a bug").await;
-    assert!(page.find("radio", "This cluster…").await.matches(":checked"), "the scenario sets an option");
-    page.click("radio", "Random configurations…").await;
-    start_fuzzing(&page, "no_fencing").await;
-    page.wait_for_text("Found a violation").await;
-    let seed = first_failing_seed("lock_queue", "no_fencing").await;
-    assert_eq!(run_count(&page), seed, "the smallest failing seed wins with any number of workers");
-    assert!(page.text().contains(&format!("Found with seed {seed}.")), "{}", page.text());
-
-    page.click("button", "Replay").await;
-    page.wait_for_text(&format!("counterexample from seed {seed}")).await;
-    assert!(page.has("button", "Play"), "the run is paused");
-    assert!(!page.has("image", "Harmed"), "the playhead is before the violation:\n{}", page.text());
-    page.click("button", "Share").await;
-    page.wait_until("the link is in the address", |page| page.fragment().contains("#v1.")).await;
-    page.wait_for_replies().await;
-    let shared_at = page.clock();
-
-    page.open_in_new_tab(&page.fragment()).await;
-    page.wait_for_run().await;
-    assert!(page.has("button", "r1, …"));
-    assert_eq!(page.clock(), shared_at);
-    assert!(!page.has("image", "Harmed") && !page.text().contains("expects"), "{}", page.text());
-    page.click("button", "Play").await;
-    page.find("image", "Harmed").await;
-    page.find("button", "Play").await;
-    page.press("4").await;
-    page.wait_for_text("invariants violated").await;
-}
-
-#[wasm_bindgen_test]
 async fn fuzzing_can_be_stopped_and_resumed() {
     let page = Page::open().await;
     page.click("button", "Pause").await;
@@ -96,4 +60,45 @@ async fn fuzzing_can_be_stopped_and_resumed() {
     page.wait_until("fuzzing continues", |page| run_count(page) > 60).await;
     page.click("button", "Stop").await;
     page.wait_for_text("Stopped").await;
+}
+
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
+
+    #[wasm_bindgen_test]
+    async fn a_counterexample_is_found_replayed_and_shared() {
+        let page = Page::open_at("#lock_queue/contention").await;
+        page.pause().await;
+        assert!(!page.has("image", "Harmed"), "{}", page.text());
+        page.press("9").await;
+        page.find("button", "Find a bug").await;
+        assert!(page.find("radio", "This cluster…").await.matches(":checked"), "the scenario sets an option");
+        page.click("radio", "Random configurations…").await;
+        start_fuzzing(&page, "no_fencing").await;
+        page.wait_for_text("Found a violation").await;
+        let seed = first_failing_seed("lock_queue", "no_fencing").await;
+        assert_eq!(run_count(&page), seed, "the smallest failing seed wins with any number of workers");
+        assert!(page.text().contains(&format!("Found with seed {seed}.")), "{}", page.text());
+
+        page.click("button", "Replay").await;
+        page.wait_for_text(&format!("counterexample from seed {seed}")).await;
+        assert!(page.has("button", "Play"), "the run is paused");
+        assert!(!page.has("image", "Harmed"), "the playhead is before the violation:\n{}", page.text());
+        page.click("button", "Share").await;
+        page.wait_until("the link is in the address", |page| page.fragment().contains("#v1.")).await;
+        page.wait_for_replies().await;
+        let shared_at = page.clock();
+
+        page.open_in_new_tab(&page.fragment()).await;
+        page.wait_for_run().await;
+        assert!(page.has("button", "r1, …"));
+        assert_eq!(page.clock(), shared_at);
+        assert!(!page.has("image", "Harmed") && !page.text().contains("expects"), "{}", page.text());
+        page.click("button", "Play").await;
+        page.find("image", "Harmed").await;
+        page.find("button", "Play").await;
+        page.press("4").await;
+        page.wait_for_text("invariants violated").await;
+    }
 }

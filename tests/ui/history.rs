@@ -38,23 +38,6 @@ async fn an_unexplained_operation_links_to_its_messages() {
     page.wait_for_text("get x").await;
 }
 
-/// A partial transfer violates the bank model, and a reused token violates the fenced-lock model.
-#[wasm_bindgen_test]
-async fn transactions_locks_and_registries_are_checked() {
-    for (scenario, model, violation) in [
-        ("two_phase_commit/no_overlooked", ", bank model", "Not linearizable: no order explains c1, read a b"),
-        ("mutex/unlock_by_anyone", ", mutex model", "Not linearizable: no order explains n1 t2, unlock a"),
-        ("lock_queue/volatile_tokens", ", fenced-lock model", "Not linearizable: no order explains c3, lock printer"),
-        ("nacos/own_registration", "Checked for: linearizable", "Not linearizable: no order explains c2"),
-    ] {
-        let page = Page::open_run(&format!("#{scenario}")).await;
-        page.press("8").await;
-        page.wait_for_text(model).await;
-        page.press("End").await;
-        page.wait_for_text(violation).await;
-    }
-}
-
 #[wasm_bindgen_test]
 async fn the_history_is_navigated_by_keyboard() {
     let page = open_non_linearizable_run().await;
@@ -88,20 +71,46 @@ fn canvas_brightness(page: &Page) -> f64 {
     mean.as_f64().expect("a number")
 }
 
-#[wasm_bindgen_test]
-async fn the_history_fits_the_window_and_is_redrawn_in_the_dark_theme() {
-    let page = open_non_linearizable_run().await;
-    page.click("button", "First error").await;
-    page.wait_for_text("No order explains this response").await;
-    page.assert_fits_width();
-    page.assert_controls_are_named();
-    page.wait_until("the canvas is light", |page| canvas_brightness(page) > 150.0).await;
-    page.choose_from_menu("Light or dark theme").await;
-    page.wait_until("the canvas is dark", |page| canvas_brightness(page) < 100.0).await;
-    // A longer history, with faults and concurrent clients.
-    page.go("#zab/two_partitions_in_turn").await;
-    page.wait_for_text("by 3 clients").await;
-    page.press("End").await;
-    page.find("button", "Play").await;
-    page.assert_fits_width();
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
+
+    /// A partial transfer violates the bank model, and a reused token violates the fenced-lock model.
+    #[wasm_bindgen_test]
+    async fn transactions_locks_and_registries_are_checked() {
+        for (scenario, model, violation) in [
+            ("two_phase_commit/no_overlooked", ", bank model", "Not linearizable: no order explains c1, read a b"),
+            ("mutex/unlock_by_anyone", ", mutex model", "Not linearizable: no order explains n1 t2, unlock a"),
+            (
+                "lock_queue/volatile_tokens",
+                ", fenced-lock model",
+                "Not linearizable: no order explains c3, lock printer",
+            ),
+            ("nacos/own_registration", "Checked for: linearizable", "Not linearizable: no order explains c2"),
+        ] {
+            let page = Page::open_run(&format!("#{scenario}")).await;
+            page.press("8").await;
+            page.wait_for_text(model).await;
+            page.press("End").await;
+            page.wait_for_text(violation).await;
+        }
+    }
+
+    #[wasm_bindgen_test]
+    async fn the_history_fits_the_window_and_is_redrawn_in_the_dark_theme() {
+        let page = open_non_linearizable_run().await;
+        page.click("button", "First error").await;
+        page.wait_for_text("No order explains this response").await;
+        page.assert_fits_width();
+        page.assert_controls_are_named();
+        page.wait_until("the canvas is light", |page| canvas_brightness(page) > 150.0).await;
+        page.choose_from_menu("Light or dark theme").await;
+        page.wait_until("the canvas is dark", |page| canvas_brightness(page) < 100.0).await;
+        // A longer history, with faults and concurrent clients.
+        page.go("#zab/two_partitions_in_turn").await;
+        page.wait_for_text("by 3 clients").await;
+        page.press("End").await;
+        page.find("button", "Play").await;
+        page.assert_fits_width();
+    }
 }

@@ -68,17 +68,22 @@ async fn an_election_is_shown_in_chinese() {
     assert!(!page.text().contains("时长"), "{}", page.text());
 }
 
-#[wasm_bindgen_test]
-async fn a_lock_is_shown_in_chinese() {
-    let page = open_at_time(PAUSED_HOLDER, "4s").await;
-    page.press("End").await;
-    page.wait_for_text("Time with two holders").await;
-    switch_to_chinese(&page).await;
-    page.wait_for_text("出现两个持有者的时长").await;
-    assert_no_english(&page, "the stage").await;
-    page.click("button", "c1，…").await;
-    assert_no_english(&page, "the inspector").await;
-    page.press("3").await;
-    page.wait_until("the view has loaded", |page| !page.text().contains("加载中")).await;
-    assert_no_english(&page, "the events").await;
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
+
+    #[wasm_bindgen_test]
+    async fn a_lock_is_shown_in_chinese() {
+        let page = open_at_time(PAUSED_HOLDER, "4s").await;
+        page.press("End").await;
+        page.wait_for_text("Time with two holders").await;
+        switch_to_chinese(&page).await;
+        page.wait_for_text("出现两个持有者的时长").await;
+        assert_no_english(&page, "the stage").await;
+        page.click("button", "c1，…").await;
+        assert_no_english(&page, "the inspector").await;
+        page.press("3").await;
+        page.wait_until("the view has loaded", |page| !page.text().contains("加载中")).await;
+        assert_no_english(&page, "the events").await;
+    }
 }

@@ -40,27 +40,6 @@ async fn page_keys_step_through_a_presentation() {
 }
 
 #[wasm_bindgen_test]
-async fn stepping_stops_at_the_end_of_the_scenario() {
-    let page = Page::open_at("#replication/asynchronous_loses_on_failover").await;
-    page.find("button", "n1, …").await;
-    page.press("End").await;
-    page.wait_for_text("Conclusion:").await;
-    page.find("button", "Play").await;
-    page.press("p").await;
-    page.find("button", "Exit").await;
-    let end = page.clock();
-    page.press("PageDown").await;
-    page.wait_for_text("End of the scenario.").await;
-    page.find("button", "Play").await;
-    assert!(page.clock() < end + 60.0, "it is paused at {}", page.clock());
-    page.press("r").await;
-    wait_for_start(&page, ("replication", "asynchronous_loses_on_failover")).await;
-    let start = page.clock();
-    page.press("PageDown").await;
-    page.wait_until("the scenario plays again", |page| page.has("button", "Play") && page.clock() > start).await;
-}
-
-#[wasm_bindgen_test]
 async fn the_future_is_hidden() {
     let page = Page::open_paused().await;
     page.press("End").await;
@@ -89,4 +68,30 @@ async fn a_range_loops_and_the_link_is_shown_as_a_qr_code() {
     page.find("image", "The link as a QR code").await;
     page.wait_until("the code is drawn", |page| page.count("[aria-label='The link as a QR code'] path[d^=M]") > 0)
         .await;
+}
+
+/// Slow cases, which only `cargo xtask test --all` runs.
+mod extended {
+    use super::*;
+
+    #[wasm_bindgen_test]
+    async fn stepping_stops_at_the_end_of_the_scenario() {
+        let page = Page::open_at("#replication/asynchronous_loses_on_failover").await;
+        page.find("button", "n1, …").await;
+        page.press("End").await;
+        page.wait_for_text("Conclusion:").await;
+        page.find("button", "Play").await;
+        page.press("p").await;
+        page.find("button", "Exit").await;
+        let end = page.clock();
+        page.press("PageDown").await;
+        page.wait_for_text("End of the scenario.").await;
+        page.find("button", "Play").await;
+        assert!(page.clock() < end + 60.0, "it is paused at {}", page.clock());
+        page.press("r").await;
+        wait_for_start(&page, ("replication", "asynchronous_loses_on_failover")).await;
+        let start = page.clock();
+        page.press("PageDown").await;
+        page.wait_until("the scenario plays again", |page| page.has("button", "Play") && page.clock() > start).await;
+    }
 }

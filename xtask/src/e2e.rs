@@ -26,7 +26,7 @@ const MEASUREMENTS: &str = "figures::";
 /// The end-to-end tests that only apply to the size-optimised site.
 const PUBLISHED_ONLY: &str = "published::";
 /// The tests of the exact layout, and other slow ones.
-const EXTENDED: &str = "extended::";
+pub const EXTENDED: &str = "extended::";
 
 /// Runs only the end-to-end tests.
 pub fn e2e(mut args: Args) -> TaskResult {

@@ -63,9 +63,15 @@ pub fn test(mut args: Args) -> TaskResult {
     let real_clients = thread::spawn(move || real_clients::test(&clients));
     let (site, chromium) = (site::development_folder(), WasmTests::chromium(&tools, &chromedriver));
     steps.step("trunk build", || site::development(&tools, &site))?;
-    steps.step("unit tests in Chromium", || chromium.run_units(all))?;
-    steps.step("UI tests in Chromium", || chromium.run_ui(&site, ""))?;
-    steps.step("end-to-end tests", || e2e::run_tests(&chromedriver, &site, &e2e::selection(false, all)))?;
+    // The UI tests run one at a time, and leave a core to the others.
+    steps.step("UI, end-to-end and unit tests in Chromium", || {
+        thread::scope(|scope| {
+            let ui = scope.spawn(|| chromium.run_ui(&site, "", all));
+            let others = e2e::run_tests(&chromedriver, &site, &e2e::selection(false, all))
+                .and_then(|()| chromium.run_units(all));
+            ui.join().expect("running a command does not panic").and(others)
+        })
+    })?;
     steps.step("rest of the native tests", || native.finish())?;
     steps.step("tests with real clients", || real_clients.join().expect("running a command does not panic"))?;
     let mut ending = String::new();

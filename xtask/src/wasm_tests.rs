@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::{
     Args, browser,
+    e2e::EXTENDED,
     files::{copy_dir, read, write},
     root,
     run::{TaskResult, run},
@@ -33,7 +34,7 @@ pub fn ui(mut args: Args) -> TaskResult {
     args.finish()?;
     let (tools, chromedriver, site) = (tools::ensure_trunk()?, browser::chromium()?, site::development_folder());
     site::development(&tools, &site)?;
-    WasmTests::chromium(&tools, &chromedriver).run_ui(&site, &filter.unwrap_or_default())
+    WasmTests::chromium(&tools, &chromedriver).run_ui(&site, &filter.unwrap_or_default(), true)
 }
 
 impl<'a> WasmTests<'a> {
@@ -54,12 +55,16 @@ impl<'a> WasmTests<'a> {
     }
 
     /// Runs the UI tests whose names contain `filter`, on the workers and styles of `site`.
-    pub fn run_ui(&self, site: &Path, filter: &str) -> TaskResult {
+    pub fn run_ui(&self, site: &Path, filter: &str, with_extended: bool) -> TaskResult {
         // The test runner serves only its package's folder.
         copy_dir(site, &root().join("tests/ui/site"))?;
         let run_in = |settings: &str, selection: &[&str]| {
             let mut tests = self.command(settings)?;
-            run(rustc_wrapper::install(tests.args(["--profile=dev", "--package=ui", "--"]).args(selection)))
+            tests.args(["--profile=dev", "--package=ui", "--"]).args(selection);
+            if !with_extended {
+                tests.args(["--skip", EXTENDED]);
+            }
+            run(rustc_wrapper::install(&mut tests))
         };
         if !filter.starts_with("phone") {
             run_in("tests/ui/webdriver.json", &[filter, "--skip", PHONE])?;
@@ -78,7 +83,8 @@ impl<'a> WasmTests<'a> {
         if let Some(shell) = &self.headless_shell {
             capabilities["goog:chromeOptions"]["binary"] = json!(shell);
         }
-        let file = target().join("webdriver.json");
+        // Tests with different settings run at the same time.
+        let file = target().join(settings.replace('/', "-"));
         write(&file, &capabilities.to_string())?;
 
         let mut tests = Command::new("cargo");
