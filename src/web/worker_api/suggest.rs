@@ -5,10 +5,16 @@ use text::{Text, text};
 /// If there are more names than this, a hint lists only the [`SIMILAR_NAMES`] most similar ones.
 const MAX_LISTED_NAMES: usize = 16;
 const SIMILAR_NAMES: usize = 6;
+/// No known name is this long, and comparing all of a junk word would take seconds.
+const MAX_COMPARED_BYTES: usize = 256;
+
+fn compared_part(name: &str) -> &str {
+    &name[..name.floor_char_boundary(MAX_COMPARED_BYTES)]
+}
 
 /// The known name that `name` is most likely a typo of. About one edit in three characters is tolerated.
 pub fn closest<'b>(name: &str, known: impl Iterator<Item = &'b str>) -> Option<&'b str> {
-    let name = name.to_lowercase();
+    let name = compared_part(name).to_lowercase();
     let (distance, closest) = known.map(|known| (strsim::osa_distance(&name, &known.to_lowercase()), known)).min()?;
     let length = closest.chars().count();
     (distance < length && distance <= (length / 3).clamp(1, 3)).then_some(closest)
@@ -27,7 +33,7 @@ fn suggest(name: &str, known: Vec<&str>) -> Text {
         None if known.is_empty() => text!("this system has none"),
         None if known.len() <= MAX_LISTED_NAMES => text!("available: {names}", names = list(&known)),
         None => {
-            let similarity = |known: &&str| strsim::sorensen_dice(name, known);
+            let similarity = |known: &&str| strsim::sorensen_dice(compared_part(name), known);
             let mut by_similarity = known;
             by_similarity.sort_by(|a, b| similarity(b).total_cmp(&similarity(a)));
             text!("available: {names}, …", names = list(&by_similarity[..SIMILAR_NAMES]))
