@@ -5,12 +5,8 @@ use std::io::{self, Read};
 
 use engine::script::is_recording;
 use recordings::{DETECTION_BYTES, Format, MAX_HISTORY_BYTES};
-use text::Diagnostic;
 
 use crate::error::BadInput;
-
-/// An error does not quote a longer line, because laying it out takes half a second per megabyte.
-const MAX_QUOTED_BYTES: usize = 256 << 10;
 
 /// Reads and decodes a file, or standard input for `-`. `format` is the one that the user gave.
 pub fn read(path: &str, format: Option<Format>) -> Result<String, BadInput> {
@@ -42,14 +38,4 @@ pub fn read(path: &str, format: Option<Format>) -> Result<String, BadInput> {
         return Err(too_large());
     }
     recordings::decode(bytes).map_err(bad)
-}
-
-/// Like [`BadInput::in_file`], for a text whose lines may be very long.
-pub fn error_in(path: &str, text: &str, diagnostic: Diagnostic) -> BadInput {
-    let line = diagnostic.line.checked_sub(1).and_then(|index| text.lines().nth(index as usize));
-    if line.is_some_and(|line| line.len() <= MAX_QUOTED_BYTES) {
-        BadInput::in_file(path, text, diagnostic)
-    } else {
-        BadInput::of(path, diagnostic)
-    }
 }

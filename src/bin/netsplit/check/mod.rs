@@ -78,7 +78,7 @@ pub fn check(args: &CheckArgs) -> Result<ExitCode, BadInput> {
     });
     let report = recordings::file::check_file_with(&text, &options, nil_reads, &mut keep_going);
     drop(progress);
-    let report = report.map_err(|diagnostic| input::error_in(&args.file, &text, diagnostic))?;
+    let report = report.map_err(|diagnostic| BadInput::in_file(&args.file, &text, diagnostic))?;
     let FileReport { parsed: ParsedHistory { history, faults, format }, kind, report, conflict, assumption, notes } =
         report;
     let seconds = start.elapsed().as_secs_f64();

@@ -11,13 +11,13 @@ use recordings::Verdict;
 use serde_json::json;
 use text::Diagnostic;
 
-use super::{CheckArgs, exit_code, input};
+use super::{CheckArgs, exit_code};
 use crate::error::BadInput;
 use crate::millis;
 use crate::terminal::{BAD, GOOD, UNDECIDED, print, styled, time_limit_bar};
 
 pub(super) fn check(args: &CheckArgs, text: &str) -> Result<ExitCode, BadInput> {
-    let bad = |diagnostic| input::error_in(&args.file, text, diagnostic);
+    let bad = |diagnostic| BadInput::in_file(&args.file, text, diagnostic);
     if args.model.is_some() || args.format.is_some() || args.initial.is_some() || args.nil_reads.is_some() {
         let hint = "leave out --model, --format, --initial and --nil-reads";
         return Err(bad(Diagnostic::new("a recorded session is checked against its system's own guarantee", hint)));
