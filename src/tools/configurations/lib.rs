@@ -2,7 +2,7 @@
 //!
 //! `detect` recognises each file and parses it (`syntax`) into settings, or into the processes that it starts (`launch`).
 //! `input` puts the files together. The product's module maps the settings that it knows to options of a `Draft`, which
-//! validates them and lists all others as ignored. What the files leave open is handed on as a `Deployment`.
+//! validates them and lists all others as ignored. Unknown sizes and zones are recorded in a `Deployment`.
 //!
 //! Files contain secrets. Only numbers, switches and the names of zones, members, files and settings may leave this crate,
 //! also in errors.

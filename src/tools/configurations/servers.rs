@@ -9,7 +9,7 @@ use crate::zones::{host, zone_in_host};
 
 const MAX_NAME_BYTES: usize = 63;
 
-/// What the files say about a server. A string is empty if they do not give it.
+/// A server's name, host and zone. A string is empty if the files do not give it.
 #[derive(Clone, Debug, Default)]
 pub struct Server {
     pub name: String,
@@ -85,7 +85,7 @@ pub fn started_count(workloads: &[Workload]) -> usize {
     workloads.iter().map(|workload| workload.count).sum()
 }
 
-/// Completes `servers` with what their containers say. They are paired by name, or else in order. Returns whether
+/// Adds their containers' names, hosts and zones to `servers`. They are paired by name, or else in order. Returns whether
 /// containers share a machine.
 pub fn add_containers(servers: &mut [Server], workloads: &[Workload]) -> bool {
     let containers: Vec<Server> = workloads.iter().flat_map(Workload::servers).take(servers.len()).collect();

@@ -31,7 +31,7 @@ const CONTINENTS: [&str; 16] = [
     "northamerica",
     "southamerica",
 ];
-/// What the second word of a region starts with: a direction, or a city of Alibaba Cloud.
+/// The prefixes of a region's second word: directions, and the cities of Alibaba Cloud.
 const AREAS: &str = "central east north south west beijing chengdu fuzhou guangzhou hangzhou heyuan hongkong huhehaote \
     nanjing qingdao shanghai shenzhen wuhan wulanchabu zhangjiakou";
 

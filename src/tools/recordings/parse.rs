@@ -12,7 +12,7 @@ use crate::{Fault, Format, History, calls, drain, edn, encoding, jepsen_log, jso
 /// The length of a file's start that [`check_start`] needs. A Jepsen log has the output of its set-up before the history.
 pub const DETECTION_BYTES: u64 = 8 << 20;
 
-/// Rejects a large file that is no history, given its first [`DETECTION_BYTES`] after decompression. A shorter file is
+/// Rejects a large file that is not a history, given its first [`DETECTION_BYTES`] after decompression. A shorter file is
 /// left to [`parse`]. The format is detected if it is `None`.
 ///
 /// # Errors

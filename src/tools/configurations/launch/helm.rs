@@ -1,4 +1,4 @@
-//! Helm values and templates. Only the chart knows what they mean, so the answer is the command that renders them.
+//! Helm values and templates. They cannot be read without their chart, so the error gives the `helm template` command.
 
 use text::{Text, text};
 use worker_api::import::ImportError;

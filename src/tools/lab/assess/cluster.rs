@@ -39,7 +39,7 @@ pub struct Cluster {
     pub title: String,
     /// Where the assessed cluster differs from the user's description, as sentences without a full stop.
     pub notes: Vec<Text>,
-    /// What the configuration files say besides the settings, and what they leave open that the user has not supplied.
+    /// Member names, shared hosts, and the unknown size or zones that the user has not supplied.
     pub deployment: Deployment,
     pub(super) interface: Interface,
     pub(super) skips_zones: bool,

@@ -24,7 +24,7 @@ pub struct Finding {
     pub severity: Severity,
     /// The consequence.
     pub text: Text,
-    /// What the finding rests on; `None` for a plain observation.
+    /// The assumption on which the finding depends; `None` for a plain observation.
     pub assumption: Option<Text>,
     /// `None` for a plain observation, and in a partial report.
     pub next_step: Option<Text>,

@@ -1,4 +1,4 @@
-//! What a cluster's configuration files leave open. A cluster with such a gap cannot pass.
+//! The facts that configuration files lack, such as the size or the zones. A cluster with such a gap cannot pass.
 
 use text::{Text, text};
 use worker_api::assess::Answers;

@@ -6,7 +6,7 @@
 //! - `cluster` prepares the user's settings, and `failure` lists the failures that apply to them.
 //! - `experiment` runs one failure from a shared start-up, and `requests` measures what its clients saw.
 //! - `sweep` varies one option.
-//! - `gaps` lists what the user's files leave open.
+//! - `gaps` lists the facts that the user's files lack.
 //! - `report` turns results into numbers; `verdict`, `findings`, `recommendation` and `assumptions` into sentences; and
 //!   [`html`] renders those.
 

@@ -1,4 +1,4 @@
-//! What the sweep says about the current value, and the value that it recommends.
+//! The sweep's assessment of the current value, and its recommended value.
 
 use text::{Text, text};
 

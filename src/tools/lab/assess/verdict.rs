@@ -32,7 +32,7 @@ impl Verdict {
 impl Report<'_> {
     pub fn verdict(&self) -> Verdict {
         let cluster = self.cluster();
-        // A failure holds whatever the unknown zones are, but not whatever the size is.
+        // A failing verdict stands if the zones are unknown, but not if the size is.
         if !cluster.deployment.refused.is_empty() || self.fatal_loss().is_some() && !cluster.is_guessed() {
             Verdict::Fails
         } else if !cluster.gaps().is_empty() {
@@ -87,7 +87,7 @@ impl Report<'_> {
         })
     }
 
-    /// What the runs show if no loss is fatal.
+    /// The result of the runs if no loss is fatal.
     pub(super) fn survived_losses(&self) -> Text {
         let (cluster, done, seeds) = (self.cluster(), self.seeds_done(), self.assessment.seeds);
         let covers_zones = !cluster.skips_zones && cluster.servers().all(|id| cluster.zone_of(id).is_some());
