@@ -13,8 +13,8 @@ use engine::script::Script;
 use engine::system::RecordOptions;
 
 use comparison::{
-    Group, Mismatch, Sample, align_columns, cell, is_served, known_difference_note, known_served_difference,
-    measurements, mismatch, parse_recording, summarize,
+    Group, KnownDifference, Mismatch, Sample, align_columns, cell, describe_mismatch, is_served, measurements,
+    mismatch, parse_recording, served_difference_note, summarize,
 };
 
 const SEEDS: u64 = 24;
@@ -90,9 +90,9 @@ fn check(system: &str, product: &str) {
             let row = format!("{name} | {} | {}", cell(&real), cell(&simulated));
             let result = match (mismatch(system, &real, &simulated), known_difference(&script, name)) {
                 (None, None) => "agrees".to_owned(),
-                (Some(found), Some((kind, reason))) if found.name() == kind => known_difference_note(found, reason),
+                (Some(_), Some(known)) if known.explains(system, &real, &simulated) => known.note(),
                 (Some(found), _) => {
-                    errors.push(format!("{experiment}: {row}: the {} differ", found.name()));
+                    errors.push(format!("{experiment}: {row}: {}", describe_mismatch(found, &real, &simulated)));
                     "**differs**".to_owned()
                 }
                 (None, Some(_)) => {
@@ -129,8 +129,7 @@ fn served_cell(
     }
     let samples = recording.iter().find(|(title, _)| *title == experiment);
     let served = samples.map(|(_, samples)| summarize(samples, measurement)).unwrap_or_default();
-    let note = mismatch(system, real, &served)
-        .and_then(|found| known_served_difference(&serve_differences(), [system, experiment, measurement], found));
+    let note = served_difference_note(&serve_differences(), [system, experiment, measurement], real, &served);
     cell(&served) + &note.map(|note| format!("<br>{note}")).unwrap_or_default()
 }
 
@@ -139,10 +138,11 @@ fn annotation(line: &str) -> Option<(&str, &str)> {
     line.strip_prefix("# ")?.split_once(": ")
 }
 
-/// The kind of mismatch that a script declares for a measurement, and its reason.
-fn known_difference<'a>(script: &'a str, measurement: &str) -> Option<(&'a str, &'a str)> {
+/// The difference that a script declares for a measurement.
+fn known_difference<'a>(script: &'a str, measurement: &str) -> Option<KnownDifference<'a>> {
     let declared = |line: &'a str| line.strip_prefix("# difference: ")?.strip_prefix(measurement)?.strip_prefix(" | ");
-    Some(script.lines().find_map(declared)?.split_once(" | ").expect("`# difference: NAME | KIND | REASON`"))
+    let (check, reason) = script.lines().find_map(declared)?.split_once(" | ").expect("`NAME | CHECK | REASON`");
+    Some(KnownDifference::new(check, reason))
 }
 
 fn simulate_all_seeds(script: &str) -> Vec<Sample> {
@@ -238,7 +238,7 @@ fn check_table(system: &str, table: &str) -> Result<(), String> {
 
 /// Models with one wrong option: the system, the option, and an experiment that must notice it. Each main timeout is
 /// 25% too short and too long, or as near to that as an integer option allows. The short test takes the first five.
-const WRONG_MODELS: [(&str, &str, &str); 20] = [
+const WRONG_MODELS: [(&str, &str, &str); 21] = [
     ("etcd", "election_timeout 1250ms", "Kill both followers"),
     ("zookeeper", "session_timeout 12500ms", "Pause a follower just after a request"),
     ("zookeeper", "session_timeout 14s", "Kill a session holder"),
@@ -254,6 +254,7 @@ const WRONG_MODELS: [(&str, &str, &str); 20] = [
     ("zookeeper", "sync_limit 4", "Cut off a follower"),
     ("zookeeper", "sync_limit 6", "Cut off a follower"),
     ("consul", "raft_multiplier 4", "Kill both followers"),
+    ("consul", "raft_multiplier 6", "Kill both followers"),
     ("consul", "raft_multiplier 7", "Kill both followers"),
     ("consul", "lock_delay 11250ms", "Kill a lock holder and its agent; a waiter comes at 9 s"),
     ("consul", "lock_delay 18750ms", "Kill a lock holder and its agent"),
@@ -272,9 +273,12 @@ fn a_model_with_a_wrong_timeout_is_rejected() {
         let script = take_script(&mut read_scripts(system), experiment);
         let simulated = simulate_all_seeds(&with_option(&script, option));
         let is_rejected = measurements(real.iter()).into_iter().any(|name| {
-            let found = mismatch(system, &summarize(&real, name), &summarize(&simulated, name));
-            // The right model has its known differences too, so they do not count.
-            found.is_some_and(|found| known_difference(&script, name).is_none_or(|(kind, _)| found.name() != kind))
+            let [real, simulated] = [&real, &simulated].map(|samples| summarize(samples, name));
+            // A wrong model has the known differences too. They neither count against it nor may cancel its error.
+            match known_difference(&script, name) {
+                Some(known) => !known.allows(system, &real, &simulated),
+                None => mismatch(system, &real, &simulated).is_some(),
+            }
         });
         if !is_rejected {
             accepted.push(format!("{system} with `{option}`, in `{experiment}`"));
@@ -324,6 +328,41 @@ fn the_comparison_rejects_other_medians_although_the_ranges_overlap() {
     assert_eq!(mismatch("etcd", &[group("ok", 8, 7.1, 7.1)], &[group("ok", 24, 7.0, 7.0)]), None);
     assert_eq!(mismatch("etcd", &[group("ok", 8, 7.2, 7.2)], &[group("ok", 24, 7.0, 7.0)]), Some(Mismatch::Medians));
     assert_eq!(mismatch("etcd", &[group("ok", 1, 7.1, 7.1)], &[group("ok", 1, 7.0, 7.0)]), None);
+}
+
+#[test]
+fn a_known_difference_in_time_explains_only_its_size() {
+    let real = [group("ok", 8, 5.0, 5.0)];
+    let explains =
+        |check, time| KnownDifference::new(check, "").explains("consul", &real, &[group("ok", 24, time, time)]);
+    assert!(explains("medians +0.25s", 4.75) && explains("medians +0.25s", 4.78));
+    assert!(!explains("medians +0.25s", 4.85) && !explains("medians +0.25s", 5.25));
+    assert!(explains("ranges -2s", 7.0));
+    assert!(!explains("ranges -2s", 7.1) && !explains("ranges -2s", 3.0));
+    // The size is right, but another check is the first to fail, or none fails.
+    assert!(!explains("medians -2s", 7.0) && !explains("medians +0s", 5.0));
+    assert_eq!(KnownDifference::new("medians +0.25s", "Why.").note(), "**The medians differ by +0.25 s.** Why.");
+}
+
+#[test]
+fn an_error_that_cancels_a_known_difference_in_time_is_rejected() {
+    let (real, known) = ([group("ok", 8, 5.0, 5.0)], KnownDifference::new("medians +0.25s", ""));
+    assert!(known.allows("consul", &real, &[group("ok", 24, 4.75, 4.75)]));
+    assert!(!known.allows("consul", &real, &[group("ok", 24, 5.0, 5.0)]));
+}
+
+#[test]
+fn a_known_difference_in_time_does_not_explain_other_shares() {
+    let side = |ok, timeouts, time| [group("ok", ok, time, time), group("timeout", timeouts, time, time)];
+    let known = KnownDifference::new("ranges +2s", "");
+    assert!(known.explains("etcd", &side(6, 2, 3.0), &side(18, 6, 1.0)));
+    assert!(!known.explains("etcd", &side(6, 2, 3.0), &side(4, 20, 1.0)));
+}
+
+#[test]
+#[should_panic(expected = "a size as in")]
+fn a_known_difference_in_time_needs_a_size() {
+    KnownDifference::new("medians", "");
 }
 
 #[test]

@@ -81,6 +81,10 @@ impl Group<'_> {
         Some(f64::midpoint(self.times[last / 2], self.times[last.div_ceil(2)]))
     }
 
+    fn shifted(&self, seconds: f64) -> Self {
+        Group { times: self.times.iter().map(|time| time + seconds).collect(), ..*self }
+    }
+
     /// The sum of the squared deviations from the mean time.
     fn squared_deviations(&self) -> f64 {
         let mean = self.times.iter().sum::<f64>() / self.count as f64;
@@ -174,9 +178,60 @@ fn medians_agree(a: &Group, b: &Group, tolerance: f64) -> bool {
     (median_a - median_b).abs() <= tolerance + MAX_STANDARD_ERRORS * error
 }
 
-/// The text of the table for a mismatch that is declared.
-pub fn known_difference_note(mismatch: Mismatch, reason: &str) -> String {
-    format!("**The {} differ.** {reason}", mismatch.name())
+/// A mismatch that a script or serve-differences.tsv declares.
+pub struct KnownDifference<'a> {
+    /// The first check that fails.
+    check: Mismatch,
+    /// For `Ranges` and `Medians`: the real median minus the simulated one, in seconds.
+    size: Option<f64>,
+    reason: &'a str,
+}
+
+impl<'a> KnownDifference<'a> {
+    /// Parses a check: `outcomes`, `shares`, or `ranges` or `medians` with a size, as in `medians +0.25s`. Panics on
+    /// anything else.
+    pub fn new(check: &str, reason: &'a str) -> Self {
+        let seconds = |size: &str| size.strip_suffix('s')?.parse::<f64>().ok().filter(|size| size.is_finite());
+        let (name, size) = check.split_once(' ').map_or((check, None), |(name, size)| (name, Some(seconds(size))));
+        let (check, size) = match (name, size) {
+            ("outcomes", None) => (Mismatch::Outcomes, None),
+            ("shares", None) => (Mismatch::Shares, None),
+            ("ranges", Some(size @ Some(_))) => (Mismatch::Ranges, size),
+            ("medians", Some(size @ Some(_))) => (Mismatch::Medians, size),
+            _ => panic!("expected `outcomes`, `shares`, or a size as in `ranges -1s` or `medians +0.25s`: `{check}`"),
+        };
+        KnownDifference { check, size, reason }
+    }
+
+    /// Whether the two sides differ, and exactly as declared.
+    pub fn explains(&self, system: &str, real: &[Group], simulated: &[Group]) -> bool {
+        mismatch(system, real, simulated) == Some(self.check) && self.allows(system, real, simulated)
+    }
+
+    /// For a difference in time, whether all checks pass once its size is added to the simulated times. For any other,
+    /// whether no check fails or the declared one is the first that does.
+    pub fn allows(&self, system: &str, real: &[Group], simulated: &[Group]) -> bool {
+        let Some(size) = self.size else {
+            return mismatch(system, real, simulated).is_none_or(|found| found == self.check);
+        };
+        let shifted: Vec<Group> = simulated.iter().map(|group| group.shifted(size)).collect();
+        mismatch(system, real, &shifted).is_none()
+    }
+
+    /// The text for the table.
+    pub fn note(&self) -> String {
+        let size = self.size.map(|size| format!(" by {size:+} s")).unwrap_or_default();
+        format!("**The {} differ{size}.** {}", self.check.name(), self.reason)
+    }
+}
+
+/// Describes a mismatch for an error, with the size of the difference for each shared outcome that has times.
+pub fn describe_mismatch(found: Mismatch, real: &[Group], simulated: &[Group]) -> String {
+    let size = |a: &Group| {
+        let b = simulated.iter().find(|b| a.outcome == b.outcome)?;
+        Some(format!("; `{}` by {:+.2}s", a.outcome, a.median()? - b.median()?))
+    };
+    format!("the {} differ{}", found.name(), real.iter().filter_map(size).collect::<String>())
 }
 
 pub fn cell(groups: &[Group]) -> String {
@@ -242,10 +297,11 @@ pub fn compare_served(
             let row = format!("{name} | {} | {}", cell(&real), cell(&served));
             let result = match mismatch(system, &real, &served) {
                 None => "agrees".to_owned(),
-                Some(found) => known_served_difference(known, [system, experiment, name], found).unwrap_or_else(|| {
-                    differences.push(format!("{experiment}: {row}: the {} differ", found.name()));
-                    "**differs**".to_owned()
-                }),
+                Some(found) => served_difference_note(known, [system, experiment, name], &real, &served)
+                    .unwrap_or_else(|| {
+                        differences.push(format!("{experiment}: {row}: {}", describe_mismatch(found, &real, &served)));
+                        "**differs**".to_owned()
+                    }),
             };
             table += &format!("| {row} | {result} |\n");
         }
@@ -253,11 +309,13 @@ pub fn compare_served(
     (table, differences)
 }
 
-/// The note for the table, if `known` declares this mismatch between `netsplit serve` and the real servers. `key` is
-/// the system, the experiment and the measurement.
-pub fn known_served_difference(known: &str, key: [&str; 3], found: Mismatch) -> Option<String> {
-    let start = format!("{}\t{}\t", key.join("\t"), found.name());
-    known.lines().find_map(|line| line.strip_prefix(&start)).map(|reason| known_difference_note(found, reason))
+/// The note for the table, if a line of `known` explains a mismatch between `netsplit serve` and the real servers.
+/// `key` is the system, the experiment and the measurement.
+pub fn served_difference_note(known: &str, key: [&str; 3], real: &[Group], served: &[Group]) -> Option<String> {
+    let start = key.join("\t") + "\t";
+    let (check, reason) = known.lines().find_map(|line| line.strip_prefix(&start)?.split_once('\t'))?;
+    let difference = KnownDifference::new(check, reason);
+    difference.explains(key[0], real, served).then(|| difference.note())
 }
 
 /// The version of the product that a recording was made with.
