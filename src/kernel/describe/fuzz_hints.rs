@@ -10,7 +10,7 @@ pub trait FuzzHints: Protocol {
     /// hold by the system's own timeouts and keepalives.
     const FUZZ_FORGET: bool = false;
     /// Whether the fuzzer requires `traffic_is_bounded` after all faults. Otherwise it does so only after a lost disk.
-    const FUZZ_TRAFFIC: bool = false;
+    const FUZZ_TRAFFIC: bool = true;
 
     /// Whether the design assumes that no node and no connection fails with these settings. The fuzzer then injects
     /// only pauses.

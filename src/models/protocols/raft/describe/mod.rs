@@ -178,7 +178,6 @@ impl Translation for Raft {
 
 impl FuzzHints for Raft {
     const FUZZ_STOP: bool = true;
-    const FUZZ_TRAFFIC: bool = true;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         crate::properties::survives_disk_loss(world, server)

@@ -208,8 +208,6 @@ impl Translation for Replication {
 }
 
 impl FuzzHints for Replication {
-    const FUZZ_TRAFFIC: bool = true;
-
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         crate::properties::survives_disk_loss(world, server)
     }

@@ -153,8 +153,6 @@ impl Translation for Swim {
 }
 
 impl FuzzHints for Swim {
-    const FUZZ_TRAFFIC: bool = true;
-
     fn is_fuzzable(settings: &Settings) -> bool {
         Config::new(settings).allows_indirect_probes()
     }

@@ -167,9 +167,7 @@ impl Translation for TwoPhaseCommit {
     const CHINESE: &'static [&'static str] = &[include_str!("../chinese.txt")];
 }
 
-impl FuzzHints for TwoPhaseCommit {
-    const FUZZ_TRAFFIC: bool = true;
-}
+impl FuzzHints for TwoPhaseCommit {}
 
 impl ModelCheckHints for TwoPhaseCommit {
     const PROJECTIONS: &'static [&'static str] = &["twophase"];

@@ -189,6 +189,9 @@ impl Translation for Zab {
 }
 
 impl FuzzHints for Zab {
+    /// A server whose `acceptedEpoch` is above the leader's epoch joins and leaves that leader without a pause.
+    const FUZZ_TRAFFIC: bool = false;
+
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         crate::embedding::survives_disk_loss(world, server)
     }

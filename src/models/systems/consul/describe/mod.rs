@@ -247,7 +247,6 @@ impl Translation for Consul {
 
 impl FuzzHints for Consul {
     const FUZZ_FORGET: bool = true;
-    const FUZZ_TRAFFIC: bool = true;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         raft::properties::survives_disk_loss(world, server)

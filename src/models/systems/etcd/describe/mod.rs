@@ -238,8 +238,6 @@ impl Translation for Etcd {
 }
 
 impl FuzzHints for Etcd {
-    const FUZZ_TRAFFIC: bool = true;
-
     /// The liveness properties do not hold with a NOSPACE alarm or with two separate clusters.
     fn is_fuzzable(settings: &Settings) -> bool {
         let is_one_cluster = settings.is("initial_cluster_state", "existing");

@@ -157,6 +157,8 @@ impl Translation for LockService {
 }
 
 impl FuzzHints for LockService {
+    const FUZZ_TRAFFIC: bool = zab::Zab::FUZZ_TRAFFIC;
+
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         zab::embedding::survives_disk_loss(world, server)
     }

@@ -259,7 +259,6 @@ impl Translation for Nacos {
 impl FuzzHints for Nacos {
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
-    const FUZZ_TRAFFIC: bool = true;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         raft::properties::survives_disk_loss(world, server)

@@ -230,6 +230,7 @@ impl Translation for ZooKeeper {
 impl FuzzHints for ZooKeeper {
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
+    const FUZZ_TRAFFIC: bool = zab::Zab::FUZZ_TRAFFIC;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         zab::embedding::survives_disk_loss(world, server)
