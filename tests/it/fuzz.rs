@@ -85,6 +85,7 @@ fn seeded_bugs_do_not_affect_the_sampled_options() {
 /// there. After a change to the search or a system, look for another with `netsplit fuzz --seeds A..A+60`.
 const FIRST_SEEDS: &[(&str, &str, u64)] = &[
     ("replication", "torn_snapshot_accepted", 5_000),
+    ("lock_queue", "forgets_token", 5_000),
     ("zab", "epoch_before_log", 68_000),
     ("zab", "trunc_behind_snapshot", 15_000),
     ("zab", "new_members_alone", 3_000),
@@ -92,40 +93,36 @@ const FIRST_SEEDS: &[(&str, &str, u64)] = &[
     ("raft", "change_before_own_commit", 13_000),
     ("raft", "read_without_quorum", 33_000),
     ("swim", "no_refutation", 4_000),
-    ("zookeeper", "no_unique_id", 8_000),
+    ("zookeeper", "no_unique_id", 20_000),
     ("zookeeper", "event_advances_zxid", 18_000),
     ("zookeeper", "no_failover", 16_000),
     ("zookeeper", "stops_at_once", 10_000),
     ("zookeeper", "no_retry_budget", 1_000),
+    ("zookeeper", "forgets_token", 130_000),
     ("etcd", "no_fencing", 12_000),
     ("etcd", "no_second_look", 2_000),
-    ("etcd", "stale_leader_expires", 4_000),
+    ("etcd", "stale_leader_expires", 1_000),
     ("etcd", "stops_at_once", 2_000),
-    ("nacos", "index_lost", 15_000),
+    ("nacos", "index_lost", 20_000),
     ("nacos", "snapshot_over_own", 2_000),
     ("nacos", "stops_at_once", 3_000),
-    ("consul", "lock_index_anew", 3_000),
+    ("consul", "lock_index_anew", 12_000),
     ("consul", "registers_for_good", 6_000),
-    ("consul", "stops_at_once", 3_000),
+    ("consul", "stops_at_once", 11_000),
     ("lock_service", "no_fencing", 14_000),
     ("lock_service", "lease_ignored", 18_000),
+    ("lock_service", "forgets_token", 37_000),
 ];
 
 /// Bugs for which no such campaign is known. Only the long test searches for them.
 const RARE_BUGS: &[(&str, &str)] =
     &[("raft", "commit_of_old_terms"), ("zookeeper", "no_fencing"), ("zookeeper", "trusts_sessions")];
 
-/// The fuzzer has not found this bug, which needs a restart of the resource during a holder's pause. Scenarios show it.
-const UNREACHED_BUG: &str = "forgets_token";
-
 #[test]
 fn seeded_bugs_are_found_and_their_counterexamples_replay() {
     let mut missed = Vec::new();
     for system in SYSTEMS {
         for (bug, index) in system.seeded_bugs().iter().zip(0..).step_by(crate::search_size(2, 1) as usize) {
-            if bug.name == UNREACHED_BUG {
-                continue;
-            }
             let id = (system.name(), bug.name);
             let from = FIRST_SEEDS.iter().find(|(system, bug, _)| (*system, *bug) == id).map_or(1, |(.., seed)| *seed);
             let runs = if RARE_BUGS.contains(&id) { crate::search_size(0, 50_000) } else { 1_000 };

@@ -53,6 +53,10 @@ impl Cluster {
         self.roster.of_kind(NodeKind::Server).map(|id| self.selector(id))
     }
 
+    pub fn resources(&self) -> impl Iterator<Item = NodeSelector> + '_ {
+        self.roster.of_kind(NodeKind::Resource).map(|id| self.selector(id))
+    }
+
     pub fn selector(&self, id: NodeId) -> NodeSelector {
         NodeSelector(self.roster.name(id).to_owned())
     }

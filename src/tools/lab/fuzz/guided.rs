@@ -13,6 +13,7 @@ use super::clients::Clients;
 use super::cluster::Cluster;
 use super::corpus::Corpus;
 use super::coverage::{Coverage, Event, EventLog, Feature};
+use super::nemesis;
 use super::plan::{self, PlanStep, StepKind};
 use super::scheduler::{Action, Injection, Scheduler};
 use super::targets::{Aim, Targets};
@@ -220,7 +221,11 @@ impl GuidedRun {
         let aim =
             Aim { trigger, leader: self.engine.leader(), time_scale: state.scheduler.time_scale, log: &state.log };
         let mut fault_rng = Rng::new(seed);
-        for (after, kind, command) in sampler(&Targets { cluster: &state.cluster, aim: Some(aim) }, &mut fault_rng) {
+        let mut sequence = sampler(&Targets { cluster: &state.cluster, aim: Some(aim) }, &mut fault_rng);
+        if until.is_none() {
+            nemesis::add_resource_restart(&mut sequence, &state.cluster, &mut Rng::new(!seed));
+        }
+        for (after, kind, command) in sequence {
             let at = until.filter(|_| kind == StepKind::Recovery).unwrap_or(now + after);
             state.agenda.push((at, kind, command));
         }

@@ -49,6 +49,8 @@ const GUIDED_FAULT_KINDS: &[(u64, FaultSampler)] = &[
     (2, clock),
 ];
 
+const RESOURCE_RESTART_PERCENT: u64 = 35;
+
 /// The faults that make one node unavailable.
 pub const OUTAGE_KINDS: &[(u64, FaultSampler)] =
     &[(6, crash), (3, pause), (4, pause_before), (1, isolate), (1, isolate_from_members), (1, hold)];
@@ -93,6 +95,22 @@ pub fn choose_kind(kinds: &[(u64, FaultSampler)], rng: &mut Rng) -> FaultSampler
         is_chosen
     });
     chosen.unwrap_or(&kinds[0]).1
+}
+
+/// Sometimes restarts the resources just before a paused client resumes. The client's late request then meets only the
+/// state that they have persisted.
+pub fn add_resource_restart(sequence: &mut FaultSequence, cluster: &Cluster, rng: &mut Rng) {
+    let resumes_client =
+        |command: &Command| matches!(command, Command::Resume { node } if cluster.clients.contains(node));
+    let Some(index) = sequence.iter().position(|(.., command)| resumes_client(command)) else { return };
+    if rng.chance(RESOURCE_RESTART_PERCENT) {
+        let at = sequence[index].0;
+        let restarts = cluster.resources().flat_map(|node| {
+            let crash = Command::Crash { node: node.clone(), kind: CrashKind::PowerLoss };
+            [(at, StepKind::Fault, crash), (at, StepKind::Recovery, Command::Restart { node })]
+        });
+        sequence.splice(index..index, restarts);
+    }
 }
 
 fn single_fault(command: Command) -> FaultSequence {
