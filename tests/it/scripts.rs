@@ -101,6 +101,19 @@ fn scripts_are_case_insensitive() {
 }
 
 #[test]
+fn up_and_crashed_are_states_of_the_process() {
+    let text = "system raft\nexpect n1 is up\nexpect n1 is not crashed\npause n1\nexpect n1 is not up\n\
+                crash n1\nexpect n1 is crashed\nexpect n1 is not up\n";
+    assert_eq!(failures(text, MAX_EVENTS), []);
+}
+
+#[test]
+fn the_only_server_answers_to_its_role_while_it_is_down() {
+    let text = "system lock_queue\ncrash server\nexpect server is down\nrestart server\nexpect n1 is up\n";
+    assert_eq!(failures(text, MAX_EVENTS), []);
+}
+
+#[test]
 fn a_time_without_a_unit_is_in_milliseconds() {
     let script = Script::parse("system zab\noption tick_time 1500\noption Chance LOWEST\n").expect("parses");
     let (_, settings) = catalogue::settings(&script).expect("valid settings");

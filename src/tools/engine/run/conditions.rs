@@ -190,13 +190,14 @@ impl<P: Describe> Run<P> {
         P::node_view(&self.world, id).progress
     }
 
-    /// `down` and `paused` are states of the process, and only a process that is not down has a role. Any other words
-    /// are looked up in the label.
+    /// `up`, `down`, `crashed` and `paused` are states of the process, and only a process that is not down has a role.
+    /// Any other words are looked up in the label.
     fn is_in_state(&self, id: NodeId, words: &str) -> bool {
         let health = self.world.host(id).health;
         let is_down = matches!(health, Health::Crashed | Health::PowerLost);
         match words {
-            "down" => is_down,
+            "up" => health == Health::Up,
+            "down" | "crashed" => is_down,
             "paused" => health == Health::Paused,
             role if P::ROLES.contains(&role) => {
                 // A node can have a second role, as in `observer, looking`.

@@ -42,8 +42,10 @@ impl<P: Describe> Run<P> {
             return Ok(leader);
         }
         let has_role = |id: &NodeId| P::node_view(&self.world, *id).role == selector.0;
-        let has_fixed_role = |id: &NodeId| {
-            matches!(self.world.roster().get(*id).kind, NodeKind::Broker | NodeKind::Coordinator | NodeKind::Resource)
+        let has_fixed_role = |id: &NodeId| match self.world.roster().get(*id).kind {
+            NodeKind::Broker | NodeKind::Coordinator | NodeKind::Resource => true,
+            NodeKind::Server => selector.0 == "server" && self.world.roster().of_kind(NodeKind::Server).count() == 1,
+            _ => false,
         };
         let ids = leader.into_iter().chain(self.world.roster().ids());
         ids.filter(has_role)
