@@ -1,6 +1,6 @@
 //! An agent's view of one member. It is kept small, because a run has n² of them.
 
-use sim::{NodeId, Time};
+use sim::{NodeId, Span, Time};
 
 /// memberlist's node state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, text::Inspect)]
@@ -74,6 +74,8 @@ pub struct Suspicion {
     pub suspecters: Vec<NodeId>,
     /// The number of confirmations that reduce the timeout to its minimum.
     pub expected_confirmations: u32,
+    /// The minimum timeout for the cluster's size when the suspicion began (`newSuspicion`).
+    pub min_timeout: Span,
 }
 
 impl Suspicion {

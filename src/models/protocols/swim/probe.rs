@@ -189,7 +189,7 @@ impl Agent {
             ctx.note("{0} suspects {1}: its probe was not acknowledged", [self.me.into(), about.into()]);
         }
         if self.config.bugs.no_suspicion {
-            self.declare_dead(about, Span::ZERO, ctx);
+            self.declare_dead(about, Span::ZERO, self.min_suspicion_timeout(), ctx);
         } else {
             self.on_suspect(about, state.incarnation, self.me, ctx);
         }

@@ -63,6 +63,7 @@ impl Agent {
             started_at: ctx.monotonic(),
             suspecters: vec![from],
             expected_confirmations,
+            min_timeout: self.min_suspicion_timeout(),
         });
         self.set_suspicion_timer(self.suspicions.len() - 1, ctx);
     }
@@ -141,14 +142,14 @@ impl Agent {
         expected_confirmations(u64::from(self.config.suspicion_mult), self.cluster_size()) as u32
     }
 
-    fn min_suspicion_timeout(&self) -> Span {
+    pub(super) fn min_suspicion_timeout(&self) -> Span {
         min_suspicion_timeout(u64::from(self.config.suspicion_mult), self.cluster_size(), self.config.probe_interval)
     }
 
     /// Sets the suspicion timer; each confirmation shortens it.
     fn set_suspicion_timer(&self, index: usize, ctx: &mut Context<'_, Swim>) {
         let suspicion = &self.suspicions[index];
-        let min = self.min_suspicion_timeout();
+        let min = suspicion.min_timeout;
         let max = min.times(self.config.suspicion_max_mult());
         let time = suspicion_timeout(
             u64::from(suspicion.confirmations()),
@@ -169,17 +170,17 @@ impl Agent {
 
     pub(super) fn on_suspicion_timeout(&mut self, about: NodeId, ctx: &mut Context<'_, Swim>) {
         let suspicion = self.suspicions.iter().find(|suspicion| suspicion.about == about);
-        let Some(since) = suspicion.map(|suspicion| suspicion.started_at) else { return };
+        let Some(&Suspicion { started_at, min_timeout, .. }) = suspicion else { return };
         if !self.config.bugs.endless_suspicion {
-            self.declare_dead(about, ctx.monotonic().since(since), ctx);
+            self.declare_dead(about, ctx.monotonic().since(started_at), min_timeout, ctx);
         }
     }
 
-    pub(super) fn declare_dead(&mut self, about: NodeId, after: Span, ctx: &mut Context<'_, Swim>) {
+    pub(super) fn declare_dead(&mut self, about: NodeId, after: Span, least: Span, ctx: &mut Context<'_, Swim>) {
         if self.peer(about).state.health.is_gone() {
             return;
         }
-        ctx.output(Output::DeclaredDead { about, after, least: self.min_suspicion_timeout() });
+        ctx.output(Output::DeclaredDead { about, after, least });
         if self.config.is_wan_pool {
             ctx.mark_as("declares dead", "declares {0} dead in the WAN pool", [about.into()]);
         } else {

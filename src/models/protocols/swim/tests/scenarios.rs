@@ -70,3 +70,20 @@ fn agent_paused_while_leaving_resumes_and_leaves() {
     let transcript = lab::testing::play(SYSTEM, script).transcript;
     assert!(transcript.contains("n1: has left"), "{transcript}");
 }
+
+/// n8 rejoins while n3 is suspected. The cluster has grown, but the running suspicions keep their minimum timeout.
+#[test]
+fn suspicion_keeps_its_minimum_timeout_when_a_member_joins() {
+    let script = "system swim
+        option agents 12
+        option profile local
+        crash n8
+        run 30s
+        crash n3
+        run 3s
+        restart n8
+        run 10s
+        expect minimum_suspicion_timeout holds";
+    let transcript = lab::testing::play(SYSTEM, script).transcript;
+    assert!(transcript.contains("declares n3 dead"), "{transcript}");
+}
