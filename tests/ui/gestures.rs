@@ -70,7 +70,7 @@ async fn a_lasso_selection_can_be_partitioned() {
 async fn a_group_is_selected_and_partitioned_by_keyboard() {
     let page = Page::open_paused().await;
     for name in ["n2, …", "n3, …"] {
-        page.find("button", name).await.focus().await;
+        page.find("button", name).await.focus_without_render();
         page.press("g").await;
     }
     page.wait_for_text("2 nodes").await;
@@ -83,7 +83,7 @@ async fn a_group_is_selected_and_partitioned_by_keyboard() {
 async fn several_nodes_are_isolated_together() {
     let page = Page::open_paused().await;
     for name in ["n2, …", "n3, …"] {
-        page.find("button", name).await.focus().await;
+        page.find("button", name).await.focus_without_render();
         page.press("g").await;
     }
     page.press("i").await;

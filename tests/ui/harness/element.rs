@@ -66,8 +66,13 @@ impl Element {
 
     /// Focuses it, as the Tab key does.
     pub async fn focus(&self) {
-        bindings::focus(&self.0);
+        self.focus_without_render();
         bindings::sleep(0).await;
+    }
+
+    /// Like [`Element::focus`], but the next input arrives before the page has rendered, as on a busy machine.
+    pub fn focus_without_render(&self) {
+        bindings::focus(&self.0);
     }
 
     fn property(&self, name: &str) -> JsValue {

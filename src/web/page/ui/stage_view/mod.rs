@@ -86,7 +86,7 @@ pub fn Stage(props: &StageProps) -> Html {
     let glossary = use_context::<Glossary>().unwrap_or_default();
     let hover = use_state_eq(|| None::<Hit>);
     let screen = use_screen(size, *is_narrow, *projected);
-    let canvas_ref = use_canvas(driver, size, screen, *hover);
+    let canvas_ref = use_canvas(driver, size, screen);
     let zoom = magnification(screen, size.0);
     // Memoized, since a layout caches its routes, and messages do not affect it.
     let roster = view.as_ref().map(|view| Roster::of(&view.frame)).unwrap_or_default();
@@ -101,8 +101,12 @@ pub fn Stage(props: &StageProps) -> Html {
         use_memo((layout.clone(), pairs), |(layout, pairs)| layout.handles(pairs.iter().copied()))
     };
     let on_hover = {
-        let hover = hover.setter();
-        Callback::from(move |hit| hover.set(hit))
+        let (driver, hover) = (driver.clone(), hover.setter());
+        Callback::from(move |hit| {
+            // Shortcuts read the driver's copy, and a key press can arrive before the next render.
+            driver.update_options(|options| options.hover = hit);
+            hover.set(hit);
+        })
     };
     use_pointer_input(
         &stage_ref,
@@ -159,7 +163,7 @@ fn use_screen(size: (f64, f64), is_narrow: bool, is_projected: bool) -> Screen {
 
 /// Returns the reference for the canvas element. Attaches the driver to it, and keeps its size and options current.
 #[hook]
-fn use_canvas(driver: &Rc<Driver>, size: (f64, f64), screen: Screen, hover: Option<Hit>) -> NodeRef {
+fn use_canvas(driver: &Rc<Driver>, size: (f64, f64), screen: Screen) -> NodeRef {
     let canvas_ref = use_node_ref();
     {
         let driver = driver.clone();
@@ -183,10 +187,6 @@ fn use_canvas(driver: &Rc<Driver>, size: (f64, f64), screen: Screen, hover: Opti
             driver.update_options(|options| options.screen = screen);
             driver.resize(width, height);
         });
-    }
-    {
-        let driver = driver.clone();
-        use_effect_with(hover, move |&hover| driver.update_options(|options| options.hover = hover));
     }
     canvas_ref
 }
