@@ -28,6 +28,8 @@ pub enum Input {
     },
     Acquire(RecipeKind, Word),
     Release(Word),
+    /// The same as `Release`, but spelled `unlock` in the history.
+    Unlock(Word),
     /// Writes to the resource with the fencing token of this lock.
     Write {
         lock: Word,
@@ -130,7 +132,7 @@ impl Input {
             }
             ["register", name] => acquire(RecipeKind::Group, name)?,
             ["lookup", name] => call_input(Request::children(path(&absolute_path(name))?, false)),
-            ["unlock", name] => Input::Release(recipe_name(name)),
+            ["unlock", name] => Input::Unlock(recipe_name(name)),
             ["lock", name] => acquire(RecipeKind::Lock, name)?,
             ["share", name] => acquire(RecipeKind::ReadLock, name)?,
             ["lead", name] => acquire(RecipeKind::LeaderLatch, name)?,
@@ -171,6 +173,7 @@ impl fmt::Display for Input {
             Input::Cache { path, children } => write!(f, "{} {path}", if *children { "follow" } else { "track" }),
             Input::Acquire(kind, name) => write!(f, "{kind} {name}"),
             Input::Release(name) => write!(f, "leave {name}"),
+            Input::Unlock(name) => write!(f, "unlock {name}"),
             Input::Write { lock, value } => write!(f, "write {lock} {value}"),
             Input::Close => f.write_str("close"),
             Input::Stop => f.write_str("stop"),
@@ -303,6 +306,8 @@ mod tests {
             "request -8 setWatches 1:4 data /a recursive /b",
             "request 2 checkWatches any /a",
             "lock printer",
+            "unlock printer",
+            "leave web",
             "meet 3 start",
             "follow /web",
             "track /config",

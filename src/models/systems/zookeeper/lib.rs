@@ -125,6 +125,8 @@ pub enum Operation {
     /// Starts a recipe: acquires a lock, joins a group, and so on.
     Acquire(client::recipe::RecipeKind, Word),
     Release(Word),
+    /// The same as `Release`, but spelled `unlock`.
+    Unlock(Word),
     Write {
         lock: Word,
         value: Word,
@@ -154,6 +156,7 @@ impl fmt::Display for Operation {
             Operation::Put { path, data } => write!(f, "put {path} {data}"),
             Operation::Acquire(kind, name) => write!(f, "{kind} {name}"),
             Operation::Release(name) => write!(f, "leave {name}"),
+            Operation::Unlock(name) => write!(f, "unlock {name}"),
             Operation::Write { lock, value } => write!(f, "write {lock} {value}"),
             Operation::Service(operation) => operation.fmt(f),
         }

@@ -144,7 +144,8 @@ impl Client {
             Input::Put { path, data } => self.put(path, data, ctx),
             Input::Cache { path, children } => self.start_cache(path, children, ctx),
             Input::Acquire(kind, name) => self.acquire(kind, name, ctx),
-            Input::Release(name) => self.release(&name, ctx),
+            Input::Release(name) => self.release(&name, Operation::Release(name.clone()), ctx),
+            Input::Unlock(name) => self.release(&name, Operation::Unlock(name.clone()), ctx),
             Input::Write { lock, value } => self.write(lock, value, ctx),
             Input::Close => self.close_session(ctx),
             Input::Use(server) if !self.config.zab.is_server(server) => {

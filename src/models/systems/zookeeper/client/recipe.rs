@@ -420,8 +420,8 @@ impl Client {
 
     /// Releases a lock, or stops waiting for it. Completes when the znode is deleted or the retries are used up.
     /// A lock stays held until every acquire has been released.
-    pub(super) fn release(&mut self, name: &Word, ctx: &mut Ctx<'_>) {
-        let operation = ctx.invoke(Operation::Release(name.clone()));
+    pub(super) fn release(&mut self, name: &Word, operation: Operation, ctx: &mut Ctx<'_>) {
+        let operation = ctx.invoke(operation);
         let is_active =
             |recipe: &&mut Recipe| recipe.name == *name && !matches!(recipe.phase, Phase::Deleting | Phase::Leaving(_));
         let Some(recipe) = self.recipes.iter_mut().find(is_active) else {
