@@ -1,9 +1,9 @@
 //! Script semantics: settings, limits and diagnostics.
 
-use engine::command::{Command, NodeSelector};
+use engine::command::{Command, NodeSelector, VERBS};
 use engine::lexer::Lexer;
 use engine::play::{MAX_EVENTS, play_with_limit};
-use engine::script::{Script, Statement};
+use engine::script::{Condition, Script, Statement};
 use engine::system::{RecordOptions, Settings, scenario};
 use lab::session::Session;
 use sim::{NodeId, Span, Time};
@@ -285,15 +285,178 @@ fn a_role_is_the_state_of_a_node_that_is_not_down() {
 }
 
 #[test]
-fn a_fixed_role_names_a_node_that_is_down() {
-    for (setup, name) in [
-        ("system nacos; option storage mysql", "mysql"),
-        ("system nacos; option instances 1; option database 4", "database"),
-        ("system two_phase_commit", "coordinator"),
-        ("system lock_queue", "broker"),
-        ("system lock_service", "resource"),
+fn a_role_does_not_match_another_word_of_the_status() {
+    assert_plays(
+        "system zab; option voters 3; option observers 1; expect n4 is observer; expect n4 is looking; expect n4 is not follower",
+    );
+    assert_plays(
+        "system raft; option voters 3; option spares 1; expect n1 is no leader; expect n1 is not leader; expect n4 is not member",
+    );
+    assert_plays("system lock_queue; crash broker; run 1s; expect server is no broker; expect server is not broker");
+    assert_plays("system replication; run 1s; expect n1 is leader; expect n2 is not leader; expect leader is primary");
+}
+
+#[test]
+fn states_and_counters_are_case_insensitive() {
+    assert_plays(
+        "system raft; isolate n1; fire n1 election; expect n1 is precandidate; expect n1 is PreCandidate; \
+         expect n1 is Candidate; expect n1 IS NOT Leader; crash n1; expect n1 is DOWN",
+    );
+    assert_plays("system replication; run 1s; c1 put x 1; until c1 ok; expect n1 has Applied 1");
+}
+
+#[test]
+fn a_misspelled_state_or_role_is_an_error() {
+    for (line, name) in [
+        ("expect n1 is not folower", "follower"),
+        ("expect n1 is not Leadr", "leader"),
+        ("until n1 is dwon", "down"),
+        ("expect n1 is not pasued", "paused"),
+        ("leadr put x 1", "leader"),
     ] {
-        let lines = "run 1s; crash X; expect X is down; isolate X; rejoin X; restart X; expect X is not down";
-        assert_plays(&format!("{setup}; {}", lines.replace('X', name)));
+        assert_eq!(error(&format!("system raft\n{line}\n")), (2, format!("did you mean `{name}`?")), "{line}");
+    }
+}
+
+#[test]
+fn no_word_of_a_status_is_taken_for_a_misspelling() {
+    for system in catalogue::SYSTEMS {
+        for (name, text) in system.scenarios().iter().step_by(crate::search_size(4, 1) as usize) {
+            let script = Script::parse(text).expect(name);
+            let engine = catalogue::play(&script, RecordOptions::default()).expect(name).engine;
+            for node in engine.frame().nodes {
+                for word in node.view.description().split([' ', ',']).filter(|word| !word.is_empty()) {
+                    let condition = Condition::from_text(&format!("{} is {word}", node.name)).expect(word);
+                    assert_eq!(engine.validate_condition(&condition), Ok(()), "{}/{name}", system.name());
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn no_milestone_is_taken_for_another_condition() {
+    for name in catalogue::SYSTEMS.iter().flat_map(|system| system.milestone_names()) {
+        let condition = Condition::from_text(name);
+        assert!(matches!(condition, Ok(Condition::Milestone { .. } | Condition::Leader { .. })), "{name}");
+    }
+}
+
+#[test]
+fn a_failed_condition_says_what_the_node_is() {
+    for (lines, reason) in [
+        ("system raft; crash n1; expect n1 is up", "n1 is down"),
+        ("system lock_queue; crash n1; expect n1 is up", "n1 is down (lock server)"),
+        ("system replication; run 1s; pause n1; expect n1 is up", "n1 is paused (primary)"),
+        ("system etcd; run 3s; c1 lock p; until c1 ok; expect c1 is not holder", "c1 is client (role `holder`)"),
+    ] {
+        let failures = failures(&lines.replace("; ", "\n"), MAX_EVENTS);
+        assert!(matches!(&failures[..], [(_, text)] if text.ends_with(&format!("`: {reason}"))), "{failures:?}");
+    }
+}
+
+/// A setup, a role that only one node has in it, that node, and another node.
+const FIXED_ROLES: &[(&str, &str, &str, &str)] = &[
+    ("system nacos; option storage mysql", "mysql", "r1", "n1"),
+    ("system nacos; option storage mysql; option instances 1; option database 4", "mysql", "r2", "n1"),
+    ("system nacos; option storage mysql; option instances 1; option database 4", "database", "r1", "n1"),
+    ("system etcd; option instances 1; option database 4", "database", "r2", "n1"),
+    ("system consul; option instances 1; option standby 0", "instance", "i1", "n1"),
+    ("system zookeeper; option clients 1; option instances 1; option callers 1", "caller", "c2", "n1"),
+    ("system zookeeper", "resource", "r1", "n1"),
+    ("system two_phase_commit", "coordinator", "t1", "n1"),
+    ("system lock_queue", "broker", "b1", "n1"),
+    ("system lock_queue", "server", "n1", "b1"),
+    ("system lock_service", "resource", "r1", "n1"),
+];
+
+/// Every line of docs/scripts.md that takes a node. `X` is the node under test, and `Y` another one.
+const LINES_WITH_A_NODE: &str = "zone a X Y; rtt a a 1ms; run 1s; expect X is up; \
+    expect X idle; save-disk X; pause X; resume X; clock X +1ms; clock X rate 5ppm; slow-disk X 1ms; disk-error X; \
+    disk-error X off; cut X -> Y; heal X -> Y; isolate X; rejoin X; partition X | Y; heal X | Y; slow X Y 1ms; \
+    lose X Y 1%; duplicate X Y 1%; bandwidth X Y 50000; reset X Y; forget X Y; hold X -> Y; release X -> Y; \
+    deliver X -> Y MESSAGE; drop Y -> X MESSAGE; duplicate X -> Y MESSAGE; fire X election; persist X FILE; \
+    workload X KIND every 1h; workload X off; crash X before sync; pause X before write; heal; run 1s; stop X; \
+    crash X power; until X is down; isolate X; rejoin X; restore-disk X; wipe X; restart X; expect X is not down";
+
+#[test]
+fn a_fixed_role_does_what_the_name_does_in_every_line() {
+    for (setup, role, node, other) in FIXED_ROLES {
+        let script = Script::parse(&setup.replace("; ", "\n")).expect(setup);
+        let (system, _) = catalogue::settings(&script).expect(setup);
+        let file = if ["nacos", "etcd", "consul"].contains(&system.name()) { "wal" } else { "log" };
+        let play = |name: &str| {
+            let lines = LINES_WITH_A_NODE.replace('X', name).replace('Y', other).replace("FILE", file);
+            let lines = lines.replace("MESSAGE", system.message_names()[0]).replace("KIND", system.workloads()[0].0);
+            let played = netsplit::play(&format!("{setup}; {lines}").replace("; ", "\n")).expect(name);
+            assert!(played.ok(), "{setup}: {name}\n{}", played.transcript);
+            let ineffective = played.transcript.matches("no effect").count();
+            (played.settings.topology.to_string(), ineffective, played.engine.fingerprint())
+        };
+        assert_eq!(play(role), play(node), "{setup}: {role}");
+    }
+}
+
+#[test]
+fn the_lines_with_a_node_cover_every_verb() {
+    for (verb, _) in VERBS.iter().filter(|(verb, _)| *verb != "say") {
+        assert!(
+            LINES_WITH_A_NODE
+                .split("; ")
+                .any(|line| line.starts_with(&format!("{verb} X")) || line.starts_with(&format!("{verb} Y"))),
+            "{verb}"
+        );
+    }
+}
+
+#[test]
+fn a_fixed_role_of_several_nodes_selects_the_first_that_is_not_down() {
+    assert_plays("system mutex; crash machine; restart machine; expect n1 is up");
+    assert_plays("system swim; crash agent; crash agent; expect n1 is down; expect n2 is down; expect n3 is up");
+    assert_plays("system zookeeper; crash server; expect n1 is down; expect n2 is server");
+}
+
+#[test]
+fn a_role_can_be_the_addressee_or_an_argument_of_a_command() {
+    for lines in [
+        "system two_phase_commit; c1 begin transfer a b 1 via coordinator; run 1s; Coordinator give up; run 1s; \
+         expect n1 is aborted",
+        "system two_phase_commit; participant vote no; client transfer a b 1; until client failed",
+        "system replication; until backup joined x2; crash n1; backup promote; until promoted; run 5s; c1 use primary; \
+         c1 put x primary; until c1 ok; c1 get x; until c1 ok; expect c1 ok primary",
+        "system raft; fire n1 election; run 1s; c1 transfer follower; run 1s; expect leader n2; c1 use N3",
+        "system raft; fire n1 election; run 1s; crash n3; restart n3 --peers leader follower n3",
+        "system etcd; option instances 1; option callers 1; run 5s; caller call; until caller ok",
+    ] {
+        assert_plays(lines);
+    }
+    assert!(transcript("system raft\nc1 use leader\n").contains("no effect: no running node has the role `leader`"));
+    assert_eq!(error("system raft\nzone east c1\neast put x 1\n").0, 3);
+}
+
+#[test]
+fn every_role_can_start_a_line() {
+    for role in catalogue::SYSTEMS.iter().flat_map(|system| system.roles()) {
+        assert!(
+            matches!(Command::parse(&mut Lexer::new(&format!("{role} get x"))), Ok(Command::Input { .. })),
+            "{role}"
+        );
+    }
+}
+
+#[test]
+fn zookeeper_reports_a_release_as_it_was_written() {
+    let text = transcript("system zookeeper\nc1 lock p\nuntil c1 ok\nc1 unlock p\nuntil c1 ok\n");
+    assert!(text.contains("c1 unlock p -> ok"), "{text}");
+}
+
+#[test]
+fn every_system_lists_the_traffic_property_with_its_exemption() {
+    for system in catalogue::SYSTEMS {
+        let name = "traffic_is_bounded";
+        let description = system.property_description(name).expect("a description");
+        assert!(system.vocabulary().properties.contains(&(name.to_owned(), description.into())));
+        let frame = system.start(&Settings::defaults(system.options()), RecordOptions::default()).frame();
+        assert!(frame.properties.iter().any(|property| property.name == name && property.description == description));
     }
 }

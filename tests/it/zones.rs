@@ -114,6 +114,7 @@ fn an_invalid_zone_is_reported_with_its_place() {
     for (line, column, message) in [
         ("zone b n2 n9", 11, "unknown node `n9`"),
         ("zone b n2 N1", 11, "n1 is already in zone a"),
+        ("zone b follower", 8, "the role `follower` does not name one node for the whole run"),
         ("zone n2 n3", 6, "the zone name `n2` looks like a node"),
         ("zone follower n2", 6, "`follower` is a role and cannot name a zone"),
         ("zone all n2", 6, "`all` is a keyword and cannot name a zone"),

@@ -14,7 +14,7 @@ use crate::error::BadInput;
 use crate::run::find_system;
 use crate::terminal::{HEADING, columns, print, styled};
 
-const MESSAGES_PER_ROW: usize = 6;
+const NAMES_PER_ROW: usize = 6;
 
 #[derive(Args)]
 pub struct ListArgs {
@@ -59,15 +59,17 @@ fn details(system: &dyn System) -> String {
     let scenarios = system.scenarios().iter();
     let scenarios =
         scenarios.map(|(name, text)| vec![format!("{}/{name}", system.name()), system::title(text, name).to_string()]);
-    let messages = system.message_names().chunks(MESSAGES_PER_ROW);
-    let messages = messages.map(|names| names.iter().map(|name| (*name).to_owned()).collect());
-    let sections: [(&str, Vec<Vec<String>>); 9] = [
+    let rows = |names: &[&str]| {
+        names.chunks(NAMES_PER_ROW).map(|row| row.iter().map(|name| (*name).to_owned()).collect()).collect()
+    };
+    let sections: [(&str, Vec<Vec<String>>); 10] = [
         ("Commands", pairs(commands)),
+        ("Roles (crash NAME, expect n1 is NAME)", rows(system.roles())),
         ("Workloads (workload c1 NAME every TIME)", workloads.collect()),
         ("Options and their defaults (option NAME VALUE)", options(system.options())),
         ("Network and disk options", options(NETWORK_OPTIONS)),
         ("Milestones (until NAME)", pairs(milestones)),
-        ("Messages (crash n1 before NAME, drop n1 -> n2 NAME)", messages.collect()),
+        ("Messages (crash n1 before NAME, drop n1 -> n2 NAME)", rows(system.message_names())),
         ("Properties (expect NAME holds)", pairs(properties)),
         ("Seeded bugs (flaw NAME)", bugs.collect()),
         ("Scenarios", scenarios.collect()),
@@ -98,6 +100,7 @@ fn as_json(systems: &[&dyn System]) -> String {
                 "asks": pairs(actions),
                 "commands": pairs(commands),
                 "milestones": pairs(milestones),
+                "roles": system.roles(),
                 "messages": system.message_names(),
                 "expects": properties.iter().map(|(name, means)| json!({
                     "word": released(name), "property_name": name, "means": means,

@@ -8,7 +8,7 @@ use lab::why;
 use serde_json::json;
 use sim::{OperationId, Span, Time};
 use worker_api::did_you_mean;
-use worker_api::frame::{Frame, Position};
+use worker_api::frame::{Frame, NodeFrame, Position};
 use worker_api::why::{Cause, Explanation, Influence, Question};
 
 use crate::error::BadInput;
@@ -61,7 +61,9 @@ pub fn why(args: &WhyArgs) -> Result<ExitCode, BadInput> {
 
 fn question(args: &WhyArgs, frame: &Frame) -> Result<Question, BadInput> {
     let find = |flag: &str, name: &str| {
-        let node = frame.nodes.iter().find(|node| node.name == name);
+        let is_named =
+            |node: &&NodeFrame| [&node.name, &node.view.role].iter().any(|own| own.eq_ignore_ascii_case(name));
+        let node = frame.nodes.iter().filter(is_named).min_by_key(|node| node.health.is_down());
         let hint = || did_you_mean(name, frame.nodes.iter().map(|node| node.name.as_str()));
         node.map(|node| node.id).ok_or_else(|| BadInput::new(format!("--{flag} {name}"), "unknown node", hint()))
     };

@@ -1,7 +1,7 @@
 //! The cluster view (the stage): nodes, messages and groups.
 
 use serde::{Deserialize, Serialize};
-use sim::{NodeId, Protocol, TraceEvent, World};
+use sim::{Member, NodeId, NodeKind, Protocol, TraceEvent, World};
 use text::Text;
 
 use crate::{Datum, Epoch, LegendLine, LockView, MembershipMatrix, MessageView, NodeView};
@@ -14,6 +14,12 @@ pub trait ClusterView: Protocol {
     const HAS_LEADER: bool = true;
     /// How the leader is chosen, as a clause.
     const ELECTION_RULE: &'static str = "";
+
+    /// The role that a node has for the whole run. It names the node also while it is down, and in `zone` lines. It
+    /// counts only if it is one of [`ClusterView::ROLES`].
+    fn fixed_role(node: &Member<Self::Role>) -> Option<&'static str> {
+        role_of_kind(node.kind)
+    }
 
     /// Whether the run has needed a leader so far. If not, the page shows neither the leader nor its absence.
     fn uses_leader(_world: &World<Self>) -> bool {
@@ -35,7 +41,7 @@ pub trait ClusterView: Protocol {
         Vec::new()
     }
 
-    /// Returns the words in which `is` conditions search.
+    /// Returns the node's status, in which an `is` condition looks up words that are neither a process state nor a role.
     fn condition_label(world: &World<Self>, id: NodeId) -> Text {
         Self::node_view(world, id).description()
     }
@@ -71,6 +77,18 @@ pub trait ClusterView: Protocol {
     /// Returns each member's view of the others, in systems with a membership protocol.
     fn membership(_world: &World<Self>) -> MembershipMatrix {
         MembershipMatrix::default()
+    }
+}
+
+/// The default of [`ClusterView::fixed_role`]. A client has none, because its role changes while it uses a lock.
+pub fn role_of_kind(kind: NodeKind) -> Option<&'static str> {
+    match kind {
+        NodeKind::Server => Some("server"),
+        NodeKind::Broker => Some("broker"),
+        NodeKind::Resource => Some("resource"),
+        NodeKind::Coordinator => Some("coordinator"),
+        NodeKind::Instance => Some("instance"),
+        NodeKind::Client => None,
     }
 }
 

@@ -51,7 +51,7 @@ pub use checker_types::{Assumptions, ConsistencyModel, ModelKind};
 pub use sim::{NodeId, NodeKind, OperationId, Span, Time};
 
 pub use self::availability::Availability;
-pub use self::cluster_view::{ClusterView, NodeGroup};
+pub use self::cluster_view::{ClusterView, NodeGroup, role_of_kind};
 pub use self::controls::{Controls, FailpointPreset, LockUse, NodeAction};
 pub use self::data::{RECENT_ENTRIES, Replica, VisibleData, fence_data, replica_data};
 pub use self::fuzz_hints::FuzzHints;

@@ -45,15 +45,19 @@ pub fn node_view<P: ServiceSystem>(world: &World<P>, id: NodeId, client_view: No
     NodeView { endpoint: client_view.endpoint, data: client_view.data, ..view }
 }
 
-/// A view with only the role, as for a node that is down.
-pub fn role_view(role: Role) -> NodeView {
-    let label = match role {
+/// The role as scripts write it.
+pub fn role_name(role: Role) -> &'static str {
+    match role {
         Role::Instance => "instance",
         Role::Database => "database",
         Role::Caller => "caller",
         Role::Scaler => "scaler",
-    };
-    NodeView::of_role(label)
+    }
+}
+
+/// A view with only the role, as for a node that is down.
+pub fn role_view(role: Role) -> NodeView {
+    NodeView::of_role(role_name(role))
 }
 
 fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: Time) -> NodeView {

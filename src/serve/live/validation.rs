@@ -78,6 +78,12 @@ fn refusal(statement: &Statement, info: &ClusterInfo) -> Option<Diagnostic> {
                 "use a simulated client; `--option clients=1` adds one",
             ))
         }
+        Statement::Command(Command::Input { node, .. }) if info.roster.find(&node.0).is_none() => {
+            Some(Diagnostic::new(
+                format!("the role `{node}` could select an external client, whose requests come from real connections"),
+                "use the name of a node, as in `c1 get x`",
+            ))
+        }
         Statement::Command(Command::SetFailpoint { node, before, .. }) => failpoint::refusal(node, before, info),
         _ if needs_replay(statement) => Some(Diagnostic::new(
             "properties are not checked on a live cluster",

@@ -388,7 +388,7 @@ impl Player {
     }
 }
 
-fn format_condition(condition: &Condition) -> String {
+pub(crate) fn format_condition(condition: &Condition) -> String {
     match condition {
         Condition::Milestone { name, times: 1 } => name.clone(),
         Condition::Milestone { name, times: shows_times } => format!("{name} x{shows_times}"),

@@ -92,6 +92,7 @@ fn requests_run_script_lines_and_report_errors() {
         ("hold", 400, 1, "cannot be held"),
         ("\noption members 5", 400, 2, "--option"),
         ("c2 put x 1", 400, 1, "external client"),
+        ("external put x 1", 400, 1, "external client"),
         ("expect linearizable holds", 400, 1, "netsplit play"),
         ("", 400, 1, "no script line"),
         ("until c1 failed", 409, 1, "can no longer become true: c1 get x -> 1"),

@@ -9,6 +9,9 @@ mod parse;
 
 use sim::{CrashKind, NodeKind, Span, Time};
 
+pub(crate) use self::parse::command_hint;
+use crate::script::is_zone_name;
+
 /// Selects a node by name (`n2`) or by its role at the time the command is executed (`primary`), or all nodes of a
 /// zone by the zone's name.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -324,6 +327,11 @@ impl NodeSelector {
     pub fn is_well_formed(text: &str) -> bool {
         text.starts_with(|char: char| char.is_ascii_alphanumeric() || char == '_')
             && text.chars().all(|char| char.is_ascii_alphanumeric() || "_-.".contains(char))
+    }
+
+    /// Whether `text` could be a role or a zone in some system.
+    pub(crate) fn may_be_role(text: &str) -> bool {
+        text == "leader" || is_zone_name(text)
     }
 
     /// Whether `text` is a node kind's letter followed by a number: `n1`, `c12`.

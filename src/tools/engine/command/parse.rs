@@ -5,7 +5,7 @@ use text::{Diagnostic, Text, text};
 use worker_api::closest;
 
 use super::{Command, LinkSelector, MessageSelector, NodeSelector, VERBS};
-use crate::lexer::{Lexer, Word, example, unknown_name};
+use crate::lexer::{Lexer, example, unknown_name};
 use crate::script::KEYWORDS;
 
 impl Command {
@@ -72,10 +72,10 @@ impl Command {
             "workload" => parse_workload(line)?,
             "rest" => Command::StopWorkload { node: parse_node(line)? },
             "say" => Command::Say(line.quoted()?),
-            name if NodeSelector::looks_like_node(name) => {
+            name if NodeSelector::looks_like_node(name) || may_be_addressee(name) && !arguments.is_empty() => {
                 Command::Input { node: NodeSelector::new(name), text: line.rest("a command for this node")?.to_owned() }
             }
-            _ => return Err(unknown_command(line, verb)),
+            _ => return Err(line.error_at(verb, unknown_name("command", verb.text), command_hint(verb.text, &[]))),
         };
         line.expect_end()?;
         Ok(command)
@@ -106,16 +106,30 @@ const SYNONYMS: &[(&[&str], &str)] = &[
     ),
 ];
 
-fn unknown_command(line: &Lexer<'_>, verb: Word<'_>) -> Diagnostic {
-    let lowercase = verb.text.to_ascii_lowercase();
-    let synonym = SYNONYMS.iter().find(|(words, _)| words.contains(&lowercase.as_str()));
-    let known = VERBS.iter().map(|(name, _)| *name).chain(KEYWORDS.iter().copied());
-    let hint = match (synonym, closest(verb.text, known)) {
-        (Some((_, hint)), _) => Text::from(*hint),
+/// The words with which a line can start, other than nodes and roles.
+fn first_words() -> impl Iterator<Item = &'static str> {
+    VERBS.iter().map(|(name, _)| *name).chain(KEYWORDS.iter().copied())
+}
+
+fn synonym_hint(word: &str) -> Option<&'static str> {
+    let is_listed = |words: &[&str]| words.iter().any(|other| other.eq_ignore_ascii_case(word));
+    SYNONYMS.iter().find(|(words, _)| is_listed(words)).map(|(_, hint)| *hint)
+}
+
+/// Whether the first word of a line may be a role, rather than a misspelled command. Only the system can confirm it.
+fn may_be_addressee(word: &str) -> bool {
+    // The first letter tells the role `old` from a misspelled `hold`.
+    let same_initial = first_words().filter(|known| known.get(..1) == word.get(..1));
+    NodeSelector::may_be_role(word) && synonym_hint(word).is_none() && closest(word, same_initial).is_none()
+}
+
+/// The hint for a line that starts with an unknown word.
+pub(crate) fn command_hint(word: &str, roles: &[&'static str]) -> Text {
+    match (synonym_hint(word), closest(word, first_words().chain(roles.iter().copied()))) {
+        (Some(hint), _) => Text::from(hint),
         (None, Some(name)) => text!("did you mean `{name}`?"),
         (None, None) => text!("common commands: crash, restart, pause, partition, heal, run, until, expect"),
-    };
-    line.error_at(verb, unknown_name("command", verb.text), hint)
+    }
 }
 
 fn parse_node(line: &mut Lexer<'_>) -> Result<NodeSelector, Diagnostic> {

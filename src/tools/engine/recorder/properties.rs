@@ -13,8 +13,6 @@ pub const ASSERTIONS_PROPERTY: &str = "assertions";
 
 /// The name of the built-in liveness property that the traffic of an idle cluster is bounded.
 pub const TRAFFIC_PROPERTY: &str = "traffic_is_bounded";
-pub const TRAFFIC_DESCRIPTION: &str =
-    "After faults heal, traffic is bounded: it ends if no timer fires and no client sends a request";
 
 /// One bit per property of the protocol.
 pub type PropertySet = u128;

@@ -159,6 +159,7 @@ impl<P: Describe> Run<P> {
             Command::Crash { node, kind } => self.inject_on_node(node, &|node| Fault::Crash { node, kind: *kind }),
             Command::Restart { node } => self.inject_on_node(node, &|node| Fault::Restart { node }),
             Command::RestartWithFlags { node, flags } => {
+                let flags = self.resolve_arguments(flags, P::parse_start_flags)?;
                 self.inject_on_node(node, &|node| Fault::RestartWithFlags { node, flags: flags.clone() })
             }
             Command::Stop { node } => self.inject_on_node(node, &|node| Fault::Stop { node }),
@@ -248,7 +249,10 @@ impl<P: Describe> Run<P> {
             }
             Command::Input { node, text } => {
                 let node = self.resolve_node(node)?;
-                let input = Self::parse_input(text).map_err(NoEffect)?;
+                // Nearly every command parses as written, and the fuzzer sends many.
+                let input = Self::parse_input(text).or_else(|_| {
+                    Self::parse_input(&self.resolve_arguments(text, Self::parse_input)?).map_err(NoEffect)
+                })?;
                 self.submit_user_input(node, input, text)
             }
             Command::Workload { node, kind, every, until } => {

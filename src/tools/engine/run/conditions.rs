@@ -1,7 +1,7 @@
 //! Validates and evaluates the conditions of `until` and `expect`.
 
 use describe::Describe;
-use sim::{Health, NoEffect, NodeId, NodeKind};
+use sim::{NoEffect, NodeId, NodeKind};
 use text::{Diagnostic, Text, text};
 use worker_api::frame::Outcome;
 
@@ -9,6 +9,7 @@ use super::Run;
 use super::validation::require_known;
 use crate::command::NodeSelector;
 use crate::lexer::{example, unknown_name};
+use crate::play::format_condition;
 use crate::quoting::is_same_result;
 use crate::script::{Condition, ExpectedOutcome};
 use crate::trace_text::operation_line;
@@ -19,14 +20,18 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
         if self.milestone(condition).is_some() {
             return Ok(());
         }
+        let require_milestone = |name: &str| {
+            require_known("milestone or condition", name, P::MILESTONES.iter().map(|milestone| milestone.name))
+        };
         match condition {
             Condition::Counter { node, name, .. } => {
                 self.validate_selector(node)?;
                 let all: Vec<_> = self.world.roster().ids().flat_map(|id| self.progress(id)).collect();
                 require_known("counter", name, all.iter().map(|progress| progress.stage.as_str()))
             }
-            Condition::Milestone { name, .. } => {
-                require_known("milestone or condition", name, P::MILESTONES.iter().map(|milestone| milestone.name))
+            Condition::Milestone { name, .. } => require_milestone(name),
+            Condition::LastOperation { client, .. } if !Self::is_node_or_role(client) => {
+                require_milestone(&format_condition(condition))
             }
             Condition::Property { name, .. } | Condition::Unchecked { name } => {
                 require_known("property", self.property_name(name).unwrap_or(name), self.property_names())
@@ -37,9 +42,10 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
                 let hint = milestone.map_or(error.hint, |name| example(&format!("until {name}")));
                 Diagnostic { hint, ..error }
             }),
-            Condition::State { node, .. } | Condition::LastOperation { client: node, .. } => {
-                self.validate_selector(node)
+            Condition::State { node, label, .. } => {
+                self.validate_selector(node).and_then(|()| Self::validate_state(label))
             }
+            Condition::LastOperation { client, .. } => self.validate_selector(client),
             Condition::NoLeader | Condition::KeptWrites(_) | Condition::LostWrites(_) => Ok(()),
         }
     }
@@ -57,7 +63,7 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             }
             Condition::Unchecked { name } => matches!(self.property_status(name), Some(PropertyStatus::Unchecked(_))),
             Condition::State { node, label: words, expected } => {
-                let words = P::migrate_label(words);
+                let words = P::migrate_label(words).to_lowercase();
                 let holds = |id| self.is_in_state(id, &words) == *expected;
                 self.resolve_nodes(node).is_ok_and(|ids| ids.into_iter().all(holds))
             }
@@ -102,9 +108,9 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
                 Some(PropertyStatus::Unchecked(description)) => description,
                 _ => text!("it holds"),
             },
-            Condition::State { node, .. } => {
-                self.explain_each(node, &|node, id| text!("{node} is {label}", label = self.label(id)))
-            }
+            Condition::State { node, label, .. } => self.explain_each(node, &|node, id| {
+                text!("{node} is {label}", label = self.describe_state(id, &label.to_lowercase()))
+            }),
             Condition::Counter { node, .. } => self.explain_each(node, &|node, id| {
                 let has = self
                     .progress(id)
@@ -188,66 +194,5 @@ impl<P: Describe> Run<P> {
 
     fn progress(&self, id: NodeId) -> Vec<describe::LogProgress> {
         P::node_view(&self.world, id).progress
-    }
-
-    /// `up`, `down`, `crashed` and `paused` are states of the process, and only a process that is not down has a role.
-    /// Any other words are looked up in the label.
-    fn is_in_state(&self, id: NodeId, words: &str) -> bool {
-        let health = self.world.host(id).health;
-        let is_down = matches!(health, Health::Crashed | Health::PowerLost);
-        match words {
-            "up" => health == Health::Up,
-            "down" | "crashed" => is_down,
-            "paused" => health == Health::Paused,
-            role if P::ROLES.contains(&role) => {
-                // A node can have a second role, as in `observer, looking`.
-                let begins_clause =
-                    |label: &str| label.split(", ").any(|clause| clause.starts_with(role) && affirms(clause, role));
-                !is_down
-                    && (P::node_view(&self.world, id).role == role
-                        || self.legacy.matches(&P::condition_label(&self.world, id), begins_clause))
-            }
-            _ => self.legacy.matches(&self.label(id), |label| affirms(label, words)),
-        }
-    }
-
-    /// The label that `is` conditions match, prefixed with `paused` or `down` if the node is not running.
-    fn label(&self, id: NodeId) -> Text {
-        let label = P::condition_label(&self.world, id);
-        match self.world.host(id).health {
-            Health::Up => label,
-            Health::Paused => text!("paused {label}"),
-            Health::Crashed | Health::PowerLost => text!("down {label}"),
-        }
-    }
-}
-
-/// Whether `label` contains `words` as whole words, other than directly after "no" or "not".
-fn affirms(label: &str, words: &str) -> bool {
-    let splits_word =
-        |at: usize| label[..at].ends_with(char::is_alphanumeric) && label[at..].starts_with(char::is_alphanumeric);
-    label.match_indices(words).any(|(at, _)| {
-        let before = label[..at].strip_suffix(' ').unwrap_or_default();
-        let is_negated = matches!(before.rsplit(|char: char| !char.is_alphanumeric()).next(), Some("no" | "not"));
-        !is_negated && !splits_word(at) && !splits_word(at + words.len())
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::affirms;
-
-    #[test]
-    fn negated_words_do_not_match() {
-        assert!(!affirms("follower, no leader", "leader") && !affirms("not voting", "voting"));
-        assert!(affirms("follower, no leader", "no leader") && affirms("leader, no leader lease", "leader"));
-        assert!(affirms("cannot vote", "vote"));
-    }
-
-    #[test]
-    fn only_whole_words_match() {
-        assert!(!affirms("following n10", "following n1") && !affirms("x = 10", "x = 1"));
-        assert!(!affirms("asynchronous", "synchronous") && !affirms("holding #12", "holding #1"));
-        assert!(affirms("x = 10, x = 1", "x = 1") && affirms("holding #1, waiting", "#1"));
     }
 }

@@ -1,10 +1,12 @@
 //! A run of one protocol: its world, recorder and workloads. Each submodule implements one job of the [`Engine`] trait.
 
+mod arguments;
 mod background_workload;
 mod commands;
 mod conditions;
 mod inputs;
 mod live;
+mod node_state;
 pub mod properties;
 mod selectors;
 mod tracing;
@@ -21,6 +23,7 @@ use worker_api::frame::Position;
 
 use self::background_workload::BackgroundState;
 use self::inputs::InputTracker;
+pub(crate) use self::selectors::nodes_with_fixed_role;
 use self::workload::Workload;
 use crate::client_history::HistoryMonitor;
 use crate::erased::{PendingOperations, RecordingObserver};

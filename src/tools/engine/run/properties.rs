@@ -11,7 +11,8 @@ use crate::recorder::properties::{ASSERTIONS_PROPERTY, CheckedProperty, Checking
 use crate::trace_text::labelled;
 use crate::{PropertyChecking, PropertyReport, PropertyStatus};
 
-/// Traffic counts as endless if it continues for this many deliveries and syncs without a timer.
+/// Traffic counts as endless if it continues for this many deliveries and syncs without a timer. The number is also in
+/// [`traffic_description`].
 const MAX_EVENTS_WITHOUT_TIMERS: u64 = 10_000;
 
 /// The name and description of the property that stands for a consistency model.
@@ -25,6 +26,18 @@ pub fn consistency_property(model: ConsistencyModel) -> (&'static str, &'static 
             "sequentially_consistent",
             "Sequential consistency: all results fit one order of operations that keeps each client's own order",
         ),
+    }
+}
+
+/// The description of `traffic_is_bounded`, with the system's exemption.
+pub fn traffic_description<P: Describe>() -> &'static str {
+    if P::FUZZ_TRAFFIC {
+        "After faults heal, traffic is bounded: without timers and client requests, it ends within 10,000 deliveries \
+         and disk syncs. Heartbeats and retries need timers, so they do not count"
+    } else {
+        "After faults heal, traffic is bounded: without timers and client requests, it ends within 10,000 deliveries \
+         and disk syncs. Heartbeats and retries need timers, so they do not count. The fuzzer requires this only after \
+         a lost disk, because other faults can make this system violate it"
     }
 }
 
@@ -61,7 +74,15 @@ impl<P: Describe> PropertyChecking for Run<P> {
             violation: Some(violation.clone()),
             unchecked_reason: None,
         });
-        own.chain(guarantee).chain(assertions).collect()
+        let traffic = PropertyReport {
+            name: TRAFFIC_PROPERTY,
+            description: traffic_description::<P>(),
+            expectation: Expectation::Eventually,
+            times_exercised: 0,
+            violation: None,
+            unchecked_reason: None,
+        };
+        own.chain([traffic]).chain(guarantee).chain(assertions).collect()
     }
 
     fn skip_invariants(&mut self) {

@@ -1,13 +1,17 @@
 //! Resolves the names in a command to the nodes, links, messages, timers and files of a run.
 
 use describe::Describe;
-use sim::{CONTROL_PACKETS, NoEffect, NodeId, NodeKind, PacketId};
+use sim::{CONTROL_PACKETS, NoEffect, NodeId, NodeKind, PacketId, Roster};
 use text::{Text, text};
 
 use super::Run;
+use super::arguments::{self, Meaning};
 use crate::command::{LinkSelector, MessageSelector, NodeSelector};
 use crate::lexer::unknown_name;
 use crate::quoting::unquote;
+
+/// Parses a client command or start flags.
+type Parser<P> = fn(&str) -> Result<<P as sim::ProtocolTypes>::Input, Text>;
 
 impl<P: Describe> Run<P> {
     /// Returns the members of a zone, or else one node. The result is never empty.
@@ -31,8 +35,8 @@ impl<P: Describe> Run<P> {
         Ok(ids)
     }
 
-    /// Resolves a node's name or role. A role that never moves to another node, such as `coordinator`, also names a
-    /// node that is down.
+    /// Resolves a node's name or role. A role selects the first node that has it and is not down. If there is none, a
+    /// fixed role, such as `coordinator`, selects the first that is down.
     pub(super) fn resolve_node(&self, selector: &NodeSelector) -> Result<NodeId, NoEffect> {
         if let Some(id) = self.world.roster().find(&selector.0) {
             return Ok(id);
@@ -41,17 +45,35 @@ impl<P: Describe> Run<P> {
         if let Some(leader) = leader.filter(|_| selector.0 == "leader") {
             return Ok(leader);
         }
-        let has_role = |id: &NodeId| P::node_view(&self.world, *id).role == selector.0;
-        let has_fixed_role = |id: &NodeId| match self.world.roster().get(*id).kind {
-            NodeKind::Broker | NodeKind::Coordinator | NodeKind::Resource => true,
-            NodeKind::Server => selector.0 == "server" && self.world.roster().of_kind(NodeKind::Server).count() == 1,
-            _ => false,
-        };
+        let is_alive = |id: &NodeId| self.world.node(*id).is_some();
+        let fixed = nodes_with_fixed_role::<P>(self.world.roster(), &selector.0);
+        if let Some(first) = fixed.first() {
+            return Ok(fixed.iter().copied().find(is_alive).unwrap_or(*first));
+        }
         let ids = leader.into_iter().chain(self.world.roster().ids());
-        ids.filter(has_role)
-            .find(|id| self.world.node(*id).is_some())
-            .or_else(|| self.world.roster().ids().filter(has_fixed_role).find(has_role))
+        ids.filter(is_alive)
+            .find(|id| P::node_view(&self.world, *id).role == selector.0)
             .ok_or_else(|| NoEffect(text!("no running node has the role `{role}`", role = Text::verbatim(selector))))
+    }
+
+    /// Replaces the roles among the arguments of a command by the nodes that have them now.
+    pub(super) fn resolve_arguments(&self, text: &str, parse: Parser<P>) -> Result<String, NoEffect> {
+        let mut words: Vec<&str> = text.split(' ').collect();
+        for index in self.node_arguments(text, parse).map_err(NoEffect)? {
+            words[index] = self.world.roster().name(self.resolve_node(&NodeSelector::new(words[index]))?);
+        }
+        Ok(words.join(" "))
+    }
+
+    /// See [`arguments::node_positions`].
+    pub(super) fn node_arguments(&self, text: &str, parse: Parser<P>) -> Result<Vec<usize>, Text> {
+        let roster = self.world.roster();
+        let meaning = |word: &str| {
+            let fixed = roster.find(word).or_else(|| nodes_with_fixed_role::<P>(roster, word).first().copied());
+            let fixed = fixed.map(|id| Meaning::Node(roster.name(id).to_owned()));
+            fixed.or(roles::<P>().any(|role| role == word).then_some(Meaning::MovingRole))
+        };
+        arguments::node_positions(text, &meaning, &|text| parse(text).map(|_| ()))
     }
 
     pub(super) fn directions(&self, link: &LinkSelector) -> Result<Vec<(NodeId, NodeId)>, NoEffect> {
@@ -159,6 +181,16 @@ impl<P: Describe> Run<P> {
         }
         P::parse_input(&unquote(text)).or_else(|_| P::parse_input(text))
     }
+}
+
+/// The system's roles, including `leader` if it has a leader by another name.
+pub(super) fn roles<P: Describe>() -> impl Iterator<Item = &'static str> {
+    P::ROLES.iter().copied().chain((P::HAS_LEADER && !P::ROLES.contains(&"leader")).then_some("leader"))
+}
+
+/// The nodes that have this role for the whole run.
+pub(crate) fn nodes_with_fixed_role<P: Describe>(roster: &Roster<P::Role>, role: &str) -> Vec<NodeId> {
+    roster.ids().filter(|id| P::ROLES.contains(&role) && P::fixed_role(roster.get(*id)) == Some(role)).collect()
 }
 
 /// The effects that a failpoint can precede: each message by its short name, a write, a sync and a response.

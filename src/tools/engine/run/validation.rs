@@ -6,12 +6,17 @@ use text::{Diagnostic, Text};
 use worker_api::{closest, did_you_mean};
 
 use super::Run;
-use super::selectors::effect_names;
-use crate::command::{Command, NodeSelector};
+use super::selectors::{effect_names, roles};
+use crate::command::{Command, NodeSelector, command_hint};
 use crate::lexer::{example, unknown_name};
 
 impl<P: Describe> Run<P> {
     pub(super) fn validate_command_names(&self, command: &Command) -> Result<(), Diagnostic> {
+        if let Command::Input { node, .. } = command
+            && !Self::is_node_or_role(node)
+        {
+            return Err(Diagnostic::new(unknown_name("command", &node.0), command_hint(&node.0, P::ROLES)));
+        }
         let is_wildcard = |node: &&mut NodeSelector| command.targets_links() && node.is_all();
         command
             .clone()
@@ -31,9 +36,10 @@ impl<P: Describe> Run<P> {
             Command::SetFailpoint { before, .. } => {
                 require_known("message or step", self.resolve_effect(before).unwrap_or(before), effect_names::<P>())
             }
-            Command::Input { text, .. } => {
-                Self::parse_input(text).map(|_| ()).map_err(|reason| Diagnostic::new(reason, input_hint::<P>(text)))
-            }
+            Command::Input { text, .. } => self
+                .node_arguments(text, Self::parse_input)
+                .map(|_| ())
+                .map_err(|reason| Diagnostic::new(reason, input_hint::<P>(text))),
             Command::RestartWithFlags { flags, .. } => self.validate_start_flags(flags),
             Command::Workload { kind, .. } if P::STEADY_WORKLOADS.contains(&kind.as_str()) => Ok(()),
             Command::Workload { kind, .. } => {
@@ -44,7 +50,7 @@ impl<P: Describe> Run<P> {
     }
 
     fn validate_start_flags(&self, flags: &str) -> Result<(), Diagnostic> {
-        if let Err(error) = P::parse_start_flags(flags) {
+        if let Err(error) = self.node_arguments(flags, P::parse_start_flags) {
             let examples = || P::START_FLAGS.iter().map(|(line, _)| *line);
             let flag = flags.split(' ').next();
             let similar = examples().find(|line| line.split(' ').nth(2) == flag);
@@ -62,9 +68,14 @@ impl<P: Describe> Run<P> {
         if NodeSelector::looks_like_node(&selector.0) {
             return require_known("node", &selector.0, names);
         }
-        let leader = P::HAS_LEADER.then_some("leader");
+        let roles: Vec<&str> = roles::<P>().collect();
         let kind = if self.zones.topology.is_empty() { "node or role" } else { "node, zone or role" };
-        require_known(kind, &selector.0, names.chain(self.zones.names()).chain(P::ROLES.iter().copied()).chain(leader))
+        require_known(kind, &selector.0, names.chain(self.zones.names()).chain(roles))
+    }
+
+    /// Whether a word is a role or has the form of a node's name, as opposed to a zone or a typo.
+    pub(super) fn is_node_or_role(selector: &NodeSelector) -> bool {
+        NodeSelector::looks_like_node(&selector.0) || roles::<P>().any(|role| role == selector.0)
     }
 }
 

@@ -2,9 +2,12 @@
 
 use worker_api::Diagnostic;
 
-use super::is_zone_name;
 use crate::command::NodeSelector;
 use crate::lexer::{Lexer, Word, example};
+
+/// The first words of the milestones that read like another condition: `startup failed` like the outcome of a role's
+/// operation, and `handed over` like the released spelling of `unchecked`.
+const AMBIGUOUS_MILESTONES: &[&str] = &["handed", "member", "startup"];
 
 /// A predicate on the state of a run, for `until` and `expect`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,14 +80,19 @@ impl Condition {
     pub(super) fn parse(line: &Lexer<'_>, words: Vec<Word<'_>>) -> Result<Condition, Diagnostic> {
         // Names are case-insensitive, but labels and results keep their case.
         let lowercase: Vec<String> = words.iter().map(|word| word.text.to_ascii_lowercase()).collect();
+        let verb = lowercase.get(1).map_or("", String::as_str);
         // `a has applied 8` is about a zone, but `server has a vote` is a milestone.
-        let is_about_state = match lowercase.get(1).map(String::as_str) {
-            Some("is") => true,
-            Some("has") => lowercase.last().is_some_and(|last| last.parse::<u64>().is_ok()),
+        let is_about_nodes = match verb {
+            "is" | "ok" | "indeterminate" | "pending" | "idle" => true,
+            "has" => lowercase.last().is_some_and(|last| last.parse::<u64>().is_ok()),
+            "failed" => !AMBIGUOUS_MILESTONES.contains(&lowercase[0].as_str()),
             _ => false,
         };
-        let names_nodes = |name: &str| NodeSelector::looks_like_node(name) || is_about_state && is_zone_name(name);
-        let keeps_case = |index: usize| index > 1 && names_nodes(&lowercase[0]);
+        let names_nodes =
+            |name: &str| NodeSelector::looks_like_node(name) || is_about_nodes && NodeSelector::may_be_role(name);
+        let is_keyword =
+            |index: usize| index < 2 || verb == "has" || verb == "is" && index == 2 && lowercase[2] == "not";
+        let keeps_case = |index: usize| !is_keyword(index) && names_nodes(&lowercase[0]);
         let text = |(index, word): (usize, &Word<'_>)| {
             if keeps_case(index) { word.text.to_owned() } else { lowercase[index].clone() }
         };
@@ -98,7 +106,9 @@ impl Condition {
             [name, verdict @ ("holds" | "violated")] => {
                 Condition::Property { name: (*name).to_owned(), holds: *verdict == "holds" }
             }
-            [name, "unchecked" | "over"] => Condition::Unchecked { name: (*name).to_owned() },
+            [name, "unchecked" | "over"] if !AMBIGUOUS_MILESTONES.contains(name) => {
+                Condition::Unchecked { name: (*name).to_owned() }
+            }
             ["no", "leader"] => Condition::NoLeader,
             ["leader", node] => Condition::Leader { node: NodeSelector((*node).to_owned()) },
             ["kept", _] => Condition::KeptWrites(count(1)?),
@@ -128,7 +138,7 @@ impl Condition {
                     expected,
                 }
             }
-            [client, outcome, rest @ ..] if NodeSelector::looks_like_node(client) => {
+            [client, outcome, rest @ ..] if names_nodes(client) => {
                 let outcome = match *outcome {
                     "ok" | "done" => ExpectedOutcome::Ok,
                     "failed" | "refused" => ExpectedOutcome::Failed,

@@ -12,9 +12,9 @@ use super::{ModelCheck, RecordOptions, System};
 use crate::Engine;
 use crate::legacy_spellings::LegacySpellings;
 use crate::model_check::{self, Limits, ModelCheckReport};
-use crate::recorder::properties::{TRAFFIC_DESCRIPTION, TRAFFIC_PROPERTY};
-use crate::run::Run;
-use crate::run::properties::consistency_property;
+use crate::recorder::properties::TRAFFIC_PROPERTY;
+use crate::run::properties::{consistency_property, traffic_description};
+use crate::run::{Run, nodes_with_fixed_role};
 
 /// Looks up a model's checker among those that the binary links.
 pub type CheckerLookup = fn(ModelKind) -> Option<Checker>;
@@ -76,6 +76,10 @@ impl<P: Describe> System for SystemAdapter<P> {
 
     fn roles(&self) -> &'static [&'static str] {
         P::ROLES
+    }
+
+    fn nodes_with_fixed_role(&self, settings: &Settings, role: &str) -> Vec<NodeId> {
+        nodes_with_fixed_role::<P>(&P::roster(&P::configure(settings)), role)
     }
 
     fn roster(&self, settings: &Settings) -> Roster<()> {
@@ -140,7 +144,7 @@ impl<P: Describe> System for SystemAdapter<P> {
 
     fn property_description(&self, property: &str) -> Option<&'static str> {
         let own = P::PROPERTIES.iter().find(|known| known.name == property).map(|known| known.description);
-        own.or((property == TRAFFIC_PROPERTY).then_some(TRAFFIC_DESCRIPTION))
+        own.or((property == TRAFFIC_PROPERTY).then_some(traffic_description::<P>()))
     }
 
     fn election_rule(&self) -> &'static str {
@@ -167,7 +171,8 @@ impl<P: Describe> System for SystemAdapter<P> {
             }
         }
         let guarantee = P::guarantee(&world).map(|guarantee| consistency_property(guarantee.consistency));
-        let properties = P::PROPERTIES.iter().map(|property| (property.name, property.description)).chain(guarantee);
+        let own = P::PROPERTIES.iter().map(|property| (property.name, property.description));
+        let properties = own.chain([(TRAFFIC_PROPERTY, traffic_description::<P>())]).chain(guarantee);
         let options = P::OPTIONS.iter().chain(NETWORK_OPTIONS);
         Vocabulary {
             actions,

@@ -41,6 +41,8 @@ pub trait System: Sync {
     fn seeded_bugs(&self) -> &'static [SeededBug];
     /// The roles by which a script can select a node.
     fn roles(&self) -> &'static [&'static str];
+    /// The nodes that have this role for the whole of a run with these settings.
+    fn nodes_with_fixed_role(&self, settings: &Settings, role: &str) -> Vec<NodeId>;
     /// The nodes of a run with these settings.
     fn roster(&self, settings: &Settings) -> Roster<()>;
     fn stores(&self) -> &'static [StoreMode];

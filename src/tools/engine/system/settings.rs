@@ -32,8 +32,7 @@ pub fn settings(
     }
     validate_script(system, &settings, script)?;
     for zone in &script.zones {
-        let roster = system.roster(&settings);
-        topology::add_zone(&mut settings.topology, system, &roster, zone)?;
+        topology::add_zone(system, &mut settings, zone)?;
     }
     for round_trip in &script.round_trips {
         topology::set_rtt(&mut settings.topology, round_trip)?;
@@ -157,10 +156,7 @@ pub fn apply_setting_line(system: &dyn System, settings: &mut Settings, line: &s
             let on = words.skip("on") || !words.skip("off");
             set_bug(system, settings, name, on)?;
         }
-        "zone" => {
-            let roster = system.roster(settings);
-            topology::add_zone(&mut settings.topology, system, &roster, &ZoneLine::parse(&mut words, 0)?)?;
-        }
+        "zone" => topology::add_zone(system, settings, &ZoneLine::parse(&mut words, 0)?)?,
         "rtt" => topology::set_rtt(&mut settings.topology, &RttLine::parse(&mut words, 0)?)?,
         "zones" if words.skip("off") => settings.topology = Topology::default(),
         _ => return Err(words.unknown_word(keyword, "setting", ["option", "flaw", "seed", "zone", "rtt"].into_iter())),

@@ -26,6 +26,10 @@ impl ClusterView for Mutex {
     const ROLES: &'static [&'static str] = &["machine"];
     const HAS_LEADER: bool = false;
 
+    fn fixed_role(_node: &sim::Member<Self::Role>) -> Option<&'static str> {
+        Some("machine")
+    }
+
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         match world.node(id) {
             Some(Node(machine)) => view(world, machine),

@@ -24,6 +24,10 @@ impl ClusterView for Swim {
     const ROLES: &'static [&'static str] = &["agent"];
     const HAS_LEADER: bool = false;
 
+    fn fixed_role(_node: &sim::Member<Self::Role>) -> Option<&'static str> {
+        Some("agent")
+    }
+
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::node_view(world, id)
     }

@@ -46,6 +46,10 @@ impl ClusterView for TwoPhaseCommit {
     const ROLES: &'static [&'static str] = &["coordinator", "participant", "client"];
     const HAS_LEADER: bool = false;
 
+    fn fixed_role(node: &sim::Member<Self::Role>) -> Option<&'static str> {
+        if node.kind == NodeKind::Server { Some("participant") } else { describe::role_of_kind(node.kind) }
+    }
+
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::view(world, id)
     }

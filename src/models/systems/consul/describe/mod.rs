@@ -22,7 +22,7 @@ use text::Text;
 
 use super::client::Client;
 use super::server::Server;
-use super::{Consul, Message, Node, Operation, Outcome};
+use super::{Consul, Message, Node, Operation, Outcome, Role};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("agent", "The Consul process on each node; it owns the node's service registrations and health checks"),
@@ -76,6 +76,13 @@ impl ClusterView for Consul {
         "scaler",
     ];
     const ELECTION_RULE: &'static str = "the first candidate wins if its log is at least as up to date as a majority's";
+
+    fn fixed_role(node: &sim::Member<Self::Role>) -> Option<&'static str> {
+        match node.role {
+            Role::Service(role) => Some(services::describe::role_name(role)),
+            _ => describe::role_of_kind(node.kind),
+        }
+    }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::node_view(world, id)

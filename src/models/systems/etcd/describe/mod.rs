@@ -23,7 +23,7 @@ use text::Text;
 use super::client::Client;
 use super::client::lock::Phase;
 use super::server::Server;
-use super::{Etcd, Message, Node, Operation, Outcome, input, relay};
+use super::{Etcd, Message, Node, Operation, Outcome, Role, input, relay};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
     (
@@ -72,6 +72,13 @@ impl ClusterView for Etcd {
         "external",
     ];
     const ELECTION_RULE: &'static str = raft::describe::ELECTION_RULE;
+
+    fn fixed_role(node: &sim::Member<Self::Role>) -> Option<&'static str> {
+        match node.role {
+            Role::Service(role) => Some(services::describe::role_name(role)),
+            _ => describe::role_of_kind(node.kind),
+        }
+    }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::node_view(world, id)

@@ -27,7 +27,7 @@ use super::client::rpc::Task;
 use super::disk::CONFIG_FILE;
 use super::node::{clients, servers};
 use super::state_machine::locks::Action;
-use super::{Message, Nacos, Node, Operation, Outcome, Output, Timer};
+use super::{Message, Nacos, Node, Operation, Outcome, Output, Role, Timer};
 
 const fn store_profile(
     data_kind: &'static str,
@@ -90,6 +90,14 @@ impl ClusterView for Nacos {
             }
             TraceEvent::Output { output } => matches!(output, Output::Raft(_)),
             _ => false,
+        }
+    }
+
+    fn fixed_role(node: &sim::Member<Self::Role>) -> Option<&'static str> {
+        match node.role {
+            Role::Service(role) => Some(services::describe::role_name(role)),
+            Role::Mysql => Some("mysql"),
+            _ => describe::role_of_kind(node.kind),
         }
     }
 

@@ -25,7 +25,7 @@ use super::client::Client;
 use super::client::recipe::{Phase, RecipeKind};
 use super::properties::{clients, leader};
 use super::server::Server;
-use super::{Message, Node, Operation, Outcome, ZooKeeper, input};
+use super::{Message, Node, Operation, Outcome, Role, ZooKeeper, input};
 
 const OWN_GLOSSARY: &[(&str, &str)] = &[
     ("znode", "A node in ZooKeeper's data tree: it has a path, a small value and a version"),
@@ -57,6 +57,13 @@ impl ClusterView for ZooKeeper {
         "database", "caller", "scaler",
     ];
     const ELECTION_RULE: &'static str = zab::describe::ELECTION_RULE;
+
+    fn fixed_role(node: &sim::Member<Self::Role>) -> Option<&'static str> {
+        match node.role {
+            Role::Service(role) => Some(services::describe::role_name(role)),
+            _ => describe::role_of_kind(node.kind),
+        }
+    }
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
         nodes::node_view(world, id)
