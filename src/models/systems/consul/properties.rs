@@ -11,7 +11,8 @@ use super::client::Client;
 use super::client::watch::Watch;
 use super::ghost::Invariant;
 use super::rpc::Datacenter;
-use super::store::{Store, StoreReply};
+use super::server::{CallState, Replica};
+use super::store::StoreReply;
 use super::{Consul, Node};
 
 fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
@@ -81,13 +82,13 @@ fn catalog_matches_local_services(world: &World<Consul>) -> PropertyResult {
 }
 
 /// Compares each watch for which `is_due` holds with the leader's store.
-fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &StoreReply, &Store) -> bool) -> PropertyResult {
+fn check_watches(world: &World<Consul>, is_due: &dyn Fn(&Watch, &StoreReply, &Replica) -> bool) -> PropertyResult {
     let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
     let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         for watch in &client.watches {
             let current = leader.machine.read(&watch.request);
-            if !is_due(watch, &current, &leader.machine) {
+            if !is_due(watch, &current, leader) {
                 continue;
             }
             if watch.result.as_ref() != Some(&current.body) {
@@ -100,16 +101,34 @@ fn check_watches(world: &World<Consul>, is_due: fn(&Watch, &StoreReply, &Store) 
     result
 }
 
-/// A restore can move an index back. A watch that blocks from a higher one notices only when its wait time ends.
 fn watches_converge(world: &World<Consul>) -> PropertyResult {
-    check_watches(world, |watch, current, store| store.restores == 0 || watch.index <= current.index)
+    check_watches(world, &|watch, current, leader| {
+        let is_rewound = leader.machine.restores > 0 && watch.index > current.index;
+        !is_rewound && !awaits_query_timeout(world, watch, current, leader)
+    })
+}
+
+/// Whether a server keeps the watch's query until its wait time ends, as Consul does in two cases:
+///
+/// - The server is outside the Raft configuration, so it learns of no leader and no write (`canRetry`).
+/// - The query started with the current result, but at a lower index than the watch's. If that is a missing key, it stays
+///   blocked even after the index has passed the watch's (`ErrNotFound`).
+fn awaits_query_timeout(world: &World<Consul>, watch: &Watch, current: &StoreReply, leader: &Replica) -> bool {
+    world.config().servers(Datacenter::Dc1).any(|id| {
+        let Some(Node::Server(server)) = world.node(id) else { return false };
+        server.queries(&watch.request, watch.index).any(|state| match state {
+            CallState::Forwarded => false,
+            CallState::Blocked(last) if last.reply.index < watch.index && last.reply.body == current.body => true,
+            _ => !leader.members.contains(id),
+        })
+    })
 }
 
 fn watches_miss_no_result(world: &World<Consul>) -> PropertyResult {
     if world.ghost().is_recovered {
         return PropertyResult::Vacuous;
     }
-    check_watches(world, |watch, current, _| watch.index == current.index)
+    check_watches(world, &|watch, current, _| watch.index == current.index)
 }
 
 /// Vacuous if the options make the network too slow or too lossy for renewals.
@@ -239,7 +258,7 @@ const OWN_PROPERTIES: &[Property<Consul>] = &[
     ),
     Property::eventually(
         "watches_converge",
-        "After faults heal, every watch has the store's current result",
+        "After faults heal, every watch has the store's current result, unless its query waits on a removed server or blocks from a higher index than its result had",
         watches_converge,
     ),
 ];

@@ -7,7 +7,7 @@ use swim::Status;
 use super::Server;
 use crate::message::{Frame, Message};
 use crate::rpc::{self, Consistency, FinishedAttempt, Method, Response, Rpc, RpcError, RpcResult, dial_channel};
-use crate::store::{ReplyBody, StoreReply};
+use crate::store::{ReplyBody, Request, StoreReply};
 use crate::{Ctx, Output, Timer};
 
 /// An RPC that this server is handling.
@@ -45,6 +45,13 @@ impl Server {
     /// Whether any request is held because there is no leader.
     pub fn is_holding_requests(&self) -> bool {
         self.known_leader.is_none() && self.calls.iter().any(|call| call.state == CallState::Held)
+    }
+
+    /// The states of the calls that read `request` and block from `index`.
+    pub fn queries(&self, request: &Request, index: u64) -> impl Iterator<Item = &CallState> {
+        let is_match =
+            move |rpc: &Rpc| rpc.index == index && matches!(&rpc.method, Method::Store(own) if own == request);
+        self.calls.iter().filter(move |call| is_match(&call.rpc)).map(|call| &call.state)
     }
 
     pub(super) fn call_mut(&mut self, id: u64) -> Option<&mut Call> {

@@ -15,6 +15,7 @@ use swim::{Status, Swim};
 use text::Text;
 
 use self::forwarding::Call;
+pub use self::forwarding::CallState;
 pub use self::leader::LeaderState;
 use self::leave::LeavePhase;
 pub use self::sessions::LockDelays;

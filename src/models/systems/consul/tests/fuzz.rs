@@ -34,3 +34,9 @@ fn properties_hold_with_instances_and_callers() {
 fn a_restarted_resource_rejects_a_lower_token() {
     play(SYSTEM, include_str!("restarted_resource.txt"));
 }
+
+#[test]
+fn a_watch_need_not_converge_before_its_query_times_out() {
+    play(SYSTEM, include_str!("watch_after_restore.txt"));
+    play(SYSTEM, include_str!("watch_on_removed_server.txt"));
+}
