@@ -334,6 +334,10 @@ impl Protocol for Consul {
         stable.erase(file);
     }
 
+    fn wiped_stable() -> Stable {
+        Stable::wiped()
+    }
+
     fn is_listening(node: &Node, channel: u8) -> bool {
         node.is_listening(channel)
     }

@@ -15,6 +15,8 @@ pub enum Message {
     Gossip(swim::Message),
     /// Gossip among the servers of all datacenters.
     WanGossip(swim::Message),
+    /// The sender's node ID, which Consul gossips as a Serf tag.
+    NodeId(u64),
     Service(services::Message),
     Rpc {
         channel: u8,
@@ -52,6 +54,8 @@ const OWN_MESSAGES: &[&str] =
 /// RPCs that write use the names of Raft's client messages.
 const CLIENT_REQUEST: u8 = 15;
 const CLIENT_RESPONSE: u8 = 16;
+/// A node ID uses the name of this gossip message.
+const GOSSIP: u8 = 4;
 
 /// The message names, indexed by [`Message::kind`].
 pub const MESSAGES: &[&str] = concat_slices![RAFT_MESSAGES, GOSSIP_MESSAGES, OWN_MESSAGES, services::message::MESSAGES];
@@ -68,6 +72,7 @@ impl Message {
             Message::Gossip(message) | Message::WanGossip(message) => {
                 return RAFT_MESSAGES.len() as u8 + message.body.kind();
             }
+            Message::NodeId(_) => return RAFT_MESSAGES.len() as u8 + GOSSIP,
             Message::Service(message) => return FIRST_SERVICE_KIND + message.kind(),
             Message::Rpc { frame, .. } => match frame {
                 Frame::Request { rpc: Rpc { method: Method::RenewSession(_), .. }, .. } => 5,
@@ -102,7 +107,7 @@ impl Message {
             Message::WanGossip(message) => shifted(message, gossip::WAN_CHANNEL),
             Message::Service(message) => <services::Services as ProtocolTypes>::route(message),
             Message::Rpc { channel, .. } => Route::Stream(*channel),
-            Message::Write { .. } | Message::Written { .. } => Route::Datagram,
+            Message::NodeId(_) | Message::Write { .. } | Message::Written { .. } => Route::Datagram,
         }
     }
 
@@ -125,7 +130,7 @@ impl Message {
                 Frame::Error { .. } => false,
                 Frame::Ping | Frame::Pong => true,
             },
-            Message::Write { .. } | Message::Written { .. } => false,
+            Message::NodeId(_) | Message::Write { .. } | Message::Written { .. } => false,
         }
     }
 }
@@ -138,5 +143,10 @@ mod tests {
     fn writes_are_named_like_the_client_messages_of_raft() {
         let names = [CLIENT_REQUEST, CLIENT_RESPONSE].map(|kind| MESSAGES[usize::from(kind)]);
         assert_eq!(names, ["ClientRequest", "ClientResponse"]);
+    }
+
+    #[test]
+    fn a_node_id_is_named_like_gossip() {
+        assert_eq!(MESSAGES[usize::from(Message::NodeId(1).kind())], "Gossip");
     }
 }

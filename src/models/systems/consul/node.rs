@@ -21,10 +21,10 @@ pub enum Node {
 }
 
 impl Node {
-    /// Starts a node. A server recovers Raft's state from `stable`, and a client agent its services.
+    /// Starts a node. A server recovers Raft's state and its node ID from `stable`, and a client agent its services.
     pub fn boot(role: Role, config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Node {
         match role {
-            Role::Server => Node::Server(Box::new(Server::boot(config, &stable.raft, ctx))),
+            Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
             Role::Client => Node::Client(Box::new(Client::boot(config, &stable.services, ctx))),
             Role::Resource => Node::Resource(Box::new(Resource::boot(&stable.resource, FenceBugs::default()))),
             Role::Service(role) => {

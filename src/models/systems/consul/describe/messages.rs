@@ -16,6 +16,7 @@ pub fn message_view(world: &World<Consul>, body: &Message) -> MessageView {
     let (label, shape, fill) = match body {
         Message::Raft(body) => return raft_messages::message_view(body),
         Message::Gossip(body) | Message::WanGossip(body) => return swim::describe::messages::message_view(world, body),
+        Message::NodeId(_) => ("NodeID".to_owned(), Shape::Proposal, Fill::Request),
         Message::Service(body) => return services::describe::message_view(body),
         Message::Rpc { frame, .. } => match frame {
             Frame::Request { rpc, .. } => {

@@ -249,7 +249,9 @@ impl FuzzHints for Consul {
     const FUZZ_FORGET: bool = true;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
-        raft::properties::survives_disk_loss(world, server)
+        // A voter whose node ID has changed is about to be removed.
+        let has_new_id = |id| matches!(world.node(id), Some(Node::Server(server)) if server.has_unrecorded_node_id());
+        raft::properties::survives_disk_loss(world, server) && !world.config().raft.server_ids().any(has_new_id)
     }
 
     fn is_fuzzable(settings: &Settings) -> bool {

@@ -21,7 +21,7 @@ const RECONCILE_INTERVAL: Span = Span::seconds(60);
 pub struct LeaderState {
     term: u32,
     /// Members are reconciled only after the log has been applied up to this index, so that the catalog is current.
-    barrier: u64,
+    pub(super) barrier: u64,
     /// Whether the term's first barrier has passed (`establishLeadership`).
     pub(super) is_established: bool,
     pub(super) unreconciled: Vec<NodeId>,

@@ -5,6 +5,7 @@ mod endpoints;
 mod forwarding;
 mod leader;
 mod leave;
+mod node_id;
 mod sessions;
 
 use machines::Machine;
@@ -20,6 +21,7 @@ pub use self::leader::LeaderState;
 use self::leave::LeavePhase;
 pub use self::sessions::LockDelays;
 use crate::client::registry::SERVICE;
+use crate::disk::{NODE_ID_FILE, Stable};
 use crate::gossip::{self, Pool};
 use crate::message::{Frame, Message};
 use crate::rpc::{ConnPool, Datacenter, ServerList, dial_channel};
@@ -34,6 +36,7 @@ type RaftCtx<'a> = raft::server::Ctx<'a, Store>;
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Server {
     config: Config,
+    node_id: u64,
     pub raft: Replica,
     pub lan: swim::Agent,
     /// Present if there are two datacenters.
@@ -77,10 +80,10 @@ fn raft_event(event: Event<Consul>) -> Option<Event<StoreRaft>> {
 }
 
 impl Server {
-    /// Starts a server from Raft's files and joins the gossip pools. A spare exits again at its first start.
-    pub fn boot(config: Config, stable: &raft::Stable<Store>, ctx: &mut Ctx<'_>) -> Server {
+    /// Starts a server from its data directory and joins the gossip pools. A spare exits again at its first start.
+    pub fn boot(config: Config, stable: &Stable, ctx: &mut Ctx<'_>) -> Server {
         let mut raft = None;
-        embed_raft(&config, &mut |ctx| raft = Some(Replica::boot(config.raft, stable, ctx)), ctx);
+        embed_raft(&config, &mut |ctx| raft = Some(Replica::boot(config.raft, &stable.raft, ctx)), ctx);
         let Some(raft) = raft else { unreachable!("`embed_raft` calls its argument") };
         if config.is_spare(ctx.me()) && ctx.monotonic() == Time::ZERO {
             ctx.note("{0} is a spare and stays powered off", [ctx.me().into()]);
@@ -89,6 +92,7 @@ impl Server {
         config.report_to_ghost(Output::KnownLeader(None), ctx);
         let mut server = Server {
             config,
+            node_id: stable.node_id.unwrap_or_else(|| node_id::generate(ctx)),
             raft,
             lan: gossip::boot(Pool::Lan, config.lan, ctx),
             wan: config.wan.map(|wan| gossip::boot(Pool::Wan, wan, ctx)),
@@ -142,6 +146,8 @@ impl Server {
             Event::Message { from, body: Message::Rpc { channel, frame: Frame::Ping } } => {
                 ctx.send(from, Message::Rpc { channel, frame: Frame::Pong });
             }
+            Event::Message { from, body: Message::NodeId(node_id) } => self.on_node_id(from, node_id, ctx),
+            Event::Durable { file: NODE_ID_FILE, .. } => {}
             Event::Connected { peer, channel } if channel == dial_channel(peer, me) => {}
             Event::Disconnected { peer, channel, .. } if channel == dial_channel(peer, me) => {
                 self.drop_calls_of(peer, ctx)
@@ -163,6 +169,9 @@ impl Server {
                 );
             }
             event => {
+                if let Event::Message { from, body: Message::Raft(raft::Message::Heartbeat { .. }) } = event {
+                    self.announce_node_id(from, ctx);
+                }
                 let mut event = raft_event(event);
                 ctx.expect(event.is_some(), "a server received an event meant for another role");
                 self.with_raft(&mut |raft, ctx| event.take().into_iter().for_each(|event| raft.step(event, ctx)), ctx);

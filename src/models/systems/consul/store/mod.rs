@@ -14,14 +14,19 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use machines::key_value::Word;
 use machines::{Machine, OpSummary};
+use sim::NodeId;
 use sim::fingerprint::StableHasher;
+use text::{Inspect, Inspected};
 
 pub use self::catalog::{Catalog, CatalogNode, Instance, Registration};
 pub use self::request::{MemberStatus, ReplyBody, Request, StoreReply};
 pub use self::sessions::{Behavior, LOCK_FLAG_VALUE, LockChange, Session};
 
+/// The node ID of every server until it loses its `node-id` file. IDs are compared only with those of the same server.
+pub const INITIAL_NODE_ID: u64 = 0;
+
 /// A KV entry.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
 #[inspect(name = "Entry")]
 pub struct KvEntry {
     pub value: Word,
@@ -35,7 +40,7 @@ pub struct KvEntry {
 }
 
 /// Raft's state machine (`state.Store`).
-#[derive(Clone, Debug, PartialEq, Eq, Hash, text::Inspect)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Store {
     pub index: u64,
     pub keys: LiteMap<Word, KvEntry>,
@@ -50,6 +55,28 @@ pub struct Store {
     pub restores: u64,
     /// Lock changes that the server has not handled yet. They are not part of snapshots.
     pub lock_changes: Vec<LockChange>,
+    /// The node IDs that have changed. Consul keeps them in the Raft configuration, so a restore leaves them alone.
+    node_ids: LiteMap<NodeId, u64>,
+}
+
+/// Leaves out `node_ids`, so that the trace hashes in shared links stay valid.
+impl Inspect for Store {
+    fn inspect(&self) -> Inspected {
+        Inspected::record(
+            "Store",
+            &[
+                ("index", &self.index),
+                ("keys", &self.keys),
+                ("kvs_index", &self.kvs_index),
+                ("catalog", &self.catalog),
+                ("sessions", &self.sessions),
+                ("last_session_id", &self.last_session_id),
+                ("saved", &self.saved),
+                ("restores", &self.restores),
+                ("lock_changes", &self.lock_changes),
+            ],
+        )
+    }
 }
 
 impl Default for Store {
@@ -64,11 +91,17 @@ impl Default for Store {
             saved: None,
             restores: 0,
             lock_changes: Vec::new(),
+            node_ids: LiteMap::new(),
         }
     }
 }
 
 impl Store {
+    /// The node ID under which a server is a Raft peer.
+    pub fn node_id(&self, server: NodeId) -> u64 {
+        self.node_ids.get(&server).copied().unwrap_or(INITIAL_NODE_ID)
+    }
+
     /// Whether a key's ModifyIndex equals `cas`; 0 stands for a missing key.
     fn matches_cas(&self, key: &str, cas: Option<u64>) -> bool {
         cas.is_none_or(|index| self.keys.get(key).map_or(0, |entry| entry.modify_index) == index)
@@ -106,6 +139,7 @@ impl Store {
             last_session_id,
             restores,
             lock_changes,
+            node_ids: self.node_ids.clone(),
             ..(*saved).clone()
         };
         ReplyBody::Done
@@ -165,6 +199,7 @@ impl Machine for Store {
                 self.saved = Some(Arc::new(Store { saved: None, lock_changes: Vec::new(), ..self.clone() }))
             }
             Request::Restore => body = self.restore(),
+            Request::SetNodeId { server, node_id } => _ = self.node_ids.insert(*server, *node_id),
             Request::Get(_) | Request::Instances { .. } | Request::NodeServices(_) => return self.read(request),
         }
         self.invalidate_unhealthy_sessions();
@@ -186,9 +221,20 @@ impl Machine for Store {
 
     fn digest(&self) -> u64 {
         let mut hasher = StableHasher::default();
-        let Store { index, keys, kvs_index, catalog, sessions, last_session_id, saved, restores, lock_changes: _ } =
-            self;
+        let Store {
+            index,
+            keys,
+            kvs_index,
+            catalog,
+            sessions,
+            last_session_id,
+            saved,
+            restores,
+            lock_changes: _,
+            node_ids,
+        } = self;
         (index, keys, kvs_index, catalog, sessions, last_session_id, saved, restores).hash(&mut hasher);
+        node_ids.iter().for_each(|entry| entry.hash(&mut hasher));
         hasher.finish()
     }
 

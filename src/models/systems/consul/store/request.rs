@@ -59,6 +59,11 @@ pub enum Request {
     },
     /// Lists a node's services.
     NodeServices(Word),
+    /// Records the node ID under which a server is a Raft peer.
+    SetNodeId {
+        server: NodeId,
+        node_id: u64,
+    },
 }
 
 /// A member's status, as the leader writes it to the catalog.
@@ -158,6 +163,7 @@ impl fmt::Display for Request {
             Request::Instances { service, passing_only: true } => write!(f, "health {service}"),
             Request::Instances { service, .. } => write!(f, "catalog {service}"),
             Request::NodeServices(node) => write!(f, "node-services {node}"),
+            Request::SetNodeId { server, .. } => write!(f, "node-id n{}", server.0 + 1),
         }
     }
 }

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use machines::key_value::Word;
+use sim::NodeId;
 
 use super::{Behavior, CatalogNode, KvEntry, Registration, Session, Store};
 
@@ -31,6 +32,9 @@ pub fn encode(store: &Store) -> Vec<u8> {
     }
     for (service, changed) in &store.catalog.services {
         text += &format!("service {service} {changed}\n");
+    }
+    for (server, node_id) in &store.node_ids {
+        text += &format!("peer {} {node_id}\n", server.0);
     }
     let saved = store.saved.iter().map(|saved| encode(saved)).collect::<Vec<_>>().concat();
     for line in String::from_utf8_lossy(&saved).lines() {
@@ -94,6 +98,9 @@ fn decode_line(line: &str, store: &mut Store) -> Option<()> {
         }
         "service" => {
             store.catalog.services.insert(word(1)?, number(2)?);
+        }
+        "peer" => {
+            store.node_ids.insert(NodeId(words.get(1)?.parse().ok()?), number(2)?);
         }
         _ => {}
     }

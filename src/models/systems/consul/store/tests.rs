@@ -93,6 +93,13 @@ fn restore_returns_to_the_saved_state() {
 }
 
 #[test]
+fn snapshots_include_node_ids() {
+    let mut store = Store::default();
+    store.apply(&Request::SetNodeId { server: NodeId(2), node_id: 7 });
+    assert_eq!(Store::decode(&store.encode()).node_id(NodeId(2)), 7);
+}
+
+#[test]
 fn index_grows_only_with_changes() {
     let mut store = Store::default();
     let put = |value: &str, cas| Request::Put { key: "x".into(), value: value.into(), flags: 0, cas };
