@@ -1,5 +1,6 @@
 //! Options, seeded bugs and milestones.
 
+use machines::fence::FenceBugs;
 use machines::key_value::Word;
 use raft::Raft;
 use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Settings, Span, concat_slices};
@@ -161,6 +162,12 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
         violates: "stale_reads_need_leader_contact",
         scenario: "stale_read_after_restart",
     },
+    SeededBug {
+        name: "forgets_token",
+        title: "The resource does not persist its highest fencing token, and forgets it on restart",
+        violates: "stale_writes_are_rejected",
+        scenario: "resource_forgets_token",
+    },
 ];
 
 pub const SEEDED_BUGS: &[SeededBug] = concat_slices![OWN_SEEDED_BUGS, services::config::SEEDED_BUGS];
@@ -227,6 +234,7 @@ pub struct Bugs {
     pub renewal_not_forwarded: bool,
     pub watch_skips_changes: bool,
     pub stale_read_after_restart: bool,
+    pub resource: FenceBugs,
 }
 
 const DC2_SERVERS: u16 = 3;
@@ -330,6 +338,7 @@ impl Config {
                 renewal_not_forwarded: settings.has_bug("renewal_not_forwarded"),
                 watch_skips_changes: settings.has_bug("watch_skips_changes"),
                 stale_read_after_restart: settings.has_bug("stale_read_after_restart"),
+                resource: FenceBugs::new(settings),
             },
         }
     }

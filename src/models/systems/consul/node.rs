@@ -1,6 +1,5 @@
 //! A node of any role, and the accessors that Raft and the services need.
 
-use machines::fence::FenceBugs;
 use raft::embedding::RaftSystem;
 use services::{Application, ServiceSystem};
 use sim::{Event, NodeId};
@@ -26,7 +25,7 @@ impl Node {
         match role {
             Role::Server => Node::Server(Box::new(Server::boot(config, stable, ctx))),
             Role::Client => Node::Client(Box::new(Client::boot(config, &stable.services, ctx))),
-            Role::Resource => Node::Resource(Box::new(Resource::boot(&stable.resource, FenceBugs::default()))),
+            Role::Resource => Node::Resource(Box::new(Resource::boot(&stable.resource, config.bugs.resource))),
             Role::Service(role) => {
                 let mut client = Client::boot(config, &stable.services, ctx);
                 client.start_application(role, ctx);

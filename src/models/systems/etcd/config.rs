@@ -134,6 +134,12 @@ const OWN_SEEDED_BUGS: &[SeededBug] = &[
         violates: "watches_start_at_creation",
         scenario: "watch_resumes_from_now",
     },
+    SeededBug {
+        name: "forgets_token",
+        title: "The resource does not persist its highest fencing token, and forgets it on restart",
+        violates: "accepted_revisions_never_decrease",
+        scenario: "resource_forgets_token",
+    },
 ];
 
 pub const SEEDED_BUGS: &[SeededBug] = concat_slices![OWN_SEEDED_BUGS, services::config::SEEDED_BUGS];

@@ -187,6 +187,7 @@ impl Controls for Consul {
         "session_without_checks",
         "lock_index_anew",
         "new_holder_refused",
+        "resource_forgets_token",
         "renews_at_one_server",
         "renewal_not_forwarded",
         "watch_skips_changes",

@@ -178,6 +178,7 @@ impl Controls for Etcd {
         "scaled_by_load",
         "scaled_in_haste",
         "paused_holder_no_fencing",
+        "resource_forgets_token",
         "lock_after_the_lease",
         "members_differ",
         "tombstone_lost",
