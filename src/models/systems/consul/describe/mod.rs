@@ -194,6 +194,7 @@ impl Controls for Consul {
         "session_without_checks",
         "lock_index_anew",
         "new_holder_refused",
+        "resource_forgets_token",
         "renews_at_one_server",
         "renewal_not_forwarded",
         "watch_skips_changes",
@@ -256,7 +257,9 @@ impl FuzzHints for Consul {
     const FUZZ_FORGET: bool = true;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
-        raft::properties::survives_disk_loss(world, server)
+        // A voter whose node ID has changed is about to be removed.
+        let has_new_id = |id| matches!(world.node(id), Some(Node::Server(server)) if server.has_unrecorded_node_id());
+        raft::properties::survives_disk_loss(world, server) && !world.config().raft.server_ids().any(has_new_id)
     }
 
     fn is_fuzzable(settings: &Settings) -> bool {
