@@ -82,8 +82,11 @@ impl<M: Machine> Stable<M> {
             }
             Record::Snapshot(snapshot) => {
                 self.snapshots.push(Arc::clone(snapshot));
-                let surplus = self.snapshots.len().saturating_sub(MAX_SNAPSHOT_FILES);
-                self.snapshots.drain(..surplus);
+                if self.snapshots.len() > MAX_SNAPSHOT_FILES {
+                    // Crashes can leave several files without a marker. They must not displace the valid snapshot.
+                    let is_oldest_valid = self.snapshot().is_some_and(|valid| Arc::ptr_eq(valid, &self.snapshots[0]));
+                    self.snapshots.remove(usize::from(is_oldest_valid));
+                }
             }
         }
     }
