@@ -94,13 +94,14 @@ pub const PROPERTIES: &[Property<Zab>] = &[
     .with_inputs(ghost_version),
     Property::eventually(
         "leader_has_a_quorum",
-        "Once faults have healed, a leader is established and a quorum follows it",
+        "Once faults have healed, a leader is established and a quorum follows it, unless an unfinished reconfig blocks \
+         the election",
         leader_has_a_quorum,
     ),
     Property::eventually(
         "all_servers_catch_up",
-        "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is \
-               higher than the leader's epoch",
+        "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is higher than the \
+         leader's epoch or an unfinished reconfig blocks the election",
         all_servers_catch_up,
     ),
 ];
@@ -308,14 +309,34 @@ fn is_following(world: &World<Zab>, id: NodeId, leader: NodeId) -> bool {
     })
 }
 
+/// Whether every candidate needs the vote of a server that has missed the reconfig which adds it, and is in a later round.
+/// That server ignores votes of earlier rounds. It has no vote of its own, so the candidates ignore its notifications and
+/// never reach its round (`validVoter(n.leader)` in `FastLeaderElection.lookForLeader`).
+fn is_blocked_by_reconfig(world: &World<Zab>) -> bool {
+    let has_vote = |server: &Server| !matches!(&server.phase, Phase::Looking(looking) if looking.proposal.is_none());
+    let can_win = |candidate: &Server| {
+        let ignores = |id| server(world, id).is_some_and(|other| !has_vote(other) && other.round > candidate.round);
+        candidate.journal.quorum_configs().has_quorum(&|id| !ignores(id))
+    };
+    let candidates = || servers(world).filter_map(|id| server(world, id)).filter(|server| has_vote(server));
+    candidates().next().is_some() && !candidates().any(can_win)
+}
+
+/// The result of a liveness property while there is no leader.
+fn result_without_leader(world: &World<Zab>) -> PropertyResult {
+    if is_blocked_by_reconfig(world) {
+        PropertyResult::Vacuous
+    } else {
+        violated(text!("there is no leader"), Vec::new())
+    }
+}
+
 /// Does not apply with an oracle, which may name different leaders to different servers forever.
 fn leader_has_a_quorum(world: &World<Zab>) -> PropertyResult {
     if world.config().uses_oracle {
         return PropertyResult::Vacuous;
     }
-    let Some((leader, _)) = established_leader(world) else {
-        return violated(text!("there is no leader"), Vec::new());
-    };
+    let Some((leader, _)) = established_leader(world) else { return result_without_leader(world) };
     let members = active_members(world);
     let follows = |id| is_following(world, id, leader);
     if members.has_quorum(&follows) {
@@ -333,9 +354,7 @@ fn all_servers_catch_up(world: &World<Zab>) -> PropertyResult {
     if world.config().uses_oracle {
         return PropertyResult::Vacuous;
     }
-    let Some((leader, epoch)) = established_leader(world) else {
-        return violated(text!("there is no leader"), Vec::new());
-    };
+    let Some((leader, epoch)) = established_leader(world) else { return result_without_leader(world) };
     let committed = server(world, leader).map_or(Zxid::ZERO, |server| server.applied.zxid);
     for id in servers(world) {
         let Some(server) = server(world, id) else { continue };

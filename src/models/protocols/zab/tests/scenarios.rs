@@ -35,3 +35,14 @@ fn the_ensemble_serves_clients_after_faults_and_reconfigs() {
 fn only_one_of_two_leaders_of_an_epoch_is_established_after_a_reconfig() {
     play(SYSTEM, include_str!("epoch_accepted_twice.txt"));
 }
+
+#[test]
+fn election_that_an_unfinished_reconfig_blocks_is_exempt_and_ends_with_a_restart() {
+    let mut engine = play(SYSTEM, include_str!("election_blocked_by_reconfig.txt")).engine;
+    assert_eq!(engine.violated_liveness(), None);
+    let established = |engine: &dyn lab::testing::Engine| engine.milestone_counts().count("established");
+    let before = established(engine.as_ref());
+    assert_eq!(before, 3, "no leader is established after the restart of the voters");
+    continue_with(engine.as_mut(), "crash n4\nrestart n4\nrun 120s");
+    assert!(established(engine.as_ref()) > before);
+}
