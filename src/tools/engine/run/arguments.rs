@@ -5,7 +5,7 @@ use text::Text;
 /// A command with more words that could name a node is taken as written, because each costs a parse.
 const MAX_CANDIDATES: usize = 32;
 
-/// What a word stands for if it is in the place of a node.
+/// The node that a word names when it is used as a node argument.
 pub(super) enum Meaning {
     Node(String),
     /// A role such as `leader`, whose node is known only when the command runs.
