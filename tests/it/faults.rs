@@ -146,13 +146,20 @@ fn a_server_that_rejoins_through_an_outdated_peer_overrides_its_forced_leave() {
 }
 
 #[test]
-fn a_link_that_still_drains_its_backlog_is_not_healthy() {
+fn a_client_keeps_its_lease_after_a_bandwidth_limit_has_healed() {
     let text = "system etcd\nseed 3\noption clients 1\noption heartbeat 25ms\noption members 4\nrun 10s\nbandwidth n2 n1 500\n\
                 c1 get y\nc1 put z e5\nc1 put x e9\nrun 10s\nc1 put x e1\nheal\nrun 10s\nc1 put z e1001\nc1 get x\nrun 10s\n\
-                c1 lock printer\nuntil session expired within 10s\n";
+                c1 lock printer\nrun 20s\nc1 unlock printer\nuntil c1 ok\nexpect healthy_clients_keep_leases holds\n";
     let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert!(played.ok(), "{:?}", played.failures);
-    assert!(played.engine.properties().iter().all(|property| property.violation.is_none()));
+}
+
+#[test]
+fn a_cluster_serves_soon_after_a_bandwidth_limit_has_healed() {
+    let text = "system etcd\nseed 4\noption members 2\nrun 15s\nworkload on\nbandwidth n2 -> n1 500\nrun 5min\n\
+                workload off\nheal\nrun 20s\nc1 put x 1\nuntil c1 ok within 1s\n";
+    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
+    assert!(played.ok(), "{:?}", played.failures);
 }
 
 #[test]

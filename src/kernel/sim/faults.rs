@@ -57,9 +57,7 @@ impl<P: Protocol> World<P> {
             Fault::Duplication { from, to, percent } => {
                 self.network.link_mut(from, to).faults.duplicate_percent = percent
             }
-            Fault::LimitBandwidth { from, to, bandwidth } => {
-                self.network.link_mut(from, to).faults.bandwidth = bandwidth
-            }
+            Fault::LimitBandwidth { from, to, bandwidth } => self.limit_bandwidth(from, to, bandwidth),
             Fault::Reset { a, b } => self.reset_connections(a, b, observer),
             Fault::Blackhole { a, b } => self.blackhole(a, b),
             Fault::Drop(packet_id) => self.drop_packet(packet_id, observer),

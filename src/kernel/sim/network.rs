@@ -72,6 +72,8 @@ pub(super) struct Packet<P: Protocol> {
     pub payload: Payload<P>,
     pub bytes: u32,
     pub sent_at: Time,
+    /// When its last byte leaves the sender. Meaningless while stalled or held.
+    pub departs_at: Time,
     /// `None` while stalled or held.
     pub arrives_at: Option<Time>,
     pub cause: u32,

@@ -134,6 +134,27 @@ fn transmission_time_is_size_over_bandwidth() {
 }
 
 #[test]
+fn a_higher_bandwidth_speeds_up_the_backlog() {
+    let mut harness = Harness::connected(&[]);
+    harness.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(1_000) });
+    harness.command(1, [SendLarge(2, 1, 11_000), SendDatagram(2, 2), SendLarge(2, 3, 100_000)]);
+    harness.run_for(ms(1_000));
+
+    harness.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: Some(10_000) });
+    harness.run_for(ms(999));
+    assert_eq!(harness.received(2), NOTHING, "10,000 bytes of the first packet were left");
+    harness.run_for(ms(11));
+    assert_eq!(harness.received(2), [1, 2]);
+
+    harness.fault(Fault::LimitBandwidth { from: n(1), to: n(2), bandwidth: None });
+    harness.command(1, [SendStream(2, 4)]);
+    harness.run_for(ms(3));
+    assert_eq!(harness.received(2), [1, 2, 3, 4]);
+    harness.run_for(ms(200_000));
+    assert_eq!(harness.received(2), [1, 2, 3, 4], "nothing arrives again at its old time");
+}
+
+#[test]
 fn a_cut_restarts_transmissions_in_progress() {
     let mut harness = Harness::connected(&[("bandwidth", "1000000")]);
     harness.command(1, [SendLarge(2, 1, 10_000_000)]);

@@ -41,9 +41,10 @@ impl<P: Protocol> World<P> {
             link.packets_sent += 1;
             let number = link.packets_sent;
             let latency = config.link_latency(from, to).sample(random::fold(&[bits, 3, copy])) + faults.extra_delay;
-            let arrives_at = (!faults.held).then_some(link.reserve_bandwidth(now, bytes, config.bandwidth) + latency);
+            let departs_at = link.reserve_bandwidth(now, bytes, config.bandwidth);
+            let arrives_at = (!faults.held).then_some(departs_at + latency);
             let payload = Payload::Data(body);
-            let packet = Packet { number, incarnation: 0, payload, bytes, sent_at: now, arrives_at, cause };
+            let packet = Packet { number, incarnation: 0, payload, bytes, sent_at: now, departs_at, arrives_at, cause };
             link.datagrams.insert(number, packet);
             if let Some(at) = arrives_at {
                 self.queue.schedule_arrival(PacketId { from, to, number }, at);

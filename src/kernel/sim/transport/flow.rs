@@ -1,4 +1,4 @@
-//! Flow control for streams: cuts, holds, the send window, bandwidth, retransmission and timeouts.
+//! Flow control for streams: cuts, holds, the send window, retransmission and timeouts.
 
 use crate::host::Health;
 use crate::id::NodeId;
@@ -31,7 +31,8 @@ impl<P: Protocol> World<P> {
         let link = self.network.link_mut(from, to);
         link.packets_sent += 1;
         let number = link.packets_sent;
-        let packet = Packet { number, incarnation, payload, bytes, sent_at, arrives_at: None, cause };
+        let packet =
+            Packet { number, incarnation, payload, bytes, sent_at, departs_at: sent_at, arrives_at: None, cause };
         link.endpoint_mut(channel).queue.push_back(packet);
         self.flush(from, to, channel);
     }
@@ -71,11 +72,12 @@ impl<P: Protocol> World<P> {
                 let lost = |attempt: &u64| random::chance(random::fold(&[bits, 4, *attempt]), loss);
                 latency = latency + RETRANSMIT_DELAY.times((0..MAX_CONSECUTIVE_LOSSES).take_while(lost).count() as u64);
             }
-            let arrives = link.reserve_bandwidth(now, bytes, network_config.bandwidth) + latency;
+            let departs_at = link.reserve_bandwidth(now, bytes, network_config.bandwidth);
             let endpoint = link.endpoint_mut(channel);
-            endpoint.last_arrival = arrives.max(endpoint.last_arrival);
+            endpoint.last_arrival = (departs_at + latency).max(endpoint.last_arrival);
             self.queue.schedule_arrival(PacketId { from, to, number }, endpoint.last_arrival);
             if let Some(index) = &mut index {
+                endpoint.queue[*index].departs_at = departs_at;
                 endpoint.queue[*index].arrives_at = Some(endpoint.last_arrival);
                 *index += 1;
             }
@@ -169,6 +171,7 @@ impl<P: Protocol> World<P> {
         link.faults.held = false;
         let at = self.now + self.network_config.link_latency(from, to).median() + link.faults.extra_delay;
         for packet in link.datagrams.values_mut().filter(|packet| packet.arrives_at.is_none()) {
+            packet.departs_at = self.now;
             packet.arrives_at = Some(at);
             self.queue.schedule_arrival(PacketId { from, to, number: packet.number }, at);
         }
@@ -196,15 +199,6 @@ impl<P: Protocol> World<P> {
 }
 
 impl<P: Protocol> Link<P> {
-    /// Reserves the link for a packet and returns when its last byte is sent.
-    #[inline]
-    pub(super) fn reserve_bandwidth(&mut self, now: Time, bytes: u32, limit: u64) -> Time {
-        let rate = self.faults.bandwidth.unwrap_or(limit).max(1);
-        let transmission_time = Span(u64::from(bytes) * 1_000_000 / rate);
-        self.busy_until = now.max(self.busy_until) + transmission_time;
-        self.busy_until
-    }
-
     /// Returns the random bits for a packet's latency and loss. Each link and message kind has its own stream.
     pub(super) fn sample(&mut self, seed: u64, now: Time, from: NodeId, to: NodeId, kind: u64) -> u64 {
         let stream = || random::fold(&[1, u64::from(from.0), u64::from(to.0), kind]);

@@ -4,6 +4,7 @@
 //! TCP is simplified in two ways: the accepting end is open as soon as it receives the SYN, and acknowledgements are not
 //! packets but arrive implicitly unless the return direction is cut.
 
+mod bandwidth;
 mod connections;
 mod datagrams;
 mod flow;

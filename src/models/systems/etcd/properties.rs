@@ -5,7 +5,7 @@ use sim::{Property, PropertyResult, Span, World, concat_slices};
 use text::text;
 
 use super::client::watch::WatchKind;
-use super::ghost::Invariant;
+use super::ghost::{Invariant, MIN_HEALTHY_BANDWIDTH};
 use super::{Etcd, Node};
 
 fn ghost_result(world: &World<Etcd>, invariant: Invariant) -> PropertyResult {
@@ -22,7 +22,7 @@ fn healthy_clients_keep_leases(world: &World<Etcd>) -> PropertyResult {
     let is_fast = network_config.latency.median().max(network_config.disk_latency.median()) <= Span::millis(20);
     match ghost_result(world, Invariant::LeaseRenewed) {
         violated @ PropertyResult::Violated { .. }
-            if network_config.loss_percent == 0 && is_fast && network_config.bandwidth >= 1_000_000 =>
+            if network_config.loss_percent == 0 && is_fast && network_config.bandwidth >= MIN_HEALTHY_BANDWIDTH =>
         {
             violated
         }

@@ -16,6 +16,8 @@ use text::Inspect;
 const KEEP_ALIVE_ROUND: Span = Span::seconds(2);
 /// The longest that a client can take to notice that the leader has revoked its lease, beyond the TTL.
 const NOTICE_DELAY: Span = Span::seconds(6);
+/// A link with at least this many bytes per second does not delay renewals.
+pub const MIN_HEALTHY_BANDWIDTH: u64 = 1_000_000;
 
 /// The reason for which a client considers its session ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -152,8 +154,9 @@ impl LeaseChecker {
             Fault::Heal { from, to } => ((SilentFault::Cut, from, to), false),
             Fault::Delay { from, to, by } => ((SilentFault::Slow, from, to), by > Span::ZERO),
             Fault::PacketLoss { from, to, percent } => ((SilentFault::Lossy, from, to), percent > 0),
-            // Packets queued under a bandwidth limit still drain at that rate after healing, for any length of time.
-            Fault::LimitBandwidth { from, to, bandwidth: Some(_) } => ((SilentFault::Narrow, from, to), true),
+            Fault::LimitBandwidth { from, to, bandwidth } => {
+                ((SilentFault::Narrow, from, to), bandwidth.is_some_and(|limit| limit < MIN_HEALTHY_BANDWIDTH))
+            }
             Fault::HoldLink { from, to } => ((SilentFault::Held, from, to), true),
             Fault::ReleaseLink { from, to } => ((SilentFault::Held, from, to), false),
             Fault::SkewClock { node, ppm } => ((SilentFault::SkewedClock, node, node), ppm != 0),

@@ -9,7 +9,7 @@ use sim::{ChunkedLog, NodeId, Observation, PropertyChecks, Time, TraceEvent};
 use text::{Inspect, Text, text};
 
 use self::leases::LeaseChecker;
-pub use self::leases::{SessionEnd, SessionLoss};
+pub use self::leases::{MIN_HEALTHY_BANDWIDTH, SessionEnd, SessionLoss};
 use super::client::registry;
 use super::store::{Change, Keys, ResponseBody, Store};
 use super::{Etcd, Input, Message, relay};
