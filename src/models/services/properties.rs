@@ -37,7 +37,7 @@ pub const fn properties<P: ServiceSystem>() -> [Property<P>; PROPERTY_COUNT] {
         .with_inputs(digest_of_checks::<P>),
         Property::eventually(
             "instance_lists_converge",
-            "After faults heal, every caller lists exactly the live instances, except one whose registration a delayed earlier request has undone",
+            "After faults heal, every caller lists exactly the live instances, except, in etcd, one whose registration a delayed put has undone",
             instance_lists_converge,
         ),
     ]

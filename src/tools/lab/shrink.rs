@@ -46,7 +46,7 @@ pub(crate) fn shrink(
         shrinker.simplify_commands();
         shrinker.round_times();
         if shrinker.plan == before || shrinker.is_exhausted() {
-            if let Some(plan) = shrinker.without_ineffective(|_, _| true) {
+            if let Some(plan) = shrinker.without_ineffective(|_| true) {
                 shrinker.run(plan);
             }
             return FailingRun { seed, violation: shrinker.violation, plan: shrinker.plan };
@@ -112,15 +112,14 @@ impl Shrinker<'_> {
     }
 
     fn drop_ineffective_steps(&mut self) {
-        let is_removable = |shrinker: &Self, index: usize| !shrinker.is_needed(&shrinker.plan.steps[index]);
-        if let Some(plan) = self.without_ineffective(is_removable) {
+        if let Some(plan) = self.without_ineffective(|step| !self.is_needed(step)) {
             self.try_plan(plan);
         }
     }
 
     /// The plan without its removable steps that had no effect, if it has any.
-    fn without_ineffective(&self, is_removable: impl Fn(&Self, usize) -> bool) -> Option<Plan> {
-        let ineffective = |index: &usize| !self.effective[*index] && is_removable(self, *index);
+    fn without_ineffective(&self, is_removable: impl Fn(&PlanStep) -> bool) -> Option<Plan> {
+        let ineffective = |index: &usize| !self.effective[*index] && is_removable(&self.plan.steps[*index]);
         let ineffective: Vec<usize> = (0..self.plan.steps.len()).filter(ineffective).collect();
         (!ineffective.is_empty()).then(|| without_steps(&self.plan, &ineffective))
     }

@@ -317,19 +317,20 @@ fn is_blocked_by_membership_change<P: RaftSystem>(world: &World<P>) -> bool {
             && campaigns_without_voter
             && other.term > voter.term
     };
-    let disowns = |other: &Server<P::Machine>, voter: &Server<P::Machine>| {
+    let withholds_vote = |other: &Server<P::Machine>, voter: &Server<P::Machine>| {
         other.refuses_as_non_member(voter.me, voter.config.pre_vote)
             || other.refuses_as_non_voter(voter.me)
             || ignores(other, voter)
     };
     let can_win = |voter: &Server<P::Machine>| {
-        let grants = |id| server(world, id).is_some_and(|other| !is_ahead(other, voter) && !disowns(other, voter));
+        let grants =
+            |id| server(world, id).is_some_and(|other| !is_ahead(other, voter) && !withholds_vote(other, voter));
         voter.members.has_quorum(&grants)
     };
     let blocks = |other: &Server<P::Machine>| {
-        voters()
-            .filter(|voter| voter.members.is_voter(other.me))
-            .any(|voter| if is_ahead(other, voter) { !other.members.is_voter(other.me) } else { disowns(other, voter) })
+        voters().filter(|voter| voter.members.is_voter(other.me)).any(|voter| {
+            if is_ahead(other, voter) { !other.members.is_voter(other.me) } else { withholds_vote(other, voter) }
+        })
     };
     !voters().any(can_win) && servers(world).any(blocks)
 }

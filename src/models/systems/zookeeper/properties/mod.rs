@@ -76,7 +76,7 @@ const OWN_PROPERTIES: &[Property<ZooKeeper>] = &[
     ),
     Property::always(
         "healthy_clients_keep_their_session",
-        "A client that can reach a healthy quorum, and has had time to reconnect, keeps its session",
+        "A client that can reach a healthy quorum, and has had time to reconnect, keeps its session unless the leader ended it before then",
         timing::healthy_clients_keep_their_session,
     ),
     ghost_checked!(
