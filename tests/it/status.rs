@@ -51,6 +51,36 @@ fn check(expected: &Expect) {
 }
 
 #[test]
+fn clients_that_serving_servers_do_not_serve() {
+    check(&expect![[r#"
+        raft/opening; pause n2; run 1s
+          Degraded: n2 is paused. n1, n3, n4 and n5 keep serving. c2 still uses a server that cannot serve.
+          n2 已暂停。n1、n3、n4 和 n5 继续提供服务。c2 仍在使用无法服务的节点。
+        raft/opening; pause n2; crash c1; run 1s
+          Unavailable: c1 is down; n2 is paused. n1, n3, n4 and n5 keep serving. c2 still uses a server that cannot serve.
+          c1 已宕机；n2 已暂停。n1、n3、n4 和 n5 继续提供服务。c2 仍在使用无法服务的节点。
+        raft/opening; pause n1; pause n2; run 1s
+          Unavailable: n1 and n2 are paused. n3, n4 and n5 keep serving. c1 and c2 still use servers that cannot serve.
+          n1 和 n2 已暂停。n3、n4 和 n5 继续提供服务。c1 和 c2 仍在使用无法服务的节点。
+        raft/opening; crash n2; crash c1; run 1s
+          Degraded: n2 and c1 are down. n1, n3, n4 and n5 keep serving.
+          n2 和 c1 已宕机。n1、n3、n4 和 n5 继续提供服务。
+        replication; run 1s; partition n1 | n2 n3; n2 promote; run 10s
+          Unavailable: n1 is cut off. n1 and n2 act as the primary, but only n2 accepts writes. c1 and c2 still use servers that cannot serve. [n1 c1 c2 -cannot commit] [n2 n3 +accepts writes]
+          n1 已被隔离。n1 和 n2 都自认为是主节点，但只有 n2 能写入。c1 和 c2 仍在使用无法服务的节点。 [无法提交] [可写入]
+        lock_service; run 2s; cut c1 leader
+          Degraded: The link between c1 and n3 is cut. n3 leads. c1 cannot reach the leader.
+          c1 与 n3 之间的链路已断开。n3 是 Leader。c1 连不上 Leader。
+        lock_service; run 2s; cut c1 leader; cut c2 leader; cut c3 leader
+          Unavailable: 3 links are cut. n3 leads. No client reaches the leader.
+          3 条链路已断开。n3 是 Leader。没有客户端能连上 Leader。
+        consul/opening; pause n3; run 30s; cut n1 n2
+          Unavailable: n3 is paused; the link between n1 and n2 is cut. No quorum: writes must wait.
+          n3 已暂停；n1 与 n2 之间的链路已断开。凑不齐多数派：写请求只能等待。
+    "#]]);
+}
+
+#[test]
 fn a_leader_and_its_quorum() {
     check(&expect![[r#"
         raft; run 100ms
@@ -75,8 +105,8 @@ fn a_leader_and_its_quorum() {
           Degraded: n1, n4 and c1 are cut off. n3 now leads n2 and n5. [n1 n4 c1 -cannot commit] [n2 n3 n5 c2 +serving]
           n1、n4 和 c1 已被隔离。n3 已接任 Leader，n2 和 n5 跟随。 [无法提交] [正常服务]
         raft/opening; cut n4 -> n1; run 3s
-          Degraded: Messages from n4 do not reach n1. n2, n3, n4 and n5 keep serving.
-          n4 的消息到不了 n1。n2、n3、n4 和 n5 继续提供服务。
+          Degraded: Messages from n4 do not reach n1. n2, n3, n4 and n5 keep serving. c1 still uses a server that cannot serve.
+          n4 的消息到不了 n1。n2、n3、n4 和 n5 继续提供服务。c1 仍在使用无法服务的节点。
         raft/opening; slow-disk n2 200ms
           Degraded: The disk of n2 is slow. All 5 servers keep serving.
           n2 的磁盘变慢。5 台服务器都继续提供服务。

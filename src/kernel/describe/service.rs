@@ -20,6 +20,10 @@ pub struct ServiceState {
     pub routes: Vec<ClientRoute>,
     /// The clients that have lost their connection and know it.
     pub reconnecting: Vec<NodeId>,
+    /// The clients that reach a server which cannot serve them, and have no reason to try another.
+    pub stuck: Vec<NodeId>,
+    /// Whether a client needs its own link to the leader, because followers redirect requests instead of forwarding them.
+    pub redirects_to_leader: bool,
     /// Present if a quorum elects a leader.
     pub election: Option<Election>,
     /// Replaces the clause that names the serving servers.

@@ -18,7 +18,8 @@ const CALLS_PER_FAILURE: u32 = 20;
 /// The level that follows from the share of the clients that are served.
 pub fn level(cluster: &Cluster<'_>) -> StatusLevel {
     let service = &cluster.service;
-    let is_served = |id| is_served_by(cluster, id, &service.serving) || is_served_by(cluster, id, &service.independent);
+    let is_served =
+        |id| reaches_working_server(cluster, id) && !service.reconnecting.contains(&id) && !service.stuck.contains(&id);
     let has_servers = !service.serving.is_empty() || !service.independent.is_empty();
     let has_clients = cluster.running_clients().next().is_some();
     if !has_servers || has_clients && !cluster.running_clients().any(is_served) {
@@ -32,8 +33,12 @@ pub fn level(cluster: &Cluster<'_>) -> StatusLevel {
     }
 }
 
-fn is_served_by(cluster: &Cluster<'_>, client: NodeId, servers: &[NodeId]) -> bool {
-    cluster.can_use(client, servers) && !cluster.service.reconnecting.contains(&client)
+/// Whether a client has the links that it needs to be served, whichever server it uses now.
+fn reaches_working_server(cluster: &Cluster<'_>, client: NodeId) -> bool {
+    let service = &cluster.service;
+    let leader = service.election.as_ref().and_then(|election| election.leader);
+    let is_misdirected = service.redirects_to_leader && !cluster.can_use(client, leader.as_slice());
+    cluster.can_use(client, &service.serving) && !is_misdirected || cluster.can_use(client, &service.independent)
 }
 
 /// Who leads and serves. With `has_details`, the servers are not counted if they are unaffected.
@@ -122,19 +127,29 @@ pub(super) fn unserved_clients(cluster: &Cluster<'_>, faults: &Faults<'_>) -> Op
     if service.serving.is_empty() {
         return None;
     }
-    let can_reach = |id: &NodeId| cluster.can_use(*id, &service.serving) || cluster.can_use(*id, &service.independent);
+    let can_reach = |id: &NodeId| reaches_working_server(cluster, *id);
     let level = level(cluster).max(StatusLevel::Degraded);
     if cluster.running_clients().count() > 1 && !cluster.running_clients().any(|id| can_reach(&id)) {
-        return Some(Clause::problem(level, text!("no client reaches a working server")));
+        let text = match service.redirects_to_leader {
+            true => text!("no client reaches the leader"),
+            false => text!("no client reaches a working server"),
+        };
+        return Some(Clause::problem(level, text));
     }
     let clients = cluster.running_clients().filter(|id| faults.of_node(*id).is_none());
-    let (mut reconnecting, stranded): (Vec<NodeId>, Vec<NodeId>) = clients.partition(can_reach);
-    reconnecting.retain(|id| service.reconnecting.contains(id));
-    let text = match (stranded.as_slice(), reconnecting.as_slice()) {
-        ([], []) => return None,
-        ([], [one]) => text!("{client} is reconnecting", client = cluster.name(*one)),
-        ([], many) => text!("{clients} are reconnecting", clients = cluster.names(many)),
-        (some, _) => text!("{clients} cannot reach a working server", clients = cluster.names(some)),
+    let (connected, stranded): (Vec<NodeId>, Vec<NodeId>) = clients.partition(can_reach);
+    let among = |ids: &[NodeId]| connected.iter().copied().filter(|id| ids.contains(id)).collect::<Vec<_>>();
+    let (stuck, reconnecting) = (among(&service.stuck), among(&service.reconnecting));
+    let text = match (stranded.as_slice(), stuck.as_slice(), reconnecting.as_slice()) {
+        ([], [], []) => return None,
+        ([], [], [one]) => text!("{client} is reconnecting", client = cluster.name(*one)),
+        ([], [], many) => text!("{clients} are reconnecting", clients = cluster.names(many)),
+        ([], [one], _) => text!("{client} still uses a server that cannot serve", client = cluster.name(*one)),
+        ([], many, _) => text!("{clients} still use servers that cannot serve", clients = cluster.names(many)),
+        (some, ..) if service.redirects_to_leader => {
+            text!("{clients} cannot reach the leader", clients = cluster.names(some))
+        }
+        (some, ..) => text!("{clients} cannot reach a working server", clients = cluster.names(some)),
     };
     Some(Clause::problem(level, text))
 }

@@ -1,7 +1,8 @@
 //! Availability: what clients need, and which nodes are waiting for which.
 
+use describe::service::can_talk;
 use describe::{Availability, Deadline, Requirement, ServiceState, WaitsFor, deadlines};
-use sim::World;
+use sim::{NodeId, World};
 use text::{Text, text};
 
 use super::cluster;
@@ -19,7 +20,9 @@ impl Availability for Raft {
     ];
 
     fn service(world: &World<Self>) -> ServiceState {
-        cluster::service(world)
+        let service = cluster::service(world);
+        let stuck = world.roster().ids().filter(|id| is_stuck(world, &service, *id)).collect();
+        ServiceState { stuck, ..service }
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
@@ -47,4 +50,14 @@ impl Availability for Raft {
     fn deadlines(world: &World<Self>) -> Vec<Deadline> {
         deadlines(world, cluster::timer_purpose)
     }
+}
+
+/// Whether a node is a client whose connection stays open to a server that does not hear from the leader.
+fn is_stuck(world: &World<Raft>, service: &ServiceState, id: NodeId) -> bool {
+    let leader = service.election.as_ref().and_then(|election| election.leader);
+    let (Some(Node::Client(client)), Some(leader)) = (world.node(id), leader) else { return false };
+    let server = client.server;
+    let is_led = can_talk(world, server, leader) && !service.spares.contains(&server);
+    let stays_open = world.host(server).health.is_alive() && world.network().is_connected(id, server);
+    stays_open && !is_led && !service.independent.contains(&server)
 }

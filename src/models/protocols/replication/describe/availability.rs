@@ -55,6 +55,13 @@ impl Availability for Replication {
             labels.iter().flat_map(|(ids, label)| ids.iter().map(|id| (*id, label.clone()))).collect();
         let summary =
             writable.first().filter(|_| problem.is_none()).map(|primary| replication_summary(world, *primary));
+        // A client that gets a rejection does not try another server.
+        let is_stuck = |id: &NodeId| {
+            let Some(Node::Client(client)) = world.node(*id) else { return false };
+            let primary = client.primary;
+            primaries.contains(&primary) && !writable.contains(&primary) && can_talk(world, *id, primary)
+        };
+        service.stuck = world.roster().ids().filter(is_stuck).collect();
         ServiceState { serving: writable, summary, problem, ..service }
     }
 

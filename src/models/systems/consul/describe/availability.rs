@@ -30,7 +30,8 @@ impl Availability for Consul {
         let config = world.config();
         let mut service = cluster::service(world);
         // Autopilot removes a failed server from the configuration, but it has still failed.
-        service.spares.retain(|id| config.is_spare(*id));
+        service.servers.extend(service.spares.extract_if(.., |id| !config.is_spare(*id)));
+        service.servers.sort();
         let remote = || world.roster().of_kind(NodeKind::Server).filter(|id| config.raft.is_in_second_cluster(*id));
         service.servers.extend(remote().filter(|id| !service.servers.contains(id)).collect::<Vec<_>>());
         service.independent.extend(remote().filter(|id| has_working_leader(world, *id)));

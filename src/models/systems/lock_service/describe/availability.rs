@@ -15,7 +15,8 @@ impl Availability for LockService {
 
     fn service(world: &World<Self>) -> ServiceState {
         let leader = Self::leader(world).map(|(id, _)| id);
-        cluster::service(world, leader, |id| world.node(id)?.zab()).with_outage(text!("lock requests must wait"))
+        let service = cluster::service(world, leader, |id| world.node(id)?.zab());
+        ServiceState { redirects_to_leader: true, ..service.with_outage(text!("lock requests must wait")) }
     }
 
     fn waits(world: &World<Self>) -> Vec<WaitsFor> {
