@@ -46,3 +46,10 @@ fn election_that_an_unfinished_reconfig_blocks_is_exempt_and_ends_with_a_restart
     continue_with(engine.as_mut(), "crash n4\nrestart n4\nrun 120s");
     assert!(established(engine.as_ref()) > before);
 }
+
+#[test]
+fn a_removed_server_with_a_vote_does_not_unblock_an_election() {
+    let engine = play(SYSTEM, include_str!("removed_server_in_blocked_election.txt")).engine;
+    assert_eq!(engine.leader(), None);
+    assert_eq!(engine.violated_liveness(), None);
+}
