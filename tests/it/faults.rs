@@ -169,3 +169,12 @@ fn a_server_that_serf_keeps_as_leaving_need_not_be_in_the_catalog() {
     let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert!(played.ok(), "{:?}", played.failures);
 }
+
+#[test]
+fn a_resumed_client_gets_no_watch_event_from_the_connection_that_it_closes() {
+    let text = "system etcd\noption members 5\nrun 10s\nc3 watch y\nrun 10s\npause n3\nrun 20s\npause c3 before Watch\nrun 10s\n\
+                c3 watch z\nc1 put y f6\nrun 70s\nresume n3\nrun 10s\nresume c3\nrun 10s\n\
+                expect watches_miss_no_event holds\n";
+    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
+    assert!(played.ok(), "{:?}", played.failures);
+}

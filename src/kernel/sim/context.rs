@@ -132,7 +132,8 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
         self.effects.push(Effect::Connect { peer, channel });
     }
 
-    /// Closes this end. Data within the send window is still delivered, and then the peer is notified.
+    /// Closes this end. Data within the send window is still delivered, and then the peer is notified. The node
+    /// receives no more messages on this connection, not even those that arrived while it was paused.
     pub fn close(&mut self, peer: NodeId, channel: u8) {
         let channel = self.channel_base + channel;
         self.effects.push(Effect::Close { peer, channel });

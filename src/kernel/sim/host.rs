@@ -11,7 +11,7 @@ use super::copy_on_write::CopyOnWrite;
 use super::disk::Disk;
 use super::event::Event;
 use super::id::NodeId;
-use super::protocol::Protocol;
+use super::protocol::{Protocol, Route};
 use super::queue::EventKey;
 use super::random::KeyedRng;
 use super::time::{Span, Time};
@@ -154,6 +154,22 @@ impl<P: Protocol> Host<P> {
         if !self.inbox.is_empty() {
             self.inbox.retain(|buffered| !matches!(&buffered.event, Event::Timer(fired) if fired == timer));
         }
+    }
+
+    /// Drops the messages that were buffered during a pause on a connection that the node has since closed. Those of a
+    /// later connection stay.
+    pub(super) fn discard_buffered_messages(&mut self, peer: NodeId, channel: u8) {
+        let mut is_later_connection = false;
+        self.inbox.retain(|buffered| match &buffered.event {
+            Event::Connected { peer: other, channel: number } => {
+                is_later_connection |= (*other, *number) == (peer, channel);
+                true
+            }
+            Event::Message { from, body } => {
+                is_later_connection || *from != peer || P::route(body) != Route::Stream(channel)
+            }
+            _ => true,
+        });
     }
 }
 

@@ -195,8 +195,12 @@ impl<P: Protocol> World<P> {
         match effect {
             Effect::Send { to, body } => self.send(id, to, Arc::new(body), observer),
             Effect::Connect { peer, channel } => self.connect(id, peer, channel, observer),
-            Effect::Close { peer, channel } if !self.has_seen_connection(id, peer, channel) => {}
-            Effect::Close { peer, channel } => self.close(id, peer, channel, observer),
+            Effect::Close { peer, channel } => {
+                self.host_mut(id).discard_buffered_messages(peer, channel);
+                if self.has_seen_connection(id, peer, channel) {
+                    self.close(id, peer, channel, observer);
+                }
+            }
             Effect::KeepAlive { peer, channel, after } => self.keep_alive(id, peer, channel, after),
             Effect::SetTimer { timer, after } => self.set_timer(id, timer, after),
             Effect::CancelTimer { timer } => self.cancel_timer(id, &timer),

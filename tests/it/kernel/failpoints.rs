@@ -123,6 +123,18 @@ fn a_buffered_timer_can_still_be_cancelled_or_reset() {
 }
 
 #[test]
+fn closing_a_connection_discards_its_buffered_messages() {
+    let mut harness = Harness::connected(&[]);
+    harness.command(1, [SetTimer("a", ms(5)), On(Observed::Fired("a"), vec![Close(2)])]);
+    harness.pause(1);
+    harness.run_for(ms(10));
+    harness.command(2, [SendStream(1, 1), SendDatagram(1, 2)]);
+    harness.run_for(ms(10));
+    harness.resume(1);
+    assert_eq!(harness.events(1)[1..], [Observed::Fired("a"), Observed::Datagram(2, 2)]);
+}
+
+#[test]
 fn a_buffered_timer_fires_only_once() {
     let mut harness = Harness::new(&[]);
     harness.command(1, [SetTimer("a", ms(5))]);
