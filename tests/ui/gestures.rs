@@ -160,8 +160,8 @@ async fn shortcuts_apply_to_the_hovered_node_and_never_in_a_field() {
     page.press("z").await;
     page.wait_until("n3 is paused", |page| page.has_status("n3", "paused")).await;
     page.press("z").await;
-    page.wait_for_replies().await;
     page.click("button", "Command").await;
+    page.wait_for_replies().await;
     let field = page.find("textbox", "any script line…").await;
     field.focus().await;
     page.type_text("kzxih 0g+").await;

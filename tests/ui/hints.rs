@@ -35,6 +35,15 @@ async fn three_hints_wait_for_their_events() {
 }
 
 #[wasm_bindgen_test]
+async fn a_hint_and_its_ring_are_hidden_together_beside_a_view() {
+    let page = open_at_first_hint().await;
+    let are_shown = |page: &Page| [".hint", ".hint-ring"].map(|selector| page.select(selector).bounds() != [0.0; 4]);
+    assert_eq!(are_shown(&page), [true, true]);
+    page.press("4").await;
+    page.wait_until("both are hidden", |page| are_shown(page) == [false, false]).await;
+}
+
+#[wasm_bindgen_test]
 async fn a_link_opens_without_hints() {
     let page = Page::open_paused().await;
     assert!(!page.has("button", "Skip"));

@@ -47,7 +47,7 @@ impl AppState {
             (own.not_shown, None)
         };
         self.notice = Some(Notice { hint: hint.to_owned(), action, ..Notice::transient(text) });
-        self.panel.take_if(|panel| *panel == Panel::ClientRequest);
+        self.close_command_dialog();
     }
 }
 

@@ -83,6 +83,8 @@ pub struct AppState {
     pub has_previous_run: bool,
     /// Whether a setting has changed since the settings panel was opened.
     pub has_changed_settings: bool,
+    /// Whether a command or a setting has been sent since the open panel was opened.
+    pub has_sent_command: bool,
     pub presentation: Rc<Presentation>,
     /// The current step, while the presentation is being given.
     pub presentation_step: Option<PresentationStep>,
@@ -163,6 +165,7 @@ impl AppState {
             worker_status: WorkerStatus::Starting,
             has_previous_run: false,
             has_changed_settings: false,
+            has_sent_command: false,
             presentation: Rc::default(),
             presentation_step: None,
             incident_title: "".into(),

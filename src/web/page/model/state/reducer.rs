@@ -79,6 +79,7 @@ pub enum StateAction {
         was_edited: bool,
     },
     SettingsChanged,
+    CommandSent,
     SetPresentation(Rc<Presentation>),
     SetPresentationStep(Option<PresentationStep>),
     SetIncidentTitle(Rc<str>),
@@ -139,20 +140,21 @@ impl Reducible for AppState {
             StateAction::SetWhatIfs(what_ifs) => next.what_ifs = what_ifs,
             StateAction::RunReplaced { was_edited } => next.has_previous_run = was_edited,
             StateAction::SettingsChanged => next.has_changed_settings = true,
+            StateAction::CommandSent => next.has_sent_command = true,
             StateAction::SetPresentation(presentation) => next.presentation = presentation,
             StateAction::SetPresentationStep(step) => next.presentation_step = step,
             StateAction::SetIncidentTitle(title) => next.incident_title = title,
             StateAction::SetScreenshots(screenshots) => next.screenshots = screenshots,
             StateAction::SetPanel(panel) => {
                 next.has_changed_settings = false;
+                next.has_sent_command = false;
                 next.panel = panel;
                 next.field_error = None;
             }
             StateAction::SetNotice(notice) => next.notice = notice,
             StateAction::SetScript(script) => {
                 next.script = script;
-                // The request was accepted, so close its panel to show the effect.
-                next.panel = next.panel.filter(|panel| *panel != Panel::ClientRequest);
+                next.close_command_dialog();
             }
             // The error referred to the previous text.
             StateAction::SetDraft(draft) => (next.draft, next.script_error) = (draft, None),
@@ -223,6 +225,11 @@ impl AppState {
             self.notice = Some(Notice { is_sticky: true, action, ..Notice::transient(text) });
         }
         self.fuzz_progress = Some(progress);
+    }
+
+    /// Closes the Command dialog to show the effect of its command. The reply to an earlier command leaves it open.
+    pub(super) fn close_command_dialog(&mut self) {
+        self.panel.take_if(|panel| *panel == Panel::ClientRequest && self.has_sent_command);
     }
 
     fn show_error(&mut self, error: Diagnostic) {

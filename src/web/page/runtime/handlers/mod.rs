@@ -82,8 +82,14 @@ impl Handler<'_> {
             Intent::RunScript(text) => self.run_script(text),
             Intent::OpenCounterexample(counterexample) => self.open_counterexample(&counterexample),
             Intent::ResetScene => self.reset_scene(),
-            Intent::RunCommand(line) => driver.run_command(line),
-            Intent::ChangeSetting(line) => driver.send(Request::Configure { line, amend: state.has_changed_settings }),
+            Intent::RunCommand(line) => {
+                self.update(StateAction::CommandSent);
+                driver.run_command(line);
+            }
+            Intent::ChangeSetting(line) => {
+                self.update(StateAction::CommandSent);
+                driver.send(Request::Configure { line, amend: state.has_changed_settings });
+            }
             Intent::EditSchedule(changes) => driver.send(Request::Edit { changes }),
             Intent::SwitchBranch(branch) => driver.send(Request::SwitchBranch { branch }),
             Intent::RenameBranch(branch, name) => driver.send(Request::RenameBranch { branch, name }),

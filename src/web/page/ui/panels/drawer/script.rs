@@ -33,9 +33,15 @@ pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
     let edit = on_intent.reform(|event: InputEvent| {
         Intent::SetDraft(Some(event.target_unchecked_into::<HtmlTextAreaElement>().value().into()))
     });
+    let field = use_node_ref();
     let run = {
-        let text = text.clone();
-        Intent::RunScript(text.clone()).on_click(on_intent)
+        let (field, on_intent) = (field.clone(), on_intent.clone());
+        // On a busy machine, the click can come before the render that follows the last keystroke.
+        Callback::from(move |_| {
+            if let Some(field) = field.cast::<HtmlTextAreaElement>() {
+                on_intent.emit(Intent::RunScript(field.value()));
+            }
+        })
     };
     let editor = use_node_ref();
     {
@@ -64,7 +70,7 @@ pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
                 <pre class="line-numbers" aria-hidden="true">{ (1..=lines).map(|n| format!("{n}\n")).collect::<String>() }</pre>
                 <div class="editor-text">
                     { error_marker }
-                    <textarea aria-label={strings.script_label} rows={(lines + 1).to_string()} spellcheck="false" autocapitalize="off" autocomplete="off"
+                    <textarea ref={field} aria-label={strings.script_label} rows={(lines + 1).to_string()} spellcheck="false" autocapitalize="off" autocomplete="off"
                         wrap="off" value={text} oninput={edit} aria-invalid={if diagnostic.is_some() { "true" } else { "false" }} />
                 </div>
             </div>
