@@ -178,3 +178,19 @@ fn a_resumed_client_gets_no_watch_event_from_the_connection_that_it_closes() {
     let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
     assert!(played.ok(), "{:?}", played.failures);
 }
+
+/// A wiped server could complete the quorum of a former voter that has missed its removal.
+#[test]
+fn the_fuzzer_wipes_no_disk_once_the_voters_have_changed() {
+    let expendable_after = |downtime: &str| {
+        let text = format!(
+            "system consul\nrun 30s\ncrash n3\nrun {downtime}\nrestart n3\nrun 120s\nexpect all_servers_catch_up holds\n"
+        );
+        let played =
+            catalogue::play(&Script::parse(&text).expect("a script"), RecordOptions::default()).expect("a run");
+        assert!(played.ok(), "{:?}", played.failures);
+        played.engine.expendable_disks().len()
+    };
+    assert_eq!(expendable_after("100ms"), 3);
+    assert_eq!(expendable_after("120s"), 0, "Autopilot has removed n3 and added it again");
+}

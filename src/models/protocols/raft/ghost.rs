@@ -143,6 +143,8 @@ pub struct Ghost {
     applied_entries: ChunkedLog<AppliedEntry>,
     /// The latest committed entry, and the configuration whose quorum committed it.
     pub committed: Option<(EntryId, Members)>,
+    /// Whether entries have been committed by different sets of voters.
+    pub has_changed_voters: bool,
     /// Each server's applied index since it last started.
     applied: LiteMap<NodeId, u64>,
     /// The acknowledgements sent in the latest step.
@@ -253,7 +255,11 @@ impl Ghost {
                 match &mut self.committed {
                     Some((known, _)) if *known >= *entry_id => {}
                     Some((known, known_members)) if *known_members == **members => *known = *entry_id,
-                    committed => *committed = Some((*entry_id, Members::clone(members))),
+                    committed => {
+                        let before = committed.replace((*entry_id, Members::clone(members)));
+                        self.has_changed_voters |=
+                            before.is_some_and(|(_, before)| before.all_voters() != members.all_voters());
+                    }
                 }
             }
             Output::Applied { at, prefix_hash, digest, .. } => self.on_applied(node, *at, *prefix_hash, *digest),

@@ -360,8 +360,9 @@ fn all_servers_catch_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
 
 /// Whether the leader is certain to refill `id` after it loses its disk, with no committed entry at risk.
 ///
-/// That needs a library that refills, and other voters that are a majority and have the whole log. The voters must be the
-/// initial ones, because a server with an empty disk assumes that configuration.
+/// That needs a library that refills, and other voters that are a majority and have the whole log. The voters must always
+/// have been the initial ones: a server with an empty disk assumes that configuration, and would also complete the quorum
+/// of a former voter that has missed its removal.
 pub fn survives_disk_loss<P: RaftSystem>(world: &World<P>, id: NodeId) -> bool {
     let (config, Some(leader)) = (P::raft_config(world.config()), leader(world)) else { return false };
     let voters = leader.members.all_members();
@@ -369,6 +370,7 @@ pub fn survives_disk_loss<P: RaftSystem>(world: &World<P>, id: NodeId) -> bool {
         server(world, *id).is_some_and(|server| server.term == leader.term && server.applied == leader.log.last_index())
     };
     config.rules != Rules::Etcd
+        && !P::raft_ghost(world.ghost()).has_changed_voters
         && voters == leader.members.voters
         && voters.iter().copied().eq(config.initial_voters(id))
         && voters.contains(&id)
