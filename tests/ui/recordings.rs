@@ -52,11 +52,11 @@ async fn nemesis_faults_are_shown() {
 async fn format_and_initial_value_are_chosen() {
     let page = open_non_linearizable_run().await;
     page.drop_files(&[("one.edn", UNEXPLAINED_READ)]).await;
+    // The run's own verdict has the same words, so this waits for the file's first.
+    let placeholder = |page: &Page| page.query("textbox", "Initial value")?.attribute("placeholder");
+    page.wait_until("the initial value is inferred", |page| placeholder(page).as_deref() == Some("initial value: nil"))
+        .await;
     page.wait_for_text("Not linearizable: ").await;
-    assert_eq!(
-        page.find("textbox", "Initial value").await.attribute("placeholder").as_deref(),
-        Some("initial value: nil")
-    );
     page.submit("Initial value", "3").await;
     page.wait_for_text("Linearizable: one order explains all").await;
     // An invalid value is reported with its location, and the previous verdict stays.

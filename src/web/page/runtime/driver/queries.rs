@@ -16,14 +16,19 @@ use crate::model::trace_cache::operation::OperationTrace;
 use crate::platform::animation::performance_now;
 use crate::runtime::driver::history_poller::HistoryPoller;
 
+/// A trace entry to select once it has been fetched.
+pub enum PendingEvent {
+    At(Position),
+    Send { message: u64, on_found: Box<dyn FnOnce(u32)> },
+}
+
 #[derive(Default)]
 pub struct Queries {
     pub trace: RefCell<TraceCache>,
     operation_trace: RefCell<Option<Rc<OperationTrace>>>,
     /// Whether trace entries after the playhead are hidden.
     hides_future: Cell<bool>,
-    /// The position whose trace entry is to be selected once it has been fetched.
-    pub pending_event: Cell<Option<Position>>,
+    pub pending_event: Cell<Option<PendingEvent>>,
     drawer_needs_trace: Cell<bool>,
     is_measuring: Cell<bool>,
     /// Whether a `Request::Trace` is outstanding.
@@ -113,17 +118,27 @@ impl Driver {
 
     /// Emits [`DriverEvent::EventLocated`] for the trace entry at `at`, as soon as it has been fetched.
     pub fn select_event_at(&self, at: Position) {
-        self.queries.pending_event.set(Some(at));
+        self.queries.pending_event.set(Some(PendingEvent::At(at)));
+        self.resolve_pending_event();
+    }
+
+    /// Like [`Driver::select_event_at`] for a message's send entry, and then calls `on_found` with its number.
+    pub fn select_send_event(&self, message: u64, on_found: impl FnOnce(u32) + 'static) {
+        self.queries.pending_event.set(Some(PendingEvent::Send { message, on_found: Box::new(on_found) }));
         self.resolve_pending_event();
     }
 
     pub(super) fn resolve_pending_event(&self) {
         let Some(view) = self.view() else { return };
-        let event =
-            self.queries.pending_event.get().and_then(|at| self.queries.trace.borrow().event_at(at, &view.timeline));
-        if let Some(event) = event {
-            self.queries.pending_event.set(None);
-            self.emit(DriverEvent::EventLocated(event));
+        let Some(pending) = self.queries.pending_event.take() else { return };
+        let event = match pending {
+            PendingEvent::At(at) => self.trace().event_at(at, &view.timeline),
+            PendingEvent::Send { message, .. } => self.trace().send_and_end(message).0.map(|entry| entry.number),
+        };
+        let Some(event) = event else { return self.queries.pending_event.set(Some(pending)) };
+        self.emit(DriverEvent::EventLocated(event));
+        if let PendingEvent::Send { on_found, .. } = pending {
+            on_found(event);
         }
     }
 

@@ -7,37 +7,19 @@ use worker_api::frame::Position;
 use worker_api::status::StatusLevel;
 use worker_api::why::{Cause, Question, Removal, WhyRequest};
 use worker_api::{Request, ScheduleEdit};
+use yew::UseReducerDispatcher;
 
 use super::Handler;
 use crate::model::panel::DrawerView;
-use crate::model::state::StateAction;
+use crate::model::state::{AppState, StateAction};
 use crate::model::why::WhyState;
+use crate::runtime::driver::Driver;
 use crate::runtime::why_runner::WhyUpdate;
 
 impl Handler<'_> {
     pub(super) fn ask_why(&self, question: Option<Question>) {
-        let Some(view) = self.driver.view() else { return };
-        self.driver.set_playing(false);
         let question = question.unwrap_or_else(|| self.default_question());
-        let why = WhyState::new(question.clone(), &view);
-        self.update(StateAction::SetWhy(Some(Rc::new(why.clone()))));
-        let request = WhyRequest { script: self.state.script.to_string(), at: Some(why.at), question };
-        let (driver, dispatch) = (self.driver.clone(), self.dispatch.clone());
-        self.driver.services.why_runner.start(request, move |update| {
-            let mut why = why.clone();
-            why.is_finished = !matches!(update, WhyUpdate::Partial(_));
-            match update {
-                WhyUpdate::Partial(mut answer) | WhyUpdate::Complete(mut answer) => {
-                    driver.services.translator.translate(&mut answer);
-                    why.answer = Some(answer);
-                }
-                WhyUpdate::Failed(mut error) => {
-                    driver.services.translator.translate(&mut error);
-                    why.error = Some(error);
-                }
-            }
-            dispatch.dispatch(StateAction::UpdateWhy(Rc::new(why)));
-        });
+        start_query(self.driver, self.dispatch, &self.state.script, question);
     }
 
     /// Asks about the selected trace entry, else the selection on the stage, else the run as a whole. A node often stays
@@ -102,11 +84,10 @@ impl Handler<'_> {
 
     pub(super) fn explain_message(&self, message: u64) {
         self.pause_and_open_diagram();
-        let sent = self.send_entry(message);
-        self.update(StateAction::SelectEvent(sent));
-        if let Some(sent) = sent {
-            self.ask_why(Some(Question::Event(sent)));
-        }
+        self.update(StateAction::SelectEvent(None));
+        let (driver, dispatch, script) = (self.driver.clone(), self.dispatch.clone(), self.state.script.clone());
+        self.driver
+            .select_send_event(message, move |sent| start_query(&driver, &dispatch, &script, Question::Event(sent)));
     }
 
     pub(super) fn show_cause(&self, at: Position) {
@@ -119,4 +100,30 @@ impl Handler<'_> {
         self.driver.set_playing(false);
         self.update(StateAction::SetDrawer(Some(DrawerView::Diagram)));
     }
+}
+
+/// Pauses the run, and asks a question about its current position.
+fn start_query(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<AppState>, script: &str, question: Question) {
+    let Some(view) = driver.view() else { return };
+    driver.set_playing(false);
+    let why = WhyState::new(question.clone(), &view);
+    dispatch.dispatch(StateAction::SetWhy(Some(Rc::new(why.clone()))));
+    let request = WhyRequest { script: script.to_string(), at: Some(why.at), question };
+    let runner = &driver.services.why_runner;
+    let (driver, dispatch) = (driver.clone(), dispatch.clone());
+    runner.start(request, move |update| {
+        let mut why = why.clone();
+        why.is_finished = !matches!(update, WhyUpdate::Partial(_));
+        match update {
+            WhyUpdate::Partial(mut answer) | WhyUpdate::Complete(mut answer) => {
+                driver.services.translator.translate(&mut answer);
+                why.answer = Some(answer);
+            }
+            WhyUpdate::Failed(mut error) => {
+                driver.services.translator.translate(&mut error);
+                why.error = Some(error);
+            }
+        }
+        dispatch.dispatch(StateAction::UpdateWhy(Rc::new(why)));
+    });
 }
