@@ -4,6 +4,7 @@ use catalogue::SYSTEMS;
 use engine::script::Script;
 use engine::system::RecordOptions;
 use lab::session::Session;
+use lab::testing::play;
 use sim::{Span, Time};
 use worker_api::frame::Position;
 use worker_api::{FaultBar, Reply, Request, RunSource, ScheduleEdit, View};
@@ -141,8 +142,7 @@ fn a_server_that_rejoins_through_an_outdated_peer_overrides_its_forced_leave() {
     let text = "system consul\noption clients 0\noption servers 5\ncrash n4\ncrash n1\nrun 10s\ncrash n3\ncrash n2\nrun 10s\n\
                 restart n3\nrestart n2\nrun 20s\ncrash n5\nrestart n1\nrestart n4\nrestart n5\nrun 60s\n\
                 n2 members\nexpect n2 ok 5 alive, 0 failed, 0 left\nexpect gossip_reaches_the_catalog holds\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
-    assert!(played.ok(), "{:?}", played.failures);
+    play(catalogue::find("consul").expect("a system"), text);
 }
 
 #[test]
@@ -150,24 +150,22 @@ fn a_client_keeps_its_lease_after_a_bandwidth_limit_has_healed() {
     let text = "system etcd\nseed 3\noption clients 1\noption heartbeat 25ms\noption members 4\nrun 10s\nbandwidth n2 n1 500\n\
                 c1 get y\nc1 put z e5\nc1 put x e9\nrun 10s\nc1 put x e1\nheal\nrun 10s\nc1 put z e1001\nc1 get x\nrun 10s\n\
                 c1 lock printer\nrun 20s\nc1 unlock printer\nuntil c1 ok\nexpect healthy_clients_keep_leases holds\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
-    assert!(played.ok(), "{:?}", played.failures);
+    let played = play(catalogue::find("etcd").expect("a system"), text);
+    assert!(played.engine.properties().iter().all(|property| property.violation.is_none()));
 }
 
 #[test]
 fn a_cluster_serves_soon_after_a_bandwidth_limit_has_healed() {
     let text = "system etcd\nseed 4\noption members 2\nrun 15s\nworkload on\nbandwidth n2 -> n1 500\nrun 5min\n\
                 workload off\nheal\nrun 20s\nc1 put x 1\nuntil c1 ok within 1s\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
-    assert!(played.ok(), "{:?}", played.failures);
+    play(catalogue::find("etcd").expect("a system"), text);
 }
 
 #[test]
 fn a_server_that_serf_keeps_as_leaving_need_not_be_in_the_catalog() {
     let text = "system consul\nseed 5\noption clients 0\npause n1\nrun 30s\ncrash n2\nrestart n2\nrun 10s\nresume n1\nrun 60s\n\
                 n2 members\nexpect n2 ok 2 alive, 0 failed, 1 left\nexpect gossip_reaches_the_catalog holds\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
-    assert!(played.ok(), "{:?}", played.failures);
+    play(catalogue::find("consul").expect("a system"), text);
 }
 
 #[test]
@@ -175,8 +173,7 @@ fn a_resumed_client_gets_no_watch_event_from_the_connection_that_it_closes() {
     let text = "system etcd\noption members 5\nrun 10s\nc3 watch y\nrun 10s\npause n3\nrun 20s\npause c3 before Watch\nrun 10s\n\
                 c3 watch z\nc1 put y f6\nrun 70s\nresume n3\nrun 10s\nresume c3\nrun 10s\n\
                 expect watches_miss_no_event holds\n";
-    let played = catalogue::play(&Script::parse(text).expect("a script"), RecordOptions::default()).expect("a run");
-    assert!(played.ok(), "{:?}", played.failures);
+    play(catalogue::find("etcd").expect("a system"), text);
 }
 
 /// A wiped server could complete the quorum of a former voter that has missed its removal.
@@ -186,10 +183,7 @@ fn the_fuzzer_wipes_no_disk_once_the_voters_have_changed() {
         let text = format!(
             "system consul\nrun 30s\ncrash n3\nrun {downtime}\nrestart n3\nrun 120s\nexpect all_servers_catch_up holds\n"
         );
-        let played =
-            catalogue::play(&Script::parse(&text).expect("a script"), RecordOptions::default()).expect("a run");
-        assert!(played.ok(), "{:?}", played.failures);
-        played.engine.expendable_disks().len()
+        play(catalogue::find("consul").expect("a system"), &text).engine.expendable_disks().len()
     };
     assert_eq!(expendable_after("100ms"), 3);
     assert_eq!(expendable_after("120s"), 0, "Autopilot has removed n3 and added it again");

@@ -318,7 +318,7 @@ fn is_blocked_by_reconfig(world: &World<Zab>) -> bool {
         let ignores = |id| server(world, id).is_some_and(|other| !has_vote(other) && other.round > candidate.round);
         candidate.journal.quorum_configs().has_quorum(&|id| !ignores(id))
     };
-    // A removed server adopts votes too, but nobody counts them or moves to its round.
+    // A removed server can also have a vote, but the voters ignore its notifications.
     let is_candidate = |server: &&Server| has_vote(server) && server.journal.quorum_configs().is_voter(server.me);
     let candidates = || servers(world).filter_map(|id| server(world, id)).filter(is_candidate);
     candidates().next().is_some() && !candidates().any(can_win)

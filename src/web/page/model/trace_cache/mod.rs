@@ -193,6 +193,11 @@ impl TraceCache {
         (self.get(sent), self.get(ended))
     }
 
+    /// Returns the number of a message's send entry, if it has been fetched.
+    pub fn send_number(&self, message: u64) -> Option<u32> {
+        self.send_and_end(message).0.map(|entry| entry.number)
+    }
+
     pub fn downtimes(&self) -> impl Iterator<Item = Downtime> {
         let is_visible = |time: Time| self.visible_until.is_none_or(|visible_until| time <= visible_until.time);
         let visible = self.downtimes.iter().filter(move |downtime| is_visible(downtime.from));

@@ -133,7 +133,7 @@ impl Driver {
         let Some(pending) = self.queries.pending_event.take() else { return };
         let event = match pending {
             PendingEvent::At(at) => self.trace().event_at(at, &view.timeline),
-            PendingEvent::Send { message, .. } => self.trace().send_and_end(message).0.map(|entry| entry.number),
+            PendingEvent::Send { message, .. } => self.trace().send_number(message),
         };
         let Some(event) = event else { return self.queries.pending_event.set(Some(pending)) };
         self.emit(DriverEvent::EventLocated(event));

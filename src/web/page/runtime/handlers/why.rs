@@ -31,15 +31,10 @@ impl Handler<'_> {
         let selected = match state.selection {
             Some(Selection::Node(id)) => is_healthy.then_some(Question::Node(id)),
             Some(Selection::Operation(id)) => Some(Question::Operation(id)),
-            Some(Selection::Message(message)) => self.send_entry(message).map(Question::Event),
+            Some(Selection::Message(message)) => self.driver.trace().send_number(message).map(Question::Event),
             Some(Selection::Link(..) | Selection::Group(_) | Selection::Zone(_)) | None => None,
         };
         event.map(Question::Event).or(selected).unwrap_or(Question::MostNotable)
-    }
-
-    /// Returns the number of a message's send entry, if it has been fetched.
-    fn send_entry(&self, message: u64) -> Option<u32> {
-        self.driver.trace().send_and_end(message).0.map(|entry| entry.number)
     }
 
     /// Stops the query and keeps its partial answer.
