@@ -238,3 +238,26 @@ fn a_candidate_that_never_learns_a_later_term_is_exempt_from_liveness() {
     let engine = lab::testing::play(SYSTEM, script).engine;
     assert_eq!((engine.leader(), engine.violated_liveness()), (None, None));
 }
+
+/// n2 needs the vote of the removed n1. n3 has missed its own removal, and its campaigns keep n1 many terms ahead of n2.
+#[test]
+fn a_candidate_that_a_removed_server_keeps_behind_in_terms_is_exempt_from_liveness() {
+    let script = "system raft\noption members appended\noption pre_vote off\noption spares 2\noption voters 1\n\
+                  run 10s\nc1 member add n3\nrun 1s\nc2 member remove n3\nrun 10s\nc2 member add n2\nrun 2s\n\
+                  c2 member remove n1\nrun 1s\ncrash n1\nrun 10s\nc1 member add n1\nrestart n1\nrun 60s\n";
+    let engine = lab::testing::play(SYSTEM, script).engine;
+    assert_eq!((engine.leader(), engine.violated_liveness()), (None, None));
+}
+
+/// n3 has missed its removal, and its campaigns keep n1 many terms ahead of the leader n2, which has added n1 again.
+#[test]
+fn a_member_that_a_removed_server_keeps_ahead_of_the_leaders_term_is_exempt_from_liveness() {
+    let script = "system raft\noption check_quorum off\noption members appended\noption pre_vote off\n\
+                  option spares 2\noption voters 1\n\
+                  run 4.6s\nc1 member add n3\nrun 700ms\nc2 member remove n3\nrun 5s\nc2 member add n2\nrun 2s\n\
+                  c2 member remove n1\nrun 1s\nhold n1 -> n2\ncrash n1\nrun 3s\nrestart n1\nc1 member add n1\n\
+                  run 1s\nheal\nrun 60s\n";
+    let engine = lab::testing::play(SYSTEM, script).engine;
+    assert!(engine.leader().is_some());
+    assert_eq!(engine.violated_liveness(), None);
+}
