@@ -239,6 +239,12 @@ pub trait ServiceSystem: Protocol + Embeds<Services> + EmbedsInput<Services> + E
     fn is_registration_undone(_world: &World<Self>, _address: Address) -> bool {
         false
     }
+
+    /// Whether the registry has no leader because an unfinished membership change blocks its election, as it does
+    /// upstream. Callers then cannot learn of changes.
+    fn is_election_blocked(_world: &World<Self>) -> bool {
+        false
+    }
 }
 
 pub fn callers<P: ServiceSystem>(world: &World<P>) -> impl Iterator<Item = (NodeId, &Caller)> {

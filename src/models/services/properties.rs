@@ -37,7 +37,7 @@ pub const fn properties<P: ServiceSystem>() -> [Property<P>; PROPERTY_COUNT] {
         .with_inputs(digest_of_checks::<P>),
         Property::eventually(
             "instance_lists_converge",
-            "After faults heal, every caller lists exactly the live instances, except, in etcd, one whose registration a delayed put has undone",
+            "After faults heal, every caller lists exactly the live instances, unless an unfinished membership change blocks the registry's election or, in etcd, a delayed put has undone a registration",
             instance_lists_converge,
         ),
     ]
@@ -67,6 +67,9 @@ fn instance_lists_converge<P: ServiceSystem>(world: &World<P>) -> PropertyResult
             (None, Some(unknown)) => text!("{caller} has not discovered {unknown}", caller = world.roster().name(id)),
             (None, None) => continue,
         };
+        if P::is_election_blocked(world) {
+            return PropertyResult::Vacuous;
+        }
         return PropertyResult::Violated { message, nodes: vec![id] };
     }
     result

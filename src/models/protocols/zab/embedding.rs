@@ -5,6 +5,7 @@ use std::sync::Arc;
 use sim::{NodeId, Protocol, World};
 
 use super::machine::KeyValue;
+use super::server::{Node, Phase, Server};
 use super::{Config, Machine, Members, Stable, Zab};
 
 /// A system that runs Zab.
@@ -13,6 +14,7 @@ pub trait ZabSystem: Protocol {
 
     fn zab_config(config: &Self::Config) -> &Config;
     fn zab_stable(stable: &Self::Stable) -> &Stable<Self::Machine>;
+    fn zab_server(node: &Self::Node) -> Option<&Server<Self::Machine>>;
 }
 
 impl ZabSystem for Zab {
@@ -24,6 +26,13 @@ impl ZabSystem for Zab {
 
     fn zab_stable(stable: &Stable) -> &Stable {
         stable
+    }
+
+    fn zab_server(node: &Node) -> Option<&Server> {
+        match node {
+            Node::Server(server) => Some(server),
+            _ => None,
+        }
     }
 }
 
@@ -53,4 +62,22 @@ pub fn survives_disk_loss<P: ZabSystem>(world: &World<P>, id: NodeId) -> bool {
         && members.is_voter(id)
         && members.has_quorum(&|other| other != id)
         && config.server_ids().all(|other| state(other) == state(id))
+}
+
+/// Whether every candidate needs the vote of a server that has missed the reconfig which adds it, and is in a later round.
+/// That server ignores votes of earlier rounds. It has no vote of its own, so the candidates ignore its notifications and
+/// never reach its round (`validVoter(n.leader)` in `FastLeaderElection.lookForLeader`).
+pub fn is_blocked_by_reconfig<P: ZabSystem>(world: &World<P>) -> bool {
+    let server = |id: NodeId| P::zab_server(world.node(id)?);
+    let has_vote =
+        |server: &Server<P::Machine>| !matches!(&server.phase, Phase::Looking(looking) if looking.proposal.is_none());
+    let can_win = |candidate: &Server<P::Machine>| {
+        let ignores = |id| server(id).is_some_and(|other| !has_vote(other) && other.round > candidate.round);
+        candidate.journal.quorum_configs().has_quorum(&|id| !ignores(id))
+    };
+    // A removed server can also have a vote, but the voters ignore its notifications.
+    let is_candidate =
+        |server: &&Server<P::Machine>| has_vote(server) && server.journal.quorum_configs().is_voter(server.me);
+    let candidates = || P::zab_config(world.config()).server_ids().filter_map(server).filter(is_candidate);
+    candidates().next().is_some() && !candidates().any(can_win)
 }

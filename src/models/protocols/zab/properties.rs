@@ -6,10 +6,10 @@ use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Zab;
-use super::embedding::active_members;
+use super::embedding::{ZabSystem, active_members, is_blocked_by_reconfig};
 use super::ghost::Invariant;
 use super::leader::LeaderPhase;
-use super::server::{Node, Phase, Server};
+use super::server::{Phase, Server};
 use super::zxid::Zxid;
 
 /// An invariant that the ghost checks as events happen.
@@ -143,10 +143,7 @@ pub fn servers(world: &World<Zab>) -> impl Iterator<Item = NodeId> + use<> {
 }
 
 pub fn server(world: &World<Zab>, id: NodeId) -> Option<&Server> {
-    match world.node(id) {
-        Some(Node::Server(server)) => Some(server),
-        _ => None,
-    }
+    Zab::zab_server(world.node(id)?)
 }
 
 /// Whether a server would still have a committed transaction after a crash now.
@@ -307,21 +304,6 @@ fn is_following(world: &World<Zab>, id: NodeId, leader: NodeId) -> bool {
         Phase::Learning(learner) => learner.leader == leader && server.is_serving(),
         _ => id == leader,
     })
-}
-
-/// Whether every candidate needs the vote of a server that has missed the reconfig which adds it, and is in a later round.
-/// That server ignores votes of earlier rounds. It has no vote of its own, so the candidates ignore its notifications and
-/// never reach its round (`validVoter(n.leader)` in `FastLeaderElection.lookForLeader`).
-fn is_blocked_by_reconfig(world: &World<Zab>) -> bool {
-    let has_vote = |server: &Server| !matches!(&server.phase, Phase::Looking(looking) if looking.proposal.is_none());
-    let can_win = |candidate: &Server| {
-        let ignores = |id| server(world, id).is_some_and(|other| !has_vote(other) && other.round > candidate.round);
-        candidate.journal.quorum_configs().has_quorum(&|id| !ignores(id))
-    };
-    // A removed server can also have a vote, but the voters ignore its notifications.
-    let is_candidate = |server: &&Server| has_vote(server) && server.journal.quorum_configs().is_voter(server.me);
-    let candidates = || servers(world).filter_map(|id| server(world, id)).filter(is_candidate);
-    candidates().next().is_some() && !candidates().any(can_win)
 }
 
 /// The result of a liveness property while there is no leader.

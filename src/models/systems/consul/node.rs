@@ -2,7 +2,7 @@
 
 use raft::embedding::RaftSystem;
 use services::{Application, ServiceSystem};
-use sim::{Event, NodeId};
+use sim::{Event, NodeId, World};
 
 use super::client::Client;
 use super::disk::Stable;
@@ -111,5 +111,9 @@ impl ServiceSystem for Consul {
     #[inline]
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
+    }
+
+    fn is_election_blocked(world: &World<Consul>) -> bool {
+        raft::properties::is_election_blocked(world)
     }
 }

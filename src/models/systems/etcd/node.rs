@@ -132,6 +132,10 @@ impl ServiceSystem for Etcd {
         &ghost.services
     }
 
+    fn is_election_blocked(world: &World<Etcd>) -> bool {
+        raft::properties::is_election_blocked(world)
+    }
+
     /// A put that timed out can be applied after the put of the next session. The key then expires with the old lease.
     fn is_registration_undone(world: &World<Etcd>, address: Address) -> bool {
         let key = instance_key(address);

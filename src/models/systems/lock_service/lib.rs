@@ -225,6 +225,13 @@ impl zab::ZabSystem for LockService {
     fn zab_stable(stable: &Stable) -> &zab::Stable<LockTable> {
         &stable.zab
     }
+
+    fn zab_server(node: &Node) -> Option<&server::Replica> {
+        match node {
+            Node::Server(server) => Some(&server.zab),
+            _ => None,
+        }
+    }
 }
 
 /// Converts an event for a server's Zab replica; `None` if it is for another component.

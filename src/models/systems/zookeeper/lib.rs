@@ -278,6 +278,10 @@ impl zab::ZabSystem for ZooKeeper {
     fn zab_stable(stable: &Stable) -> &zab::Stable<DataTree> {
         &stable.zab
     }
+
+    fn zab_server(node: &Node) -> Option<&server::Replica> {
+        node.zab()
+    }
 }
 
 /// Converts an event for the embedded Zab server; None if it is not for Zab.

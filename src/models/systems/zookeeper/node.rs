@@ -1,9 +1,11 @@
 //! Dispatches events to a server, a client, a relay or the resource.
 
 use services::{Application, ServiceSystem};
-use sim::Event;
+use sim::{Event, World};
+use zab::embedding::is_blocked_by_reconfig;
 
 use super::client::Client;
+use super::properties::leader;
 use super::relay::Relay;
 use super::resource::{self, Resource};
 use super::server::{Replica, Server};
@@ -77,5 +79,9 @@ impl ServiceSystem for ZooKeeper {
 
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
+    }
+
+    fn is_election_blocked(world: &World<ZooKeeper>) -> bool {
+        leader(world).is_none() && is_blocked_by_reconfig(world)
     }
 }
