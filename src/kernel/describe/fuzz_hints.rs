@@ -24,6 +24,12 @@ pub trait FuzzHints: Protocol {
         false
     }
 
+    /// Whether the product is known to send without end in this state, for a reason other than a lost disk. The fuzzer
+    /// then does not require `traffic_is_bounded`.
+    fn may_send_endlessly(_world: &World<Self>) -> bool {
+        false
+    }
+
     /// Whether the properties are meant to hold with these settings. The fuzzer skips those that violate them by design.
     fn is_fuzzable(_settings: &Settings) -> bool {
         true

@@ -64,6 +64,21 @@ pub fn survives_disk_loss<P: ZabSystem>(world: &World<P>, id: NodeId) -> bool {
         && config.server_ids().all(|other| state(other) == state(id))
 }
 
+/// Whether servers may answer each other without a pause, as they do in ZooKeeper.
+///
+/// After a reconfig, two non-voters answer each other's notifications (`validVoter(response.sid)` in
+/// `FastLeaderElection`). A server whose `acceptedEpoch` is above the leader's epoch keeps joining and leaving that leader.
+pub fn may_send_endlessly<P: ZabSystem>(world: &World<P>) -> bool {
+    let config = P::zab_config(world.config());
+    let servers = || config.server_ids().filter_map(|id| P::zab_server(world.node(id)?));
+    let leader_epochs = servers().filter_map(|server| match &server.phase {
+        Phase::Leading(leader) if leader.is_established() => Some(leader.epoch),
+        _ => None,
+    });
+    *active_members(world) != Members::initial(config)
+        || leader_epochs.max().is_some_and(|epoch| servers().any(|server| server.journal.accepted_epoch() > epoch))
+}
+
 /// Whether every candidate needs the vote of a server that has missed the reconfig which adds it, and is in a later round.
 /// That server ignores votes of earlier rounds. It has no vote of its own, so the candidates ignore its notifications and
 /// never reach its round (`validVoter(n.leader)` in `FastLeaderElection.lookForLeader`).

@@ -38,7 +38,8 @@ pub fn traffic_description<P: Describe>() -> &'static str {
     } else {
         "After faults heal, traffic is bounded: without timers and client requests, and with at most 8 datagrams in flight \
          per link, it ends within 10,000 deliveries and disk syncs. Heartbeats and retries need timers, so they do not count. \
-         The fuzzer requires this only after a lost disk, because other faults can make this system violate it"
+         The fuzzer requires this only after a lost disk, and not with another known cause of endless traffic, \
+         such as a membership change"
     }
 }
 
@@ -108,7 +109,8 @@ impl<P: Describe> PropertyChecking for Run<P> {
     }
 
     fn violated_traffic_bound(&self) -> Option<(&'static str, Text)> {
-        let is_required = P::FUZZ_TRAFFIC || self.recorder.properties.disk_lost.is_some();
+        let is_required =
+            (P::FUZZ_TRAFFIC || self.recorder.properties.disk_lost.is_some()) && !P::may_send_endlessly(&self.world);
         Some(TRAFFIC_PROPERTY).zip(is_required.then(|| self.endless_traffic()).flatten())
     }
 

@@ -196,6 +196,10 @@ impl FuzzHints for Zab {
         crate::embedding::survives_disk_loss(world, server)
     }
 
+    fn may_send_endlessly(world: &World<Self>) -> bool {
+        crate::embedding::may_send_endlessly(world)
+    }
+
     /// Earlier releases have known bugs, so the fuzzer does not choose them.
     fn is_fuzzable(settings: &Settings) -> bool {
         settings.is("release", "3.9.3")

@@ -53,3 +53,9 @@ fn a_removed_server_with_a_vote_does_not_unblock_an_election() {
     assert_eq!(engine.leader(), None);
     assert_eq!(engine.violated_liveness(), None);
 }
+
+#[test]
+fn endless_notifications_between_removed_servers_are_not_blamed_on_a_lost_disk() {
+    let engine = play(SYSTEM, include_str!("removed_servers_answer_each_other.txt")).engine;
+    assert_eq!(engine.violated_liveness(), None);
+}

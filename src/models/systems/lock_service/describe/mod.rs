@@ -162,6 +162,10 @@ impl FuzzHints for LockService {
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         zab::embedding::survives_disk_loss(world, server)
     }
+
+    fn may_send_endlessly(world: &World<Self>) -> bool {
+        zab::embedding::may_send_endlessly(world)
+    }
 }
 
 impl ModelCheckHints for LockService {}

@@ -243,6 +243,10 @@ impl FuzzHints for ZooKeeper {
         zab::embedding::survives_disk_loss(world, server)
     }
 
+    fn may_send_endlessly(world: &World<Self>) -> bool {
+        zab::embedding::may_send_endlessly(world)
+    }
+
     /// Fuzzing needs at least one client.
     fn is_fuzzable(settings: &Settings) -> bool {
         settings.number("clients") > 0
