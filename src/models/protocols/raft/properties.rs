@@ -324,7 +324,7 @@ fn is_kept_in_later_terms<P: RaftSystem>(
 /// - The server has a more up-to-date log, and is no longer a voter. The dissertation lets it campaign (§4.2.2);
 ///   etcd-io/raft (`promotable`) and hashicorp/raft (`runFollower`) do not.
 /// - The server has only part of the log, and the candidate is not a voter in its configuration (`requestVote`).
-/// - The server is kept in later terms ([`is_kept_in_later_terms`]).
+/// - The server is kept in later terms (`is_kept_in_later_terms`).
 pub fn is_election_blocked<P: RaftSystem>(world: &World<P>) -> bool {
     let voters = || servers(world).filter(|server| server.members.is_voter(server.me));
     let is_ahead = |other: &Server<P::Machine>, voter: &Server<P::Machine>| other.log.last() > voter.log.last();
