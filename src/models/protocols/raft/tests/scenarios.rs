@@ -256,8 +256,6 @@ fn a_member_that_a_removed_server_keeps_ahead_of_the_leaders_term_is_exempt_from
                   option spares 2\noption voters 1\n\
                   run 4.6s\nc1 member add n3\nrun 700ms\nc2 member remove n3\nrun 5s\nc2 member add n2\nrun 2s\n\
                   c2 member remove n1\nrun 1s\nhold n1 -> n2\ncrash n1\nrun 3s\nrestart n1\nc1 member add n1\n\
-                  run 1s\nheal\nrun 60s\n";
-    let engine = lab::testing::play(SYSTEM, script).engine;
-    assert!(engine.leader().is_some());
-    assert_eq!(engine.violated_liveness(), None);
+                  run 1s\nheal\nrun 60s\nexpect n2 is leader\n";
+    assert_eq!(lab::testing::play(SYSTEM, script).engine.violated_liveness(), None);
 }
