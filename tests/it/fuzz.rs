@@ -149,6 +149,16 @@ fn seeded_bugs_are_found_and_their_counterexamples_replay() {
     assert!(missed.is_empty(), "not found: {missed:?}");
 }
 
+/// The violation needs the healing steps that have no effect, and some of them name agents that shrinking removes.
+#[test]
+fn a_counterexample_names_no_removed_node() {
+    let fuzzer = fuzzer(catalogue::find("swim").expect("known"), Some("no_refutation"));
+    let failure = first_failure(&fuzzer, 4_000..4_100).expect("a violation");
+    let text = failure.shrink(fuzzer.system).script(&fuzzer);
+    assert!(text.contains("option agents 3") && text.contains("restart n3") && !text.contains("n4"), "{text}");
+    lab::testing::play(fuzzer.system, &text);
+}
+
 /// A plan for Raft whose steps are 100 ms apart.
 fn raft_plan(options: &[(&str, &str)], steps: &[(StepKind, &str)]) -> (Fuzzer, Plan) {
     let mut fuzzer = fuzzer(catalogue::find("raft").expect("known"), None);

@@ -8,7 +8,7 @@ use engine::lexer::Lexer;
 use engine::system::{self, System};
 use sim::{CrashKind, Expectation, OptionRange, Settings, Span};
 
-use crate::fuzz::{FailingRun, FuzzViolation, Plan, PlanStep, StepKind};
+use crate::fuzz::{FailingRun, FuzzViolation, Plan, PlanStep, StepKind, start_engine};
 
 /// The limit on the number of runs.
 pub const MAX_ATTEMPTS: u32 = 4_000;
@@ -46,8 +46,8 @@ pub(crate) fn shrink(
         shrinker.simplify_commands();
         shrinker.round_times();
         if shrinker.plan == before || shrinker.is_exhausted() {
-            if let Some(plan) = shrinker.without_ineffective(|_| true) {
-                shrinker.run(plan);
+            if shrinker.without_ineffective(|_| true).is_some_and(|plan| !shrinker.run(plan)) {
+                shrinker.drop_invalid_steps();
             }
             return FailingRun { seed, violation: shrinker.violation, plan: shrinker.plan };
         }
@@ -114,6 +114,14 @@ impl Shrinker<'_> {
     fn drop_ineffective_steps(&mut self) {
         if let Some(plan) = self.without_ineffective(|step| !self.is_needed(step)) {
             self.try_plan(plan);
+        }
+    }
+
+    /// Drops the steps that name a removed node, for example. A plan skips them, but a script with them is rejected.
+    fn drop_invalid_steps(&mut self) {
+        let engine = start_engine(self.system, &self.plan.settings);
+        if let Some(plan) = self.without_ineffective(|step| engine.validate_command(&step.command).is_err()) {
+            self.run(plan);
         }
     }
 

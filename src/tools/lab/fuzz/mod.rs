@@ -42,6 +42,7 @@ use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 use cluster::Cluster;
 pub use failing_run::FailingRun;
 use options::Variation;
+pub(crate) use plan::start_engine;
 pub use plan::{FuzzViolation, Plan, PlanStep, RunResult, StepKind};
 #[cfg(not(target_family = "wasm"))]
 pub(crate) use plan::{max_events, run_for};

@@ -226,7 +226,7 @@ pub(crate) fn run_for(engine: &mut dyn Engine, span: Span, max_events: u64) -> b
 }
 
 /// Boots a headless run without a trace.
-pub(super) fn start_engine(system: &dyn System, settings: &Settings) -> Box<dyn Engine> {
+pub(crate) fn start_engine(system: &dyn System, settings: &Settings) -> Box<dyn Engine> {
     let mut engine = system.start(settings, RecordOptions { headless: true, ..RecordOptions::default() });
     engine.skip_trace();
     engine
