@@ -227,10 +227,7 @@ impl zab::ZabSystem for LockService {
     }
 
     fn zab_server(node: &Node) -> Option<&server::Replica> {
-        match node {
-            Node::Server(server) => Some(&server.zab),
-            _ => None,
-        }
+        node.zab()
     }
 }
 
