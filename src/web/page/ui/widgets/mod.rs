@@ -9,4 +9,5 @@ pub mod icons;
 pub mod learn_link;
 pub mod qr;
 pub mod qr_path;
+pub mod stepped_slider;
 pub mod switch;
