@@ -18,6 +18,7 @@ fn table_rows(page: &Page, selector: &str) -> String {
 #[wasm_bindgen_test]
 async fn the_user_schedules_threads_while_the_clock_is_held() {
     let page = Page::open_script("system mutex\nhold\nn1 t1 lock a; add\nn1 t2 lock a\n").await;
+    page.show_details().await;
     page.click("button", "Step t2").await;
     page.wait_for_text("t2 holds lock a").await;
     page.click("button", "Step t1").await;
@@ -52,6 +53,7 @@ async fn divergent_servers_are_marked_and_the_checker_reports_a_stale_read() {
 async fn a_failed_host_is_critical_in_the_catalog() {
     let script = "system consul\nrun 12s\nc3 register web\nrun 1s\ncrash c3 power\nrun 30s\n";
     let page = Page::open_script(script).await;
+    page.show_details().await;
     page.wait_until("c3 is critical", |page| table_rows(page, "tr:has(.indent)") == "c3|critical|passing|").await;
     assert_eq!(table_rows(&page, "tr:has(.board-history .status-critical)"), "c3|client|failed|critical|");
 }

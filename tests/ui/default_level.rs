@@ -47,13 +47,9 @@ pub fn assert_canvas_is_uncovered(page: &Page) {
     }
 }
 
-fn shows_details(page: &Page) -> bool {
-    page.get("switch", "Details").attribute("aria-checked").as_deref() == Some("true")
-}
-
 #[wasm_bindgen_test]
 async fn the_first_screen_is_a_working_cluster_with_few_controls_and_words() {
-    let page = Page::open_default_level("").await;
+    let page = Page::open_first_visit("").await;
     assert!(page.node_with_status("leading").is_some() && page.has("image", "Healthy"), "{}", page.text());
     assert!(page.has("button", "Pause") && page.has("button", "Crash the leader"));
     assert!(canvas_share(&page) >= 0.65, "{:?}", canvas_bounds(&page));
@@ -77,7 +73,7 @@ async fn the_first_screen_is_a_working_cluster_with_few_controls_and_words() {
 
 #[wasm_bindgen_test]
 async fn faults_and_cards_neither_resize_nor_cover_the_canvas() {
-    let page = Page::open_default_level("").await;
+    let page = Page::open_first_visit("").await;
     page.pause().await;
     for min_share in [0.65, 0.45] {
         let before = canvas_bounds(&page);
@@ -96,7 +92,7 @@ async fn faults_and_cards_neither_resize_nor_cover_the_canvas() {
 
 #[wasm_bindgen_test]
 async fn tools_appear_when_they_are_needed_and_the_status_reports_the_fault() {
-    let page = Page::open_default_level("").await;
+    let page = Page::open_first_visit("").await;
     assert!(["Undo", "Heal all", "Why?"].iter().all(|name| !page.has("button", name)));
     page.pause().await;
     page.click("button", "n1, …").await;
@@ -110,31 +106,32 @@ async fn tools_appear_when_they_are_needed_and_the_status_reports_the_fault() {
 
 #[wasm_bindgen_test]
 async fn details_is_remembered_and_a_key_that_needs_it_opens_it() {
-    let page = Page::open_default_level("#raft/opening").await;
+    let page = Page::open_first_visit("#raft/opening").await;
     for key in ["6", "m", "a"] {
-        assert!(!shows_details(&page) && page.count(".board, .side-panel, .drawer, .tracks") == 0);
+        assert!(!page.shows_details() && page.count(".board, .side-panel, .drawer, .tracks") == 0);
         page.press(key).await;
-        assert!(shows_details(&page), "{key}");
+        assert!(page.shows_details(), "{key}");
         page.click("switch", "Details").await;
     }
     page.click("switch", "Details").await;
     page.open_in_new_tab("#raft/opening").await;
     page.wait_for_run().await;
-    assert!(shows_details(&page) && page.count(".board") == 1);
+    assert!(page.shows_details() && page.count(".board") == 1);
 }
 
 #[wasm_bindgen_test]
 async fn a_link_opens_at_its_moment_with_its_selection_and_level() {
     let released = link("system raft\nrun 9s\nselect n2", "7.25s");
-    let page = Page::open_default_level(&released).await;
+    let page = Page::open_first_visit(&released).await;
     page.find("region", "n2").await;
-    assert!(shows_details(&page) && page.count(".board") == 1);
+    assert!(page.shows_details() && page.count(".board") == 1);
 
-    let page = Page::open_default_level(&format!("?details=off{released}")).await;
+    let page = Page::open_first_visit(&format!("?details=off{released}")).await;
     page.find("region", "n2").await;
-    assert!(!shows_details(&page) && page.clock() == 7.2);
+    assert!(!page.shows_details() && page.clock() == 7.25);
+    assert_eq!(page.select(".clock").text_content(), "7.2s");
 
-    let page = Page::open_default_level("#raft/new").await;
+    let page = Page::open_first_visit("#raft/new").await;
     page.click("button", "Share").await;
     page.wait_until("the link is copied", |page| page.clipboard().contains("?details=off#v1.")).await;
 }
@@ -142,7 +139,7 @@ async fn a_link_opens_at_its_moment_with_its_selection_and_level() {
 #[wasm_bindgen_test]
 async fn the_timeline_follows_the_subject_and_is_dragged() {
     for (scenario, bar) in [("raft", ".leader-bar"), ("lock_queue", ".interval"), ("two_phase_commit", ".interval")] {
-        let page = Page::open_default_level(&format!("#{scenario}/opening")).await;
+        let page = Page::open_first_visit(&format!("#{scenario}/opening")).await;
         assert!(page.count(&format!(".subject-lane {bar}")) > 0, "{scenario}");
         let [left, top, width, height] = page.get("slider", "Timeline").bounds();
         let at = |fraction: f64| ((left + width * fraction) as i32, (top + height / 2.0) as i32);
@@ -154,7 +151,7 @@ async fn the_timeline_follows_the_subject_and_is_dragged() {
 
 #[wasm_bindgen_test]
 async fn a_description_goes_when_the_run_is_changed() {
-    let page = Page::open_default_level("#replication/two_primaries").await;
+    let page = Page::open_first_visit("#replication/two_primaries").await;
     page.wait_for_text("n1 is partitioned but still running").await;
     page.find("button", "n3, …").await.focus().await;
     page.press("k").await;
@@ -163,7 +160,7 @@ async fn a_description_goes_when_the_run_is_changed() {
 
 #[wasm_bindgen_test]
 async fn one_switch_turns_the_workload_off_and_on() {
-    let page = Page::open_default_level("#raft/new").await;
+    let page = Page::open_first_visit("#raft/new").await;
     page.press("Escape").await;
     page.pause().await;
     for is_on in ["true", "false", "true"] {
@@ -177,7 +174,7 @@ async fn one_switch_turns_the_workload_off_and_on() {
 
 #[wasm_bindgen_test]
 async fn an_opening_keeps_playing_after_its_script() {
-    let page = Page::open_default_level("#two_phase_commit/opening").await;
+    let page = Page::open_first_visit("#two_phase_commit/opening").await;
     page.wait_for_text("Account a is on n1").await;
     page.wait_until("the description is gone", |page| !page.text().contains("Account a is on n1")).await;
     let end = page.clock();

@@ -52,5 +52,9 @@ async fn an_isolated_leader_rejoins_as_a_follower() {
         page.has_status(&first, &format!("following {second}, epoch 2"))
     })
     .await;
-    assert!(page.text().contains("0 lost"), "no acknowledged write was lost");
+
+    page.show_details().await;
+    let summary = page.select(".acked-writes").text();
+    let (before, _) = summary.split_once(" lost").expect("lost writes are counted");
+    assert_eq!(before.split_whitespace().last(), Some("0"), "no acknowledged write was lost: {summary}");
 }

@@ -7,6 +7,7 @@ use crate::harness::Page;
 #[wasm_bindgen_test]
 async fn an_election_shows_votes_and_replication_progress() {
     let page = Page::open_at("#raft/opening").await;
+    page.show_details().await;
     page.step_until("votes are requested", |page| page.text().contains("votes, quorum mark")).await;
     page.step_until("a leader is elected", |page| page.node_with_status("leading, term 1").is_some()).await;
     page.click("button", "n4, …").await;
@@ -32,6 +33,7 @@ async fn a_lease_outlives_its_leader_and_a_watch_is_compacted_away() {
         ("#etcd/watch_compacted", "is compacted"),
     ] {
         let page = Page::open_run(scenario).await;
+        page.show_details().await;
 
         page.press("End").await;
         page.wait_for_text(text).await;

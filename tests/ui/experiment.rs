@@ -30,7 +30,8 @@ async fn faults_are_injected_by_clicking_and_shared_as_a_link() {
     page.press("ArrowRight").await;
     page.find("button", "link n2 n3, cut").await;
 
-    // The link opens the same position in another tab, paused.
+    // The link opens the same position in another tab, paused. Details has the markers to compare.
+    page.show_details().await;
     page.click("button", "Share").await;
     page.wait_until("the link is in the address", |page| page.fragment().contains("#v1.")).await;
     let (instant, names) = (page.clock(), node_names(&page));

@@ -34,6 +34,7 @@ async fn an_action_keeps_the_focus() {
 #[wasm_bindgen_test]
 async fn closing_a_panel_restores_the_focus() {
     let page = Page::open_paused().await;
+    page.show_details().await;
     page.find("button", "n2, …").await.focus().await;
     page.press("Enter").await;
     page.find("button", "Views…").await.focus().await;

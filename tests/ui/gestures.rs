@@ -4,13 +4,17 @@ use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::harness::{Page, Point};
 
-/// Reads the script from the drawer.
+/// Reads the script from the drawer, and returns to the level that was shown.
 pub async fn current_script(page: &Page) -> String {
+    let had_details = page.shows_details();
     page.press("6").await;
     page.wait_for_replies().await;
     page.wait_until("the script is shown", |page| !page.value("Script of this branch").is_empty()).await;
     let script = page.value("Script of this branch");
     page.press("6").await;
+    if !had_details {
+        page.press("d").await;
+    }
     script
 }
 

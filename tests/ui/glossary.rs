@@ -17,6 +17,7 @@ fn visible_term_position(page: &Page, selector: &str) -> Option<Point> {
 #[wasm_bindgen_test]
 async fn terms_have_tooltips_everywhere() {
     let page = Page::open_script("system zab\nrun 1ms").await;
+    page.show_details().await;
     page.find("button", "n5, …").await;
     for part in [".legend", ".sentences"] {
         page.wait_until(&format!("{part} has a term"), |page| visible_term_position(page, part).is_some()).await;

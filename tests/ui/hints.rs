@@ -6,7 +6,7 @@ use crate::harness::Page;
 
 /// Opens the page as a first visitor, which has the first hint.
 async fn open_at_first_hint() -> Page {
-    let page = Page::open_default_level("").await;
+    let page = Page::open_first_visit("").await;
     page.find("button", "Crash the leader").await;
     page.pause().await;
     page

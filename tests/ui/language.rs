@@ -75,6 +75,7 @@ mod extended {
     #[wasm_bindgen_test]
     async fn a_lock_is_shown_in_chinese() {
         let page = open_at_time(PAUSED_HOLDER, "4s").await;
+        page.show_details().await;
         page.press("End").await;
         page.wait_for_text("Time with two holders").await;
         switch_to_chinese(&page).await;

@@ -25,6 +25,7 @@ fn readout_value(page: &Page, label: &str) -> String {
 #[wasm_bindgen_test]
 async fn a_stale_write_is_rejected_only_with_fencing() {
     let page = open_at_time(PAUSED_HOLDER, "4s").await;
+    page.show_details().await;
     page.press("End").await;
     page.wait_for_text("Time with two holders").await;
     page.wait_until("the stale write is rejected", |page| readout_value(page, "Stale writes rejected") == "1").await;
@@ -49,6 +50,7 @@ async fn a_stale_write_is_rejected_only_with_fencing() {
 #[wasm_bindgen_test]
 async fn a_blocked_transaction_shows_how_to_unblock_it() {
     let page = open_at_time(BLOCKED, "8s").await;
+    page.show_details().await;
     page.wait_for_text(
         "n1, n2 voted yes on tx1 and cannot decide unilaterally; coordinator t1 has decided but is down, \
          n3 knows the outcome but is unreachable",
@@ -87,5 +89,9 @@ async fn the_coordinator_can_crash_at_a_chosen_step() {
     page.click("button", "c1, …").await;
     page.click("button", "Transfer").await;
     page.press("Escape").await;
+    page.step_until("the coordinator is down", |page| page.has_status("t1", "down")).await;
+    assert!(page.has_status("n1", "in doubt"));
+
+    page.show_details().await;
     page.step_until("the transaction is blocked", |page| page.text().contains("cannot decide unilaterally")).await;
 }

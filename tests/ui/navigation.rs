@@ -17,7 +17,11 @@ async fn open_other_scenario(page: &Page) {
 #[wasm_bindgen_test]
 async fn undo_returns_to_the_users_run() {
     let page = Page::open_paused().await;
-    assert!(page.find("button", "Undo").await.is_disabled());
+    assert!(!page.has("button", "Undo"));
+    page.show_details().await;
+    assert!(page.get("button", "Undo").is_disabled());
+    page.press("d").await;
+
     page.find("button", "n2, …").await.focus().await;
     page.press("k").await;
     page.wait_for_text("n2 crashes").await;

@@ -69,6 +69,7 @@ async fn messages_of_the_selected_operation_play_slowly() {
                 workload c1 off\nrun 1s\nc1 put x 9\nrun 300us";
     // After the end of a script, repeated requests no longer speed up as much.
     let page = Page::open_script_before(text, "run 1s").await;
+    page.show_details().await;
     let slower = |page: &Page| {
         let text = page.text();
         let times = text.lines().find_map(|line| line.split_once(" × slower"));

@@ -27,7 +27,7 @@ async fn a_topology_preset_creates_a_branch_that_can_be_undone() {
 
 #[wasm_bindgen_test]
 async fn five_options_are_shown_and_the_rest_is_folded() {
-    let page = Page::open_default_level("#zookeeper/opening").await;
+    let page = Page::open_run("#zookeeper/opening").await;
     page.choose_from_menu("Options").await;
     page.find("dialog", "Options").await;
     assert_eq!(page.all("textbox").len() + page.all("combobox").len() + page.all("checkbox").len(), 5);

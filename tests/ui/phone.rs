@@ -58,7 +58,7 @@ async fn a_zone_is_crashed() {
 
 #[wasm_bindgen_test]
 async fn the_default_level_has_a_large_stage_and_large_targets() {
-    let page = Page::open_default_level("").await;
+    let page = Page::open_run("").await;
     let canvas = canvas_bounds(&page);
     assert!(canvas[3] >= 0.55 * 844.0, "{canvas:?}");
     page.click("button", "Crash the leader").await;
@@ -77,6 +77,7 @@ async fn the_default_level_has_a_large_stage_and_large_targets() {
 #[wasm_bindgen_test]
 async fn the_board_is_in_the_sheet_which_never_covers_the_stage() {
     let page = Page::open_script("system raft\nuntil elected\n").await;
+    page.show_details().await;
     for _ in 0..2 {
         page.click("button", "Resize the panel").await;
         assert_canvas_is_uncovered(&page);
@@ -136,7 +137,7 @@ async fn scale_measuring_and_run_until_are_in_the_menu() {
 
 #[wasm_bindgen_test]
 async fn hints_can_be_skipped() {
-    let page = Page::open_default_level("").await;
+    let page = Page::open_run("").await;
     page.find("button", "Crash the leader").await;
     page.assert_fits_phone();
     page.click("button", "Skip").await;
@@ -185,6 +186,7 @@ async fn an_outage_is_shown_first_and_healed_by_a_button() {
     let page = Page::open_script(why::OUTAGE).await;
     page.assert_fits_phone();
     check_outage_is_healed(&page).await;
+    page.assert_fits_phone();
 }
 
 #[wasm_bindgen_test]
@@ -230,8 +232,11 @@ async fn simulated_and_recorded_histories_fit() {
 async fn locks_and_transactions_fit() {
     for (scenario, time) in [(PAUSED_HOLDER, "9s"), (BLOCKED, "8s")] {
         let page = open_at_time(scenario, time).await;
-        page.assert_fits_phone();
-        page.assert_controls_are_named();
+        for _level in 0..2 {
+            page.assert_fits_phone();
+            page.assert_controls_are_named();
+            page.press("d").await;
+        }
     }
 }
 

@@ -42,6 +42,7 @@ async fn page_keys_step_through_a_presentation() {
 #[wasm_bindgen_test]
 async fn the_future_is_hidden() {
     let page = Page::open_paused().await;
+    page.show_details().await;
     page.press("End").await;
     page.wait_for_text("Conclusion:").await;
     page.press("Home").await;

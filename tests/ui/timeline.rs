@@ -5,9 +5,10 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::harness::Page;
 const PARTITION: &str = "partition n1 c1 | n2 n3 c2, …";
 
-/// Opens a run with a healed partition, paused near its start.
+/// Opens a run with a healed partition with Details, paused near its start.
 pub async fn open_partitioned_run() -> Page {
     let page = Page::open_at("#replication/two_primaries").await;
+    page.show_details().await;
     page.pause().await;
     page.find("button", PARTITION).await;
     page

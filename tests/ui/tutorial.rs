@@ -36,7 +36,7 @@ async fn the_tutorial_loses_a_write_and_explains_it() {
     let (_, steps) = include_str!("../../docs/tutorial.md").split_once("## 1.").expect("a first step");
     let (steps, _) = steps.split_once("## The same on the command line").expect("a last step");
     let reader = Reader(Cell::new(steps));
-    let page = Page::open_default_level("").await;
+    let page = Page::open_first_visit("").await;
     let click = async |name| page.click("button", reader.next(name)).await;
     let click_card = async |name| page.click("button", &format!("{}…", reader.next(name))).await;
     let click_node = async |name| page.click("button", &format!("{}, …", reader.next(name))).await;

@@ -14,6 +14,7 @@ async fn an_outage_is_shown_first_and_healed_by_a_button() {
 }
 
 pub async fn check_outage_is_healed(page: &Page) {
+    page.show_details().await;
     page.wait_for_text("No leader: n1 and n2 would be a quorum but cannot reach each other; n3 is down").await;
     page.wait_for_text("The link between n1 and n2 is cut").await;
     page.wait_until("the effect of healing is predicted", |page| page.text().contains("leader after")).await;
@@ -25,6 +26,7 @@ pub async fn check_outage_is_healed(page: &Page) {
 #[wasm_bindgen_test]
 async fn a_cause_is_tested_and_its_rerun_opens_as_a_branch() {
     let page = Page::open_script(OUTAGE).await;
+    page.show_details().await;
     page.wait_for_text("No leader:").await;
     page.press("w").await;
     page.find("region", "Why?").await;
@@ -38,9 +40,7 @@ async fn a_cause_is_tested_and_its_rerun_opens_as_a_branch() {
 
 #[wasm_bindgen_test]
 async fn the_status_is_explained_while_a_node_is_selected_and_until_it_changes() {
-    let page =
-        Page::open_default_level(&format!("?details=off{}", link(&format!("{OUTAGE}\nrestart n3\nrun 20s"), "50s")))
-            .await;
+    let page = Page::open_run(&format!("?details=off{}", link(&format!("{OUTAGE}\nrestart n3\nrun 20s"), "50s"))).await;
     page.click("button", "n1, …").await;
     page.press("w").await;
     page.click("button", "Explain n1 instead").await;

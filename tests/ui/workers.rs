@@ -8,7 +8,7 @@ use crate::why::OUTAGE;
 #[wasm_bindgen_test]
 async fn a_new_worker_resumes_the_run_at_the_same_instant() {
     let page = Page::open_script(OUTAGE).await;
-    page.wait_for_text("No leader:").await;
+    page.find("image", "Unavailable").await;
     page.wait_for_rest().await;
     let before = page.clock();
     page.crash_workers();
@@ -23,7 +23,7 @@ async fn a_new_worker_resumes_the_run_at_the_same_instant() {
 #[wasm_bindgen_test]
 async fn why_reports_a_dead_worker_and_works_again() {
     let page = Page::open_script(OUTAGE).await;
-    page.wait_for_text("No leader:").await;
+    page.find("image", "Unavailable").await;
     page.press("w").await;
     page.wait_for_text("Causes (tested by re-running").await;
     page.wait_until("the answer is complete", |page| !page.has("button", "Stop")).await;

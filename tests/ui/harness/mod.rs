@@ -65,13 +65,13 @@ impl Page {
         page
     }
 
-    /// Opens the page with Details on, as all the functions above do. `fragment` is empty or starts with `#`.
+    /// Opens the page at the default level, as all the functions above do. `fragment` is empty or starts with `#`.
     pub async fn open_at(fragment: &str) -> Page {
-        Page::open_with_preferences(fragment, &[("netsplit.details", "true")]).await
+        Page::open_with_preferences(fragment, &[("netsplit.details", "false")]).await
     }
 
-    /// Opens the page as a first visitor, at the default level, and waits until a run is shown.
-    pub async fn open_default_level(fragment: &str) -> Page {
+    /// Like [`Page::open_run`] without a stored preference, so that a link decides the level.
+    pub async fn open_first_visit(fragment: &str) -> Page {
         let page = Page::open_with_preferences(fragment, &[]).await;
         page.wait_for_run().await;
         page
@@ -133,7 +133,15 @@ impl Page {
     }
 
     pub async fn step_to_first_write(&self) {
-        self.step_until("a write is acknowledged", |page| page.count(".write-square") > 0).await;
+        let is_acknowledged = |name: &String| name.starts_with("operation put ") && name.ends_with(", ok");
+        self.step_until("a write is acknowledged", |page| page.names("button").iter().any(is_acknowledged)).await;
+    }
+
+    /// Turns Details on. Only a test of something that the default level lacks should need it.
+    pub async fn show_details(&self) {
+        self.wait_for_run().await;
+        self.click_selector(".top-bar [role=switch][aria-checked=false]").await;
+        self.next_frame().await;
     }
 
     /// Chooses a command from the top bar's menu, in either language.

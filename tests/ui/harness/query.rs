@@ -60,15 +60,22 @@ impl Page {
         self.select("body").text()
     }
 
+    pub fn shows_details(&self) -> bool {
+        self.count(".top-bar [role=switch][aria-checked=true]") == 1
+    }
+
     /// Returns the status sentence.
     pub fn status(&self) -> String {
         self.select(".cluster-status p").text()
     }
 
-    /// Returns the displayed virtual time, in seconds.
+    /// Returns the virtual time, in seconds. The default level's clock shows only tenths, so its playhead is read.
     #[track_caller]
     pub fn clock(&self) -> f64 {
-        let text = self.get("timer", "virtual time").text();
+        let text = match self.select_all(".slim-timeline .playhead-label").first() {
+            Some(playhead) => playhead.text_content(),
+            None => self.get("timer", "virtual time").text(),
+        };
         let reading = text.lines().next().unwrap_or_default();
         let digits: String = reading.chars().filter(|c| c.is_ascii_digit() || *c == '.').collect();
         digits.parse().unwrap_or_else(|_| panic!("not a time: {reading:?}"))
