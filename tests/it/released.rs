@@ -1,10 +1,11 @@
-//! The scenario files of each release, read unchanged from git history, still play and meet their expectations.
+//! The scenario files of each release, unchanged, still play and meet their expectations.
 
 use std::collections::BTreeSet;
-use std::process::Command;
+use std::fs::File;
 
 use engine::script::Script;
 use engine::system::RecordOptions;
+use flate2::read::GzDecoder;
 
 /// Commits that were released, each with the number of scenario files that it has.
 const RELEASES: [(&str, usize); 3] = [("9ddfa0c", 136), ("f25c2a7", 368), ("24fe25d5", 421)];
@@ -23,11 +24,15 @@ fn corrected_lines(commit: &str, path: &str) -> Vec<u32> {
     numbers.map(|number| number.parse().expect("a line number")).collect()
 }
 
-fn git(args: &[&str]) -> String {
-    let output = Command::new("git").args(args).current_dir(env!("CARGO_MANIFEST_DIR")).output().expect("git starts");
-    let error = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "this test needs a full clone; git {args:?} failed: {error}");
-    String::from_utf8(output.stdout).expect("UTF-8")
+/// Returns the path and text of each scenario file of a release. `docs/compatibility.md` says how to add a release.
+fn scenario_files(commit: &str) -> Vec<(String, String)> {
+    let archive = File::open(format!("{}/tests/data/released/{commit}.txt.gz", env!("CARGO_MANIFEST_DIR")));
+    let text = std::io::read_to_string(GzDecoder::new(archive.expect("a checked-in file"))).expect("gzipped text");
+
+    // Each file follows a line `COMMIT:PATH`.
+    let heading = format!("{commit}:");
+    let files = text.split(&heading).filter_map(|file| file.split_once('\n'));
+    files.map(|(path, text)| (path.to_owned(), text.to_owned())).collect()
 }
 
 /// The lines of a script that affect its run: all but comments, blank lines and the transcript.
@@ -44,14 +49,12 @@ fn the_scenarios_of_every_release_still_play() {
     let current = catalogue::SYSTEMS.iter().flat_map(|system| system.scenarios());
     let mut passed: BTreeSet<Vec<String>> = current.map(|(_, text)| code_lines(text)).collect();
     for (commit, count) in RELEASES {
-        let tree = git(&["ls-tree", "-r", "--name-only", commit, "src"]);
-        let files: Vec<&str> = tree.lines().filter(|path| path.contains("/scenarios/")).collect();
+        let files = scenario_files(commit);
         assert_eq!(files.len(), count, "{commit}");
-        for path in files.into_iter().filter(|path| path.contains(&only)) {
+        for (path, text) in files.into_iter().filter(|(path, _)| path.contains(&only)) {
             let file = format!("{commit}:{path}");
-            let text = git(&["show", &file]);
             let (script, lines) = (Script::parse(&text), code_lines(&text));
-            let corrected = corrected_lines(commit, path);
+            let corrected = corrected_lines(commit, &path);
             if script.is_ok() && corrected.is_empty() && passed.contains(&lines) {
                 continue;
             }
