@@ -98,7 +98,7 @@ pub fn download(page: &Page, button: &str) -> Vec<u8> {
              reader.readAsDataURL(blob);
              return window.makeUrl.call(URL, blob);
          };
-         HTMLAnchorElement.prototype.click = () => {}",
+         parent.HTMLAnchorElement.prototype.click = () => {}",
     );
     click(page, button);
     page.wait_until("the file is saved", |page| page.run_js("return !!window.saved") == true);

@@ -61,15 +61,20 @@ mod extended {
 
     #[test]
     #[ignore = "needs the built page: `cargo xtask e2e`"]
-    fn a_file_with_two_runs_opens_both() {
-        let page = Page::open_paused(Device::DESKTOP);
-        let drop_file = "const text = 'system etcd\\nrun 5s\\n\\r\\n Beside\\r\\nsystem consul\\nrun 5s\\n';
-             const data = new DataTransfer();
-             data.items.add(new File([text], 'two-runs.txt'));
-             window.dispatchEvent(new DragEvent('drop', { dataTransfer: data, cancelable: true, bubbles: true }))";
-        page.leave_by(|| drop(page.run_js(drop_file)));
-        page.find("region", "left run: etcd");
-        page.find("region", "right run: Consul");
-        assert_eq!(page.clock(), 0.0);
+    fn a_file_with_two_runs_opens_both_at_its_playhead() {
+        for (playhead, clock) in [("", 0.0), ("playhead 2.5s", 2.5)] {
+            let page = Page::open_paused(Device::DESKTOP);
+            let text = format!("system etcd\nrun 5s\n{playhead}\r\n Beside\r\nsystem consul\nrun 5s\n{playhead}");
+            let drop_file = format!(
+                "const data = new DataTransfer();
+                 data.items.add(new File([{text:?}], 'two-runs.txt'));
+                 window.dispatchEvent(new DragEvent('drop', {{ dataTransfer: data, cancelable: true, bubbles: true }}))"
+            );
+            page.leave_by(|| drop(page.run_js(&drop_file)));
+
+            page.find("region", "left run: etcd");
+            page.find("region", "right run: Consul");
+            page.wait_until("the clock is at the playhead", |page| page.clock() == clock);
+        }
     }
 }

@@ -112,3 +112,15 @@ fn every_custom_property_that_is_defined_is_read() {
     let unread: Vec<&str> = declared_properties(&css).into_iter().filter(|name| !read.contains(name)).collect();
     assert!(unread.is_empty(), "nothing reads {unread:?}");
 }
+
+#[test]
+fn no_sheet_relies_on_a_declaration_that_webkit_ignores() {
+    for File { path, text } in sheets() {
+        let prefixed = text.matches(" -webkit-user-select:").count();
+        assert_eq!(text.matches(" user-select:").count(), prefixed, "{path}: add -webkit-user-select");
+
+        for value in text.lines().filter_map(|line| line.trim().strip_prefix("text-decoration: ")) {
+            assert!(!value.contains(' '), "{path}: write `text-decoration: {value}` as separate properties");
+        }
+    }
+}

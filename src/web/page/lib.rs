@@ -27,6 +27,7 @@ mod ui;
 
 pub use self::apps::{mount, mount_figure};
 pub use self::platform::mounted::Mounted;
+pub use self::platform::site::set_version;
 
 #[cfg(test)]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -59,6 +59,11 @@ fn parse_position(text: &str) -> Option<Position> {
     Some(Position { time: Time(Span::parse(time.trim())?.0), seq: seq.parse().ok()? })
 }
 
+/// Returns the position in a script's last `playhead` line.
+pub fn saved_playhead(script: &str) -> Option<Position> {
+    script.lines().rev().find_map(|line| parse_position(line.trim().strip_prefix("playhead ")?))
+}
+
 /// Returns the node of the first example with this verb.
 fn client_for<'a>(verb: &str, examples: &'a [String]) -> Option<&'a str> {
     let client = |example: &'a String| {

@@ -27,11 +27,15 @@ pub fn download_bytes(name: &str, media_type: &str, bytes: &[u8]) {
 }
 
 fn click_download_link(name: &str, url: &str) {
-    let link = gloo::utils::document().create_element("a").ok().and_then(|link| link.dyn_into::<HtmlElement>().ok());
-    if let Some(link) = link {
+    // Firefox and WebKit treat a download in a frame as its navigation, which the content security policy forbids.
+    let frame = gloo::utils::window().frame_element().ok().flatten();
+    let document = frame.and_then(|frame| frame.owner_document()).unwrap_or_else(gloo::utils::document);
+
+    if let Ok(link) = document.create_element("a") {
         let _ = link.set_attribute("href", url);
         let _ = link.set_attribute("download", name);
-        link.click();
+        // An element of another window is no instance of this window's classes.
+        link.unchecked_into::<HtmlElement>().click();
     }
 }
 

@@ -15,6 +15,7 @@ pub mod http;
 pub mod manual;
 pub mod mounted;
 pub mod share_dialog;
+pub mod share_sheet;
 pub mod site;
 pub mod speaker_notes;
 pub mod storage;

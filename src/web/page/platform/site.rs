@@ -1,7 +1,20 @@
 //! Facts about the site, from the `#site` element of index.html: its systems, its first scenario and its workers.
 
+use std::sync::OnceLock;
+
 use worker_api::system_name::{find_system_line, unknown_system};
 use worker_api::{Diagnostic, RunSource, share};
+
+static VERSION: OnceLock<&str> = OnceLock::new();
+
+/// Sets the version and commit that the help dialog names.
+pub fn set_version(version: &'static str) {
+    VERSION.get_or_init(|| version);
+}
+
+pub fn version() -> Option<&'static str> {
+    VERSION.get().copied()
+}
 
 fn attribute(name: &str) -> Option<String> {
     gloo::utils::document().get_element_by_id("site")?.get_attribute(name)

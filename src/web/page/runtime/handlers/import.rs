@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use wasm_bindgen_futures::spawn_local;
 use web_sys::File;
-use worker_api::frame::Position;
 use worker_api::history::CheckOptions;
 use worker_api::{RunSource, comparison};
 
 use super::{Handler, handle_intent};
+use crate::model::command_line::saved_playhead;
 use crate::model::import::ImportOutcome;
 use crate::model::import::strings::ImportStrings;
 use crate::model::imported_history::ImportedHistory;
@@ -84,7 +84,8 @@ impl Handler<'_> {
         move |text: String| {
             dispatch.dispatch(StateAction::SetImportedHistory(None));
             if let Some(scripts) = comparison::split_scripts(&text) {
-                return driver.open_side_by_side(scripts.each_ref().map(String::as_str), Position::default());
+                let at = scripts.iter().find_map(|script| saved_playhead(script)).unwrap_or_default();
+                return driver.open_side_by_side(scripts.each_ref().map(String::as_str), at);
             }
             dispatch.dispatch(StateAction::SetDrawer(Some(DrawerView::Script)));
             dispatch.dispatch(StateAction::SetDraft(Some(text.as_str().into())));

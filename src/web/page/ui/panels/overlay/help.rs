@@ -5,7 +5,7 @@ use ui_strings::glossary::Glossary;
 use yew::{Html, Properties, component, html, use_context};
 
 use crate::model::keyboard;
-use crate::platform::manual;
+use crate::platform::{manual, site};
 
 #[derive(Properties, PartialEq)]
 pub struct HelpProps {
@@ -19,6 +19,9 @@ pub fn Help(props: &HelpProps) -> Html {
     html! {
         <>
             <p><a href={manual::url(manual::START_PAGE)} target="_blank">{ strings.manual }</a></p>
+            if let Some(version) = site::version() {
+                <p class="muted">{ format!("Netsplit {version}") }</p>
+            }
             <dl class="shortcut-list">
                 { for keyboard::shortcuts(strings).into_iter().map(|(keys, action)| html! {
                     <><dt>{ for keys.iter().map(|key| html! { <kbd>{ *key }</kbd> }) }</dt><dd>{ action }</dd></>

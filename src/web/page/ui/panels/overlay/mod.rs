@@ -3,6 +3,7 @@
 mod command;
 mod help;
 mod incident;
+mod link;
 mod menu;
 mod more;
 mod options;
@@ -172,9 +173,7 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
         Panel::Link(address) => (
             "link-dialog",
             link_title(strings, address).to_owned(),
-            html! {
-                <><p>{ strings.copy_by_hand }</p><input readonly=true value={address.clone()} aria-label={link_title(strings, address)} /><QrCode address={address.clone()} {strings} /></>
-            },
+            link::link_panel(strings, link_title(strings, address), address),
         ),
         Panel::Qr(address) if address.is_empty() => {
             ("link-dialog qr-dialog", strings.share_title.to_owned(), Html::default())

@@ -131,7 +131,7 @@ pub fn open_history_button(strings: &'static Strings, on_intent: &Callback<Inten
     html! {
         <div class="drawer-footer">
             <label class="button-outlined file-button">{ icon("download") }{ strings.open_history }
-                <input type="file" class="visually-hidden" accept=".edn,.log,.txt,.jsonl,.json,.gz" onchange={choose} /></label>
+                <input type="file" class="visually-hidden" onchange={choose} /></label>
             <span class="muted">{ strings.open_history_note }</span>
         </div>
     }
