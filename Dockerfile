@@ -9,7 +9,7 @@ WORKDIR /src
 COPY . .
 # Leaves out the page, whose build needs the wasm target and trunk.
 ENV NETSPLIT_SITE=none
-RUN cargo build --profile dist --locked --bin netsplit
+RUN cargo build --profile dist --locked --package netsplit
 
 # The Kubernetes Job needs a shell.
 FROM debian:trixie-slim

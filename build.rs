@@ -1,6 +1,10 @@
-//! Embeds the site in the binary. `NETSPLIT_SITE` is the folder of a built site, or `none`, which `.cargo/config.toml` sets for
-//! development. If it is unset, as under `cargo install --git`, this script builds the site.
-//! Without the feature `site`, as in a project that only uses the library, no site is built.
+//! Embeds the version and the site in the binary.
+//!
+//! `NETSPLIT_SITE` is the folder of a built site, or `none`. If it is unset, a release build with the feature `site`, such
+//! as that of `cargo install`, builds the site. Other builds have none.
+
+#[path = "xtask/src/version.rs"]
+mod version;
 
 use std::{
     env,
@@ -18,6 +22,7 @@ const TARGET: &str = "wasm32-unknown-unknown";
 fn main() -> ExitCode {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed=NETSPLIT_SITE");
+    embed_version();
     match embed_site(&PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(reason) => {
@@ -27,16 +32,37 @@ fn main() -> ExitCode {
     }
 }
 
+fn is_release() -> bool {
+    env::var_os("PROFILE").is_some_and(|profile| profile == "release")
+}
+
+/// A development build names no commit, since every commit would then recompile the program and the integration tests.
+fn embed_version() {
+    let root = Path::new(".");
+    if !is_release() {
+        return println!("cargo::rustc-env=NETSPLIT_VERSION={} (development build)", version::number(root));
+    }
+
+    // Every commit and checkout appends to this log.
+    let log = version::git(root, &["rev-parse", "--git-path", "logs/HEAD"]);
+    if let Some(log) = log.filter(|log| Path::new(log).exists()) {
+        println!("cargo::rerun-if-changed={log}");
+    }
+    println!("cargo::rustc-env=NETSPLIT_VERSION={}", version::describe(root));
+}
+
 fn embed_site(out: &Path) -> io::Result<()> {
     let site = match env::var_os("NETSPLIT_SITE") {
         Some(value) if value == "none" => None,
-        Some(folder) => Some(PathBuf::from(folder)),
-        None if env::var_os("CARGO_FEATURE_SITE").is_none() => None,
+        Some(folder) => {
+            println!("cargo::rerun-if-changed={}", folder.display());
+            Some(PathBuf::from(folder))
+        }
+        None if !is_release() || env::var_os("CARGO_FEATURE_SITE").is_none() => None,
         None => Some(build_site(out)?),
     };
     let mut list = String::from("&[");
     if let Some(site) = site {
-        println!("cargo::rerun-if-changed={}", site.display());
         pack_folder(&site, &site, out, &mut list)
             .map_err(|error| io::Error::other(format!("{}: {error}", site.display())))?;
     }
@@ -44,8 +70,12 @@ fn embed_site(out: &Path) -> io::Result<()> {
     fs::write(out.join("site.rs"), list)
 }
 
-/// Runs `cargo xtask build`, writing only under `out`.
+/// Runs `cargo xtask build` with its output under `out`. That installs missing tools into the user's cache.
 fn build_site(out: &Path) -> io::Result<PathBuf> {
+    for source in ["src", "docs", "static", "index.html", "Cargo.lock"] {
+        println!("cargo::rerun-if-changed={source}");
+    }
+
     let output = Command::new(env::var_os("RUSTC").expect("cargo sets it"))
         .args(["--print", "target-libdir", "--target", TARGET])
         .output();
@@ -65,7 +95,6 @@ fn build_site(out: &Path) -> io::Result<PathBuf> {
         xtask.env_remove(variable);
     }
     let status = xtask.env("CARGO_TARGET_DIR", &target_dir).status()?;
-    let _ = fs::remove_dir_all(&target_dir);
     if status.success() {
         Ok(site)
     } else {

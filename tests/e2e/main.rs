@@ -16,6 +16,7 @@ mod learn;
 mod live;
 mod navigation;
 mod opening;
+mod other_browsers;
 mod page;
 mod published;
 mod readme;

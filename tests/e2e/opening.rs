@@ -36,11 +36,13 @@ fn a_file_from_the_command_line_is_opened() {
 
 #[test]
 #[ignore = "needs the built page: `cargo xtask e2e`"]
-fn the_help_links_to_the_manual() {
+fn the_help_names_the_version_and_links_to_the_manual() {
     let page = Page::open(Device::DESKTOP);
     page.find("button", "n1, …");
     page.press("?");
     let address = page.find("link", "Manual").attribute("href").expect("a link leads somewhere");
+    let text = page.text();
+    assert!(text.lines().any(|line| line.starts_with("Netsplit ") && line.ends_with(')')), "no version in {text}");
     page.go(&address);
     page.find("heading", "Using the page");
     page.click("link", "Scripts");

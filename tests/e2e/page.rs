@@ -20,11 +20,11 @@ use crate::{
 };
 
 /// Only a failing test waits this long.
-const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
+pub const DEFAULT_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling takes CPU time from the page, so its interval grows from the first value to the second.
 const POLL_INTERVAL: (Duration, Duration) = (Duration::from_millis(40), Duration::from_millis(200));
 /// The JSON key of a WebDriver element reference.
-const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
+pub const ELEMENT_KEY: &str = "element-6066-11e4-a52e-4f735466cecf";
 
 /// Limits animation to about 20 frames per second. Without a GPU, drawing takes most of the tests' CPU time; the page's
 /// clock does not depend on the frame rate. The published site is tested at the full rate.

@@ -72,7 +72,7 @@ impl Session {
                 "goog:loggingPrefs": { "browser": "ALL" },
                 "timeouts": { "script": 60_000, "pageLoad": 60_000, "implicit": 0 },
             } } });
-            let started = session.call("POST", "/session", Some(&capabilities)).expect("the browser starts");
+            let started = call(port, "POST", "/session", Some(&capabilities)).expect("the browser starts");
             session.id = started["sessionId"].as_str().expect("a session has an id").to_string();
         }
         // The headless shell denies this by default, and a grant ends with its tab.
@@ -98,62 +98,61 @@ impl Session {
     }
 
     fn delete(&self, command: &str) -> Result<Value, WebDriverError> {
-        self.call("DELETE", &format!("/session/{}/{command}", self.id), None)
+        call(self.port, "DELETE", &format!("/session/{}/{command}", self.id), None)
     }
 
     pub fn post(&self, command: &str, body: &Value) -> Result<Value, WebDriverError> {
-        self.call("POST", &format!("/session/{}/{command}", self.id), Some(body))
+        call(self.port, "POST", &format!("/session/{}/{command}", self.id), Some(body))
     }
 
     pub fn get(&self, command: &str) -> Result<Value, WebDriverError> {
-        self.call("GET", &format!("/session/{}/{command}", self.id), None)
+        call(self.port, "GET", &format!("/session/{}/{command}", self.id), None)
     }
 
     /// Runs a Chrome DevTools Protocol command, such as for emulation or the accessibility tree.
     pub fn cdp(&self, command: &str, params: &Value) -> Result<Value, WebDriverError> {
         self.post("goog/cdp/execute", &json!({ "cmd": command, "params": params }))
     }
+}
 
-    fn call(&self, method: &str, path: &str, body: Option<&Value>) -> Result<Value, WebDriverError> {
-        let response = self
-            .exchange(method, path, body)
-            .map_err(|source| WebDriverError::Transport { request: format!("{method} {path}"), source })?;
-        let value = response["value"].clone();
-        match value["error"].as_str() {
-            Some(code) => {
-                let message = value["message"].as_str().and_then(|message| message.lines().next()).unwrap_or_default();
-                Err(WebDriverError::Command { code: code.to_owned(), message: message.to_owned() })
-            }
-            None => Ok(value),
+/// Sends a command to the driver on this loopback port.
+pub fn call(port: u16, method: &str, path: &str, body: Option<&Value>) -> Result<Value, WebDriverError> {
+    let response = exchange(port, method, path, body)
+        .map_err(|source| WebDriverError::Transport { request: format!("{method} {path}"), source })?;
+    let value = response["value"].clone();
+    match value["error"].as_str() {
+        Some(code) => {
+            let message = value["message"].as_str().and_then(|message| message.lines().next()).unwrap_or_default();
+            Err(WebDriverError::Command { code: code.to_owned(), message: message.to_owned() })
         }
+        None => Ok(value),
     }
+}
 
-    fn exchange(&self, method: &str, path: &str, body: Option<&Value>) -> std::io::Result<Value> {
-        let body = body.map(Value::to_string).unwrap_or_default();
-        let mut stream = TcpStream::connect(("127.0.0.1", self.port))?;
-        stream.set_read_timeout(Some(Duration::from_secs(90)))?;
-        write!(
-            stream,
-            "{method} {path} HTTP/1.1\r\nHost: 127.0.0.1:{}\r\nContent-Type: application/json\r\n\
-             Content-Length: {}\r\nConnection: close\r\n\r\n{body}",
-            self.port,
-            body.len()
-        )?;
-        let mut reader = BufReader::new(stream);
-        let mut length = 0;
-        let mut line = String::new();
-        while reader.read_line(&mut line)? > 2 {
-            if let Some((name, value)) = line.split_once(':')
-                && name.eq_ignore_ascii_case("content-length")
-            {
-                length = value.trim().parse().unwrap_or(0);
-            }
-            line.clear();
+fn exchange(port: u16, method: &str, path: &str, body: Option<&Value>) -> std::io::Result<Value> {
+    let body = body.map(Value::to_string).unwrap_or_default();
+    let mut stream = TcpStream::connect(("127.0.0.1", port))?;
+    stream.set_read_timeout(Some(Duration::from_secs(90)))?;
+    write!(
+        stream,
+        "{method} {path} HTTP/1.1\r\nHost: 127.0.0.1:{port}\r\nContent-Type: application/json\r\n\
+         Content-Length: {}\r\nConnection: close\r\n\r\n{body}",
+        body.len()
+    )?;
+    let mut reader = BufReader::new(stream);
+    let mut length = 0;
+    let mut line = String::new();
+    while reader.read_line(&mut line)? > 2 {
+        if let Some((name, value)) = line.split_once(':')
+            && name.eq_ignore_ascii_case("content-length")
+        {
+            length = value.trim().parse().unwrap_or(0);
         }
-        let mut text = vec![0; length];
-        reader.read_exact(&mut text)?;
-        Ok(serde_json::from_slice(&text)?)
+        line.clear();
     }
+    let mut text = vec![0; length];
+    reader.read_exact(&mut text)?;
+    Ok(serde_json::from_slice(&text)?)
 }
 
 impl Drop for Session {
@@ -161,7 +160,7 @@ impl Drop for Session {
         if !thread::panicking() && self.reset().is_ok() {
             IDLE.lock().expect("no test panics while holding it").push(self.id.clone());
         } else {
-            let _ = self.call("DELETE", &format!("/session/{}", self.id), None);
+            let _ = call(self.port, "DELETE", &format!("/session/{}", self.id), None);
         }
     }
 }

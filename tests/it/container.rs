@@ -1,14 +1,6 @@
 //! The Dockerfile, the Kubernetes Job in the manual and the command line agree. No container engine is needed.
 
-use std::path::Path;
-use std::process::Command;
-
-use serde_json::Value;
-
-use crate::command_line::write_script;
-
 const DOCKERFILE: &str = include_str!("../../Dockerfile");
-const MANUAL: &str = include_str!("../../docs/fuzzing.md");
 
 /// Returns the rest of the last line that starts with `prefix`, ignoring indentation.
 fn after<'a>(text: &'a str, prefix: &str) -> &'a str {
@@ -30,6 +22,15 @@ fn the_image_is_built_with_the_supported_compiler_and_runs_without_root() {
 #[test]
 #[cfg(unix)]
 fn the_shards_of_the_job_merge_into_one_report() {
+    use std::path::Path;
+    use std::process::Command;
+
+    use serde_json::Value;
+
+    use crate::command_line::write_script;
+
+    const MANUAL: &str = include_str!("../../docs/fuzzing.md");
+
     let shell = |line: &str, index: &str| {
         let folder = Path::new(env!("CARGO_BIN_EXE_netsplit")).parent().expect("a folder");
         let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap_or_default());

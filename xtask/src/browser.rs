@@ -1,48 +1,59 @@
 //! Finds browsers and their drivers, and installs them with apt where that is allowed.
 
 use std::{
-    env, fs,
+    env,
     path::{Path, PathBuf},
-    process::Command,
 };
 
-use anyhow::{Context as _, anyhow};
-
 use crate::{
-    install::find_on_path,
-    run::{TaskResult, output_of, run},
+    apt::{self, Packages},
+    install::{executable, find_on_path},
+    run::{TaskResult, output_of},
     tools::geckodriver,
+};
+
+const CHROMIUM: Packages = Packages {
+    debian: &["chromium", "chromium-driver"],
+    fedora: "sudo dnf install chromium chromedriver",
+    macos: "brew install --cask google-chrome chromedriver",
+    windows: "choco install googlechrome chromedriver",
+};
+const FIREFOX: Packages = Packages {
+    debian: &["firefox-esr"],
+    fedora: "sudo dnf install firefox",
+    macos: "brew install --cask firefox",
+    windows: "choco install firefox",
+};
+const WEBKIT: Packages = Packages {
+    debian: &["webkit2gtk-driver", "xvfb"],
+    fedora: "sudo dnf install /usr/bin/WebKitWebDriver /usr/bin/Xvfb",
+    macos: "run this step on Linux",
+    windows: "run this step on Linux",
 };
 
 const CHROMIUMS: [&str; 5] = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome"];
 /// Not Debian's launcher on the PATH: it does not `exec`, so the browser would outlive its driver.
 const DEBIAN_HEADLESS_SHELL: &str = "/usr/lib/chromium/chromium-headless-shell";
-const INSTALL_PATHS: [&str; 3] = [
+const CHROMIUM_PATHS: [&str; 3] = [
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
     "/Applications/Chromium.app/Contents/MacOS/Chromium",
     "C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe",
 ];
+const FIREFOX_PATHS: [&str; 2] =
+    ["/Applications/Firefox.app/Contents/MacOS/firefox", "C:\\Program Files\\Mozilla Firefox\\firefox.exe"];
 
 /// Returns the path of chromedriver.
 pub fn chromium() -> TaskResult<PathBuf> {
-    let mut pair = find_installed();
-    if pair.is_none() && apt_may_install() {
-        println!("installing chromium and chromium-driver with apt (1 to 3 minutes)");
-        apt_install(&["chromium", "chromium-driver"])?;
-        if let Err(reason) = apt_install(&["chromium-headless-shell"]) {
-            println!("{reason}; the tests also work without it");
-        }
-        pair = find_installed();
+    let was_missing = find_installed().is_none();
+    let (browser, driver) = CHROMIUM.find_or_install("Chromium or Chrome, and chromedriver", find_installed)?;
+    if was_missing {
+        // The tests also work without it.
+        apt::try_install(&["chromium-headless-shell"]);
     }
-    let Some((browser, driver)) = pair else {
-        return Err(anyhow!(
-            "the browser tests need Chromium or Chrome, and the chromedriver of the same version, on the PATH \
-             (Debian: `apt-get install chromium chromium-driver`; Fedora: `dnf install chromium chromedriver`; \
-             macOS: `brew install --cask google-chrome chromedriver`; CHROMEDRIVER may name a driver elsewhere), \
-             or leave them out with `cargo xtask test --fast`"
-        ));
-    };
-    if let (Some(one), Some(other)) = (major_version(&browser), major_version(&driver))
+
+    // On Windows, `chrome --version` opens a window.
+    if !cfg!(windows)
+        && let (Some(one), Some(other)) = (major_version(&browser), major_version(&driver))
         && one != other
     {
         println!("warning: {} is version {one}, {} is version {other}", browser.display(), driver.display());
@@ -61,48 +72,26 @@ pub fn headless_shell(driver: &Path) -> Option<PathBuf> {
 fn find_installed() -> Option<(PathBuf, PathBuf)> {
     let from_variable = |name: &str| env::var_os(name).map(PathBuf::from);
     let driver = from_variable("CHROMEDRIVER")
-        .or_else(|| from_variable("CHROMEWEBDRIVER").map(|folder| folder.join("chromedriver")))
+        .or_else(|| executable(&from_variable("CHROMEWEBDRIVER")?, "chromedriver"))
         .filter(|file| file.is_file())
         .or_else(|| find_on_path("chromedriver"))?;
-    let browser = CHROMIUMS
-        .iter()
-        .find_map(|name| find_on_path(name))
-        .or_else(|| INSTALL_PATHS.iter().map(PathBuf::from).find(|file| file.is_file()))?;
-    Some((browser, driver))
+    Some((find_browser(&CHROMIUMS, &CHROMIUM_PATHS)?, driver))
+}
+
+fn find_browser(names: &[&str], paths: &[&str]) -> Option<PathBuf> {
+    let on_path = names.iter().find_map(|name| find_on_path(name));
+    on_path.or_else(|| paths.iter().map(PathBuf::from).find(|file| file.is_file()))
 }
 
 /// Returns the path of geckodriver.
 pub fn firefox() -> TaskResult<PathBuf> {
-    let browser = || find_on_path("firefox").or_else(|| find_on_path("firefox-esr"));
-    if browser().is_none() && apt_may_install() {
-        println!("installing firefox-esr with apt (1 to 3 minutes)");
-        if let Err(reason) = apt_install(&["firefox-esr"]) {
-            println!("{reason}");
-        }
-    }
-    browser().context("no firefox or firefox-esr on the PATH")?;
+    FIREFOX.find_or_install("Firefox", || find_browser(&["firefox", "firefox-esr"], &FIREFOX_PATHS))?;
     geckodriver()
 }
 
-/// apt runs without asking only as root on Debian or Ubuntu, as on a CI machine.
-pub fn apt_may_install() -> bool {
-    let system = fs::read_to_string("/etc/os-release").unwrap_or_default();
-    is_debian_like(&system) && find_on_path("apt-get").is_some() && output_of("id", &["-u"]).as_deref() == Some("0")
-}
-
-fn is_debian_like(os_release: &str) -> bool {
-    os_release
-        .lines()
-        .filter_map(|line| line.strip_prefix("ID=").or_else(|| line.strip_prefix("ID_LIKE=")))
-        .flat_map(|value| value.trim_matches('"').split(' '))
-        .any(|name| matches!(name, "debian" | "ubuntu"))
-}
-
-pub fn apt_install(packages: &[&str]) -> TaskResult {
-    let apt = |args: &[&str]| run(Command::new("apt-get").args(args).env("DEBIAN_FRONTEND", "noninteractive"));
-    apt(&["update", "-qq"])?;
-    apt(&[&["install", "-y", "-qq", "--no-install-recommends"], packages].concat())
-        .map_err(|error| anyhow!("{error}; install {} by hand", packages.join(" and ")))
+/// Returns the path of WebKitGTK's driver. Its browser has no headless mode, so it needs a virtual display.
+pub fn webkit() -> TaskResult<PathBuf> {
+    WEBKIT.find_or_install("WebKitWebDriver and Xvfb", || find_on_path("Xvfb").and(find_on_path("WebKitWebDriver")))
 }
 
 fn major_version(program: &Path) -> Option<u32> {
@@ -115,14 +104,7 @@ fn parse_major_version(text: &str) -> Option<u32> {
 
 #[cfg(test)]
 mod tests {
-    use super::{is_debian_like, parse_major_version};
-
-    #[test]
-    fn detects_debian_and_its_derivatives() {
-        assert!(is_debian_like("PRETTY_NAME=\"Debian\"\nID=debian\n"));
-        assert!(is_debian_like("ID=linuxmint\nID_LIKE=\"ubuntu debian\"\n"));
-        assert!(!is_debian_like("ID=fedora\nVERSION_ID=42\n"));
-    }
+    use super::parse_major_version;
 
     #[test]
     fn parses_the_major_version() {

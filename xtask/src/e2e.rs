@@ -27,6 +27,8 @@ const MEASUREMENTS: &str = "figures::";
 const PUBLISHED_ONLY: &str = "published::";
 /// The tests of the exact layout, and other slow ones.
 pub const EXTENDED: &str = "extended::";
+/// The tours in Firefox and WebKit, which are steps of `cargo xtask test --all`.
+pub const OTHER_BROWSERS: &str = "other_browsers::";
 
 /// Runs only the end-to-end tests.
 pub fn e2e(mut args: Args) -> TaskResult {
@@ -62,6 +64,7 @@ pub fn selection<'a>(is_published: bool, with_extended: bool) -> Vec<&'a str> {
     if !with_extended {
         args.extend(["--skip", EXTENDED]);
     }
+    args.extend(["--skip", OTHER_BROWSERS]);
     args
 }
 

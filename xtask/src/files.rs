@@ -15,7 +15,7 @@ pub fn write(path: &Path, text: &str) -> TaskResult {
     fs::write(path, text).map_err(|error| io_error(path, &error))
 }
 
-/// Creates an empty folder, deleting any previous content.
+/// Creates an empty folder, deleting any previous content. For a folder that the user names, see `output_folder`.
 pub fn recreate_dir(folder: &Path) -> TaskResult {
     let _ = fs::remove_dir_all(folder);
     fs::create_dir_all(folder).map_err(|error| io_error(folder, &error))
@@ -61,4 +61,30 @@ fn hash(state: u64, path: &Path, root: &Path) -> TaskResult<u64> {
     let bytes = fs::read(path).map_err(|error| io_error(path, &error))?;
     let all = name.bytes().chain([0]).chain(bytes).chain([0]);
     Ok(all.fold(state, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3)))
+}
+
+/// A new temporary folder, which is deleted when this is dropped.
+#[cfg(test)]
+pub struct Scratch(pub PathBuf);
+
+#[cfg(test)]
+impl Scratch {
+    /// `name` must be unique among the tests. Each file is a relative path with its content.
+    pub fn with_files(name: &str, files: &[(&str, &str)]) -> Scratch {
+        let folder = std::env::temp_dir().join(format!("xtask-{name}-{}", std::process::id()));
+        fs::create_dir(&folder).unwrap();
+        for (file, text) in files {
+            let path = folder.join(file);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, text).unwrap();
+        }
+        Scratch(folder)
+    }
+}
+
+#[cfg(test)]
+impl Drop for Scratch {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.0);
+    }
 }

@@ -1,5 +1,6 @@
 //! `cargo xtask COMMAND`: builds, serves, tests and packages Netsplit. See `docs/building.md`.
 
+mod apt;
 mod background;
 mod bench;
 mod browser;
@@ -8,6 +9,7 @@ mod conformance;
 mod e2e;
 mod files;
 mod install;
+mod output_folder;
 mod package;
 mod program;
 mod real_clients;
@@ -17,8 +19,10 @@ mod serve;
 mod site;
 mod size;
 mod soak;
+mod steps;
 mod test;
 mod tools;
+mod version;
 mod wasm_tests;
 
 use std::{env, path::PathBuf, process::ExitCode, str::FromStr};
@@ -35,10 +39,12 @@ cargo xtask <command>
              --open            also open a browser
   build    build the size-optimised static site in dist/
              --quick           one worker and little optimisation: larger, but built sooner
-             --into <folder>   instead of dist/
+             --into <folder>   instead of dist/; it must be new, empty or the output of an earlier build
   test     format, clippy, native tests, UI tests in Chromium, end-to-end tests of the page that trunk builds
              --fast            only the unit tests that compile quickly: no integration tests, no browser
-             --all             also the slow tests, long fuzzing, rustdoc, Firefox and the size-optimised site
+             --all             also the slow tests, long fuzzing, and the steps from clippy on
+             <steps>           only these: format, unit, build, doctests, native, clients, site, ui, e2e, page,
+                               clippy, rustdoc, macos, windows, firefox-page, firefox, webkit, published
   ui       build the page with trunk, then run the UI tests
              <word>            only tests with this in their name; start it with `phone` for those of a phone
   e2e      build the page with trunk, then run the end-to-end tests
@@ -93,6 +99,11 @@ pub fn root() -> PathBuf {
 /// Cargo's target folder.
 pub fn target() -> PathBuf {
     env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), |folder| root().join(folder))
+}
+
+/// In CI, a warning or a skipped step is a failure.
+pub fn is_ci() -> bool {
+    env::var_os("CI").is_some_and(|value| value == "true")
 }
 
 fn main() -> ExitCode {

@@ -2,13 +2,12 @@
 
 use std::{env, fs, path::Path, process::Command};
 
-use anyhow::Context as _;
 use flate2::{Compression, write::GzEncoder};
 
 use crate::{
     Args, root,
     run::{TaskResult, io_error, output_of, run},
-    site, target, tools,
+    site, target, tools, version,
 };
 
 const DOCUMENTS: [&str; 4] = ["LICENSE-APACHE", "LICENSE-MIT", "README.md", "README.zh-CN.md"];
@@ -23,10 +22,9 @@ pub fn package(args: Args) -> TaskResult {
 
     let program = format!("netsplit{}", env::consts::EXE_SUFFIX);
     let built = target().join("dist").join(&program);
-    let version = output_of(&built, &["--version"]).context("the program does not start")?;
     let rustc = output_of("rustc", &["-vV"]).unwrap_or_default();
     let host = rustc.lines().find_map(|line| line.strip_prefix("host: ")).unwrap_or(env::consts::ARCH);
-    let name = format!("{}-{host}", version.replace(' ', "-"));
+    let name = format!("netsplit-{}-{host}", version::number(&root()));
 
     let packages = root().join("target").join("package");
     let folder = packages.join(&name);

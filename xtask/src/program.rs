@@ -29,7 +29,8 @@ impl Program {
             let path = fs::canonicalize(&path).with_context(|| format!("no program at {}", path.display()))?;
             return Ok(Program { path });
         }
-        run(Command::new("cargo").args(["build", "--profile=dist", "--bin", "netsplit"]).current_dir(root()))?;
+        let build = ["build", "--profile=dist", "--package=netsplit"];
+        run(Command::new("cargo").args(build).env("NETSPLIT_SITE", "none").current_dir(root()))?;
         Ok(Program { path: target().join(format!("dist/netsplit{}", env::consts::EXE_SUFFIX)) })
     }
 

@@ -1,45 +1,60 @@
 //! Installs `etcdctl` and kazoo, and runs the tests that use them against `netsplit serve`.
 
-use std::{env, path::PathBuf, process::Command};
+use std::{
+    env,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 use anyhow::{Context as _, anyhow, ensure};
 
 use crate::{
-    browser::{apt_install, apt_may_install},
+    apt::Packages,
     install::{cache_dir, fill_cache, find_on_path},
     run::{TaskResult, output_of, run},
     test::cargo_test,
 };
 
 const KAZOO_VERSION: &str = "2.11.0";
+const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
+
+const ETCDCTL: Packages = Packages {
+    debian: &["etcd-client"],
+    fedora: "sudo dnf install etcd",
+    macos: "brew install etcd",
+    windows: "put etcdctl.exe from an etcd release on the PATH",
+};
+const KAZOO: Packages = Packages {
+    debian: &["python3-kazoo"],
+    fedora: "sudo dnf install python3-pip",
+    macos: "brew install python",
+    windows: "choco install python",
+};
 
 /// The environment variables that tell the tests where the clients are.
 pub struct Clients(Vec<(&'static str, PathBuf)>);
 
-/// Finds or installs both clients. It may run apt, so nothing else may do that at the same time.
+/// Finds or installs both clients.
 pub fn install() -> TaskResult<Clients> {
-    let hint = |error| anyhow!("{error:#}, or leave the tests with real clients out with `cargo xtask test --fast`");
-    let mut variables = vec![("NETSPLIT_ETCDCTL", etcdctl().map_err(hint)?)];
-    variables.extend(kazoo().map_err(hint)?);
-    Ok(Clients(variables))
+    match (etcdctl(), kazoo()) {
+        (Err(first), Err(second)) => Err(anyhow!("{first:#}; {second:#}")),
+        (etcdctl, kazoo) => Ok(Clients([vec![("NETSPLIT_ETCDCTL", etcdctl?)], kazoo?].concat())),
+    }
 }
 
 fn etcdctl() -> TaskResult<PathBuf> {
     let find = || env::var_os("NETSPLIT_ETCDCTL").map(PathBuf::from).or_else(|| find_on_path("etcdctl"));
-    if find().is_none() && apt_may_install() {
-        println!("installing etcd-client with apt");
-        apt_install(&["etcd-client"])?;
-    }
-    find().context(
-        "the tests need etcdctl: put it on the PATH (Debian: `apt-get install etcd-client`; Fedora: `dnf install etcd`; \
-         macOS: `brew install etcd`), name it in NETSPLIT_ETCDCTL",
-    )
+    ETCDCTL.find_or_install("etcdctl", find)
+}
+
+fn has_kazoo(python: &Path) -> bool {
+    output_of(python, &["-c", "import kazoo"]).is_some()
 }
 
 /// Returns the variables that give the tests a Python that can import kazoo.
 fn kazoo() -> TaskResult<Vec<(&'static str, PathBuf)>> {
-    let python = env::var_os("NETSPLIT_PYTHON").map_or_else(|| "python3".into(), PathBuf::from);
-    if output_of(&python, &["-c", "import kazoo"]).is_some() {
+    let python = env::var_os("NETSPLIT_PYTHON").map_or_else(|| PYTHON.into(), PathBuf::from);
+    if has_kazoo(&python) {
         return Ok(vec![("NETSPLIT_PYTHON", python)]);
     }
     // kazoo is pure Python and has no dependencies, so a folder on PYTHONPATH is enough.
@@ -56,13 +71,10 @@ fn kazoo() -> TaskResult<Vec<(&'static str, PathBuf)>> {
     );
     match installed {
         Ok(()) => Ok(vec![("NETSPLIT_PYTHON", python), ("PYTHONPATH", home)]),
-        Err(reason) if apt_may_install() => {
-            println!("{reason}; installing python3-kazoo with apt");
-            apt_install(&["python3-kazoo"])?;
-            Ok(vec![("NETSPLIT_PYTHON", "/usr/bin/python3".into())])
-        }
         Err(reason) => {
-            Err(anyhow!("{reason}; the tests need kazoo: install Python 3 with pip, name it in NETSPLIT_PYTHON"))
+            println!("{reason}");
+            let system_python = || Some(PathBuf::from("/usr/bin/python3")).filter(|python| has_kazoo(python));
+            Ok(vec![("NETSPLIT_PYTHON", KAZOO.find_or_install("Python with kazoo or pip", system_python)?)])
         }
     }
 }

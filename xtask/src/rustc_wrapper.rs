@@ -11,13 +11,13 @@ use std::{
     process::{Command, ExitCode},
 };
 
-use crate::target;
+use crate::{is_ci, target};
 
 /// The test binaries that compute enough to be worth optimising.
 const OPTIMISED: [&str; 3] = ["it", "checkers", "two_phase_commit"];
 
 /// Replaces LLVM's passes for `opt-level=1` by inlining and its clean-up. That compiles a quarter faster, which
-/// saves more time than the somewhat slower simulations cost.
+/// saves more time than the somewhat slower simulations cost. Only CI does this, since another LLVM may reject the list.
 const FEWER_PASSES: [&str; 2] = [
     "-Cno-prepopulate-passes",
     "-Cpasses=function(sroa,simplifycfg),cgscc(inline,function(sroa,early-cse,simplifycfg)),globaldce",
@@ -40,10 +40,15 @@ pub fn run(args: &[String]) -> Option<ExitCode> {
         compiler = Command::new("clippy-driver");
         compiler.arg(rustc);
     }
-    let status = compiler.args(args).arg("-Dwarnings").args(optimisation(args)).status();
+    let status = compiler.args(args).arg(lint_level()).args(optimisation(args, is_ci())).status();
     let code =
         status.inspect_err(|error| eprintln!("xtask: {compiler:?}: {error}")).ok().and_then(|status| status.code());
     Some(if code == Some(0) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+/// Only CI denies warnings, so that the lints of a newer compiler cannot stop a user's tests.
+pub fn lint_level() -> &'static str {
+    if is_ci() { "-Dwarnings" } else { "--cap-lints=warn" }
 }
 
 fn value_of<'a>(args: &'a [String], flag: &str) -> Option<&'a str> {
@@ -57,11 +62,11 @@ fn is_linted(args: &[String], manifest: &str) -> bool {
 }
 
 /// Returns the flags that override the profile's optimisation.
-fn optimisation(args: &[String]) -> &'static [&'static str] {
+fn optimisation(args: &[String], is_ci: bool) -> &'static [&'static str] {
     let has = |flag: &str| args.iter().any(|arg| arg == flag);
     if has("--test") && value_of(args, "--crate-name").is_some_and(|name| !OPTIMISED.contains(&name)) {
         &["-Copt-level=0"]
-    } else if has("opt-level=1") {
+    } else if is_ci && has("opt-level=1") {
         &FEWER_PASSES
     } else {
         &[]
@@ -78,10 +83,18 @@ mod tests {
 
     #[test]
     fn libraries_and_the_integration_tests_stay_optimised() {
-        assert_eq!(optimisation(&words("--crate-name raft lib.rs --test -C opt-level=1")), ["-Copt-level=0"]);
-        assert_eq!(optimisation(&words("--crate-name raft lib.rs --crate-type lib -C opt-level=1")), FEWER_PASSES);
-        assert_eq!(optimisation(&words("--crate-name it main.rs --test -C opt-level=1")), FEWER_PASSES);
-        assert!(optimisation(&words("-vV")).is_empty());
+        assert_eq!(optimisation(&words("--crate-name raft lib.rs --test -C opt-level=1"), true), ["-Copt-level=0"]);
+        assert_eq!(
+            optimisation(&words("--crate-name raft lib.rs --crate-type lib -C opt-level=1"), true),
+            FEWER_PASSES
+        );
+        assert_eq!(optimisation(&words("--crate-name it main.rs --test -C opt-level=1"), true), FEWER_PASSES);
+        assert!(optimisation(&words("-vV"), true).is_empty());
+    }
+
+    #[test]
+    fn outside_ci_llvm_keeps_its_own_passes() {
+        assert!(optimisation(&words("--crate-name raft lib.rs --crate-type lib -C opt-level=1"), false).is_empty());
     }
 
     #[test]

@@ -11,7 +11,7 @@ use anyhow::anyhow;
 use crate::{
     Args,
     files::{content_hash, list_dir, read, recreate_dir, rename, write},
-    root,
+    output_folder, root,
     run::{TaskResult, run},
     rustc_wrapper, size, target,
     tools::{self, Tools, WASM_TARGET},
@@ -31,6 +31,8 @@ pub fn build(mut args: Args) -> TaskResult {
     let into = args.value("--into")?.map_or_else(|| Ok(root().join("dist")), std::path::absolute);
     let into = into.map_err(|error| anyhow!("--into: {error}"))?;
     args.finish()?;
+    output_folder::check(&into)?;
+
     let tools = tools::ensure_trunk()?;
     if is_quick { quick(&tools, &into) } else { published(&tools, &into) }?;
     size::print(&into)?;
@@ -52,12 +54,24 @@ pub fn development(tools: &Tools, into: &Path) -> TaskResult {
 pub fn quick(tools: &Tools, into: &Path) -> TaskResult {
     let profile = [("LTO", "off"), ("CODEGEN_UNITS", "16"), ("OPT_LEVEL", "1"), ("STRIP", "true")];
     let profile = profile.map(|(setting, value)| (format!("CARGO_PROFILE_SITE_{setting}"), value));
-    run(trunk_build(tools, into)?.arg("--release").envs(profile))
+    build_into(into, |staged| run(trunk_build(tools, staged)?.arg("--release").envs(profile)))
+}
+
+/// trunk empties its output folder, so it builds in a folder of ours, and the result is copied.
+fn build_into(folder: &Path, build: impl FnOnce(&Path) -> TaskResult) -> TaskResult {
+    output_folder::check(folder)?;
+    let staged = target().join("staged-site");
+    build(&staged)?;
+    output_folder::update(folder, &staged)
 }
 
 /// Builds the size-optimised site. Its workers and generated files are in `built/<hash of their content>/`, so browsers
 /// may cache them for ever and an old page never loads newer ones.
 pub fn published(tools: &Tools, into: &Path) -> TaskResult {
+    build_into(into, |staged| build_published(tools, staged))
+}
+
+fn build_published(tools: &Tools, into: &Path) -> TaskResult {
     let workers = small_workers()?;
     let mut cargo = tools.command("cargo");
     cargo.args([

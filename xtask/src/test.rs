@@ -1,17 +1,19 @@
 //! `cargo xtask test`.
 
-use std::{path::PathBuf, process::Command, thread, time::Instant};
+use std::{path::PathBuf, process::Command, sync::LazyLock, thread};
 
-use anyhow::anyhow;
+use anyhow::{Context as _, ensure};
 
 use crate::{
     Args,
     background::Background,
-    browser, e2e,
+    browser, e2e, is_ci,
     real_clients::{self, Clients},
     root,
     run::{TaskResult, run},
-    rustc_wrapper, site, size, target,
+    rustc_wrapper, site, size,
+    steps::{Steps, or_skip},
+    target,
     tools::{self, Tools},
     wasm_tests::WasmTests,
 };
@@ -30,67 +32,175 @@ const SLOW_PACKAGES: [&str; 7] = ["bench", "configurations", "e2e", "etcd_api", 
 /// Makes the fuzzing tests run all their seeds.
 const LONG_FUZZING: &str = "NETSPLIT_LONG_FUZZING";
 
-pub fn test(mut args: Args) -> TaskResult {
-    let (fast, all) = (args.flag("--fast"), args.flag("--all"));
-    args.finish()?;
-    let mut steps = Steps::start();
+const FAST_STEPS: &[&str] = &["format", "unit"];
+const DEFAULT_STEPS: &[&str] = &["format", "build", "doctests", "native", "clients", "site", "ui", "e2e", "page"];
+/// The steps that `--all` adds.
+const SLOW_STEPS: &[&str] =
+    &["clippy", "rustdoc", "macos", "windows", "firefox-page", "firefox", "webkit", "published"];
+/// The steps that use the result of `site`.
+const STEPS_ON_SITE: &[&str] = &["ui", "e2e", "firefox", "webkit"];
 
-    steps.step("tools", || {
-        tools::ensure_component(&["fmt", "--version"], "rustfmt")?;
-        tools::ensure_component(&["clippy", "--version"], "clippy")
-    })?;
+/// A tool that is found or installed once. A step that needs it waits for that.
+type Installed<T> = LazyLock<TaskResult<T>>;
+
+static AXE: Installed<PathBuf> = LazyLock::new(tools::axe);
+static CHROMEDRIVER: Installed<PathBuf> = LazyLock::new(browser::chromium);
+static CLIENTS: Installed<Clients> = LazyLock::new(real_clients::install);
+static GECKODRIVER: Installed<PathBuf> = LazyLock::new(browser::firefox);
+static TRUNK: Installed<Tools> = LazyLock::new(tools::ensure_trunk);
+static WEBKIT_DRIVER: Installed<PathBuf> = LazyLock::new(browser::webkit);
+
+pub fn test(mut args: Args) -> TaskResult {
+    let fast = args.flag("--fast");
+    let all = args.flag("--all");
+    let names: Vec<String> = std::iter::from_fn(|| args.positional()).collect();
+    args.finish()?;
+    let steps = Steps::new(select_steps(&names, fast, all)?);
+
+    tools::ensure_component(&["fmt", "--version"], "rustfmt")?;
+    tools::ensure_component(&["clippy", "--version"], "clippy")?;
+    thread::scope(|scope| {
+        // Installing mostly waits for the network, so it runs while the native code compiles.
+        scope.spawn(|| install_tools(&steps));
+        build_native(&steps, all);
+    });
+    run_suites(&steps, all);
+    run_slow_steps(&steps);
+
+    let failures = steps.finish(!is_ci());
+    let command = if all { "cargo xtask test --all" } else { "cargo xtask test" };
+    ensure!(failures.is_empty(), "some steps did not pass; repeat them with `{command} {}`", failures.join(" "));
     if fast {
-        steps.step("format", check_format)?;
-        steps.step("unit tests and clippy", || run(&mut unit_tests()))?;
-        steps.end("; the integration tests, the command line, `serve` and the page were skipped");
-        return Ok(());
+        println!("--fast leaves out the integration tests, the command line, `serve` and the page");
     }
-    // Installing mostly waits for the network, so it runs while the native code compiles.
-    let browser_tools = thread::spawn(install_browser_tools);
-    steps.step("format", check_format)?;
-    steps.step("native build and clippy", || {
+    Ok(())
+}
+
+/// Returns the named steps with those that they need, or else the steps that the flags select.
+fn select_steps(names: &[String], fast: bool, all: bool) -> TaskResult<Vec<&'static str>> {
+    if names.is_empty() {
+        return Ok(match (fast, all) {
+            (true, _) => FAST_STEPS.to_vec(),
+            (false, false) => DEFAULT_STEPS.to_vec(),
+            (false, true) => [DEFAULT_STEPS, SLOW_STEPS].concat(),
+        });
+    }
+
+    let known = [FAST_STEPS, DEFAULT_STEPS, SLOW_STEPS].concat();
+    let mut selected = Vec::new();
+    for name in names {
+        let step = known.iter().find(|step| *step == name);
+        let step = step.with_context(|| format!("unknown step `{name}`; `cargo xtask help` lists them"))?;
+        selected.extend(STEPS_ON_SITE.contains(step).then_some("site"));
+        selected.push(*step);
+    }
+    Ok(selected)
+}
+
+/// Reports each missing tool at once. Those that may have to be compiled come last.
+fn install_tools(steps: &Steps) {
+    fn install<T>(steps: &Steps, tool: &Installed<T>, users: &[&str]) {
+        let selected: Vec<&str> = users.iter().copied().filter(|step| steps.has_any(&[step])).collect();
+        if !selected.is_empty()
+            && let Err(reason) = &**tool
+        {
+            println!("warning: will skip {}: {reason:#}", selected.join(", "));
+        }
+    }
+
+    install(steps, &CHROMEDRIVER, &["ui", "e2e", "page", "published"]);
+    install(steps, &AXE, &["e2e", "published"]);
+    install(steps, &CLIENTS, &["clients"]);
+    install(steps, &WEBKIT_DRIVER, &["webkit"]);
+    install(steps, &GECKODRIVER, &["firefox-page", "firefox"]);
+    install(steps, &TRUNK, &[&["site", "page", "firefox-page", "published"], STEPS_ON_SITE].concat());
+}
+
+fn build_native(steps: &Steps, all: bool) {
+    steps.run("format", check_format);
+    steps.run("unit", || run(&mut unit_tests()));
+    steps.run("build", || {
         run(&mut linting_cargo(&["test", "--package=xtask", "--profile=tool"]))?;
         run(native_tests(all).arg("--no-run"))
-    })?;
-    // The other two have no doctests. With them, features unify as in the native build, and nothing is recompiled.
-    let documented = ["test", "--doc", "--package=netsplit", "--package=recordings", "--package=text_macros"];
-    steps.step("doctests", || run(&mut linting_cargo(&documented)))?;
+    });
+    steps.run("doctests", || {
+        steps.require("build")?;
+        // The other two have no doctests. With them, features unify as in the native build, and nothing is recompiled.
+        run(&mut linting_cargo(&[
+            "test",
+            "--doc",
+            "--package=netsplit",
+            "--package=recordings",
+            "--package=text_macros",
+        ]))
+    });
+}
 
-    let (tools, chromedriver, clients) =
-        steps.step("browser tools", || browser_tools.join().expect("installing does not panic"))?;
-    // The browser steps leave the processor idle for part of their time. The native tests use it.
-    let native = Background::start(native_tests(all), &target().join("native-tests.log"))?;
-    let real_clients = thread::spawn(move || real_clients::test(&clients));
-    let (site, chromium) = (site::development_folder(), WasmTests::chromium(&tools, &chromedriver));
-    steps.step("trunk build", || site::development(&tools, &site))?;
-    // The UI tests run one at a time, and leave a core to the others.
-    steps.step("UI, end-to-end and unit tests in Chromium", || {
-        thread::scope(|scope| {
-            let ui = scope.spawn(|| chromium.run_ui(&site, "", all));
-            let others = e2e::run_tests(&chromedriver, &site, &e2e::selection(false, all))
-                .and_then(|()| chromium.run_units(all));
-            ui.join().expect("running a command does not panic").and(others)
-        })
-    })?;
-    steps.step("rest of the native tests", || native.finish())?;
-    steps.step("tests with real clients", || real_clients.join().expect("running a command does not panic"))?;
-    let mut ending = String::new();
-    if all {
-        steps.step("clippy on all features and on the baselines", lint_everything)?;
-        steps.step("rustdoc", check_docs)?;
-        match browser::firefox() {
-            Ok(driver) => {
-                steps.step("unit tests in Firefox", || WasmTests::firefox(&tools, &driver).run_units(true))?
-            }
-            Err(reason) => ending = format!("; Firefox was skipped: {reason}"),
-        }
-        let dist = root().join("dist");
-        steps.step("published site", || site::published(&tools, &dist).and_then(|()| size::print(&dist)))?;
-        let selection = e2e::selection(true, true);
-        steps.step("end-to-end tests of the published site", || e2e::run_tests(&chromedriver, &dist, &selection))?;
+/// The browser steps leave the processor idle for part of their time, so the suites run side by side.
+fn run_suites(steps: &Steps, all: bool) {
+    let chromium = || anyhow::Ok(WasmTests::chromium(or_skip(&TRUNK)?, or_skip(&CHROMEDRIVER)?));
+    let native = steps.has_any(&["native"]).then(|| {
+        steps.require("build")?;
+        Background::start(native_tests(all), &target().join("native-tests.log"))
+    });
+
+    thread::scope(|scope| {
+        scope.spawn(|| {
+            steps.run("clients", || steps.require("build").and_then(|()| real_clients::test(or_skip(&CLIENTS)?)));
+        });
+        steps.run("site", || site::development(or_skip(&TRUNK)?, &site::development_folder()));
+
+        // The UI tests run one at a time, and leave a core to the others.
+        scope.spawn(|| steps.run("ui", || chromium()?.run_ui(&built_site(steps)?, "", all)));
+        steps.run("e2e", || {
+            steps.require("build")?;
+            e2e::run_tests(e2e_driver()?, &built_site(steps)?, &e2e::selection(false, all))
+        });
+        steps.run("page", || chromium()?.run_units(all));
+    });
+
+    if let Some(native) = native {
+        steps.run("native", || native?.finish());
     }
-    steps.end(&ending);
-    Ok(())
+}
+
+fn run_slow_steps(steps: &Steps) {
+    steps.run("clippy", lint_everything);
+    steps.run("rustdoc", check_docs);
+    steps.run("macos", || lint_for("aarch64-apple-darwin"));
+    steps.run("windows", || lint_for("x86_64-pc-windows-gnu"));
+
+    steps.run("firefox-page", || WasmTests::firefox(or_skip(&TRUNK)?, or_skip(&GECKODRIVER)?).run_units(true));
+    steps.run("firefox", || run_tour(steps, "firefox", &GECKODRIVER));
+    steps.run("webkit", || run_tour(steps, "webkit", &WEBKIT_DRIVER));
+
+    steps.run("published", || {
+        let dist = root().join("dist");
+        site::published(or_skip(&TRUNK)?, &dist)?;
+        size::print(&dist)?;
+        e2e::run_tests(e2e_driver()?, &dist, &e2e::selection(true, true))
+    });
+}
+
+/// Returns the folder that the step `site` has filled.
+fn built_site(steps: &Steps) -> TaskResult<PathBuf> {
+    or_skip(&TRUNK)?;
+    steps.require("site")?;
+    Ok(site::development_folder())
+}
+
+/// Returns chromedriver, if the end-to-end tests have all their tools.
+fn e2e_driver() -> TaskResult<&'static PathBuf> {
+    let driver = or_skip(&CHROMEDRIVER)?;
+    or_skip(&AXE)?;
+    Ok(driver)
+}
+
+/// Runs the one end-to-end test of a browser other than Chromium. The test starts the driver itself.
+fn run_tour(steps: &Steps, browser: &str, driver: &Installed<PathBuf>) -> TaskResult {
+    let mut tests = cargo_test();
+    tests.args(["--test=e2e", "--", "--ignored", &format!("{}{browser}", e2e::OTHER_BROWSERS)]);
+    run(tests.env("NETSPLIT_DRIVER", or_skip(driver)?).env("NETSPLIT_DIST", built_site(steps)?))
 }
 
 fn cargo(args: &[&str]) -> Command {
@@ -136,43 +246,35 @@ fn check_format() -> TaskResult {
 
 /// Also covers the code that no test compiles, such as the published site's workers.
 fn lint_everything() -> TaskResult {
-    let clippy = |args: &[&str]| run(cargo(&["clippy", "--all-targets"]).args(args).args(["--", "-Dwarnings"]));
     clippy(&["--workspace", "--all-features"])?;
     clippy(&["--manifest-path", BASELINES])
 }
 
+/// Checks the workspace and its tests for another platform.
+fn lint_for(triple: &str) -> TaskResult {
+    or_skip(&tools::ensure_target(triple))?;
+    // This overrides mimalloc's build script, which would need a C cross compiler.
+    let without_c = format!("--config=target.{triple}.mimalloc.rustc-link-lib=[]");
+    clippy(&["--workspace", "--target", triple, &without_c])
+}
+
+fn clippy(args: &[&str]) -> TaskResult {
+    run(cargo(&["clippy", "--all-targets", "--keep-going"]).args(args).args(["--", rustc_wrapper::lint_level()]))
+}
+
 fn check_docs() -> TaskResult {
-    run(cargo(&["doc", "--workspace", "--lib", "--no-deps"]).env("RUSTDOCFLAGS", "-Dwarnings"))
+    run(cargo(&["doc", "--workspace", "--lib", "--no-deps"]).env("RUSTDOCFLAGS", rustc_wrapper::lint_level()))
 }
 
-/// Returns the tools for trunk, the path of chromedriver, and the real clients.
-fn install_browser_tools() -> TaskResult<(Tools, PathBuf, Clients)> {
-    let chromedriver = browser::chromium()?;
-    tools::axe()?;
-    Ok((tools::ensure_trunk()?, chromedriver, real_clients::install()?))
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-/// Prints the name and duration of each step.
-struct Steps {
-    started: Instant,
-    done: u32,
-}
-
-impl Steps {
-    fn start() -> Steps {
-        Steps { started: Instant::now(), done: 0 }
-    }
-
-    fn step<T>(&mut self, name: &str, work: impl FnOnce() -> TaskResult<T>) -> TaskResult<T> {
-        println!("\n== {name}");
-        let started = Instant::now();
-        let outcome = work().map_err(|error| anyhow!("step \"{name}\" failed: {error:#}"))?;
-        self.done += 1;
-        println!("== {name}: {:.1} s", started.elapsed().as_secs_f64());
-        Ok(outcome)
-    }
-
-    fn end(self, ending: &str) {
-        println!("\nall {} steps passed in {:.0} s{ending}", self.done, self.started.elapsed().as_secs_f64());
+    #[test]
+    fn a_named_step_runs_with_only_what_it_needs() {
+        let select = |name: &str| select_steps(&[name.to_owned()], false, true).ok();
+        assert_eq!(select("rustdoc"), Some(vec!["rustdoc"]));
+        assert_eq!(select("webkit"), Some(vec!["site", "webkit"]));
+        assert_eq!(select("safari"), None);
     }
 }

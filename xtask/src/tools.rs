@@ -5,14 +5,23 @@ use std::{env, ffi::OsString, fs, path::PathBuf, process::Command};
 use anyhow::{Context as _, anyhow};
 
 use crate::{
+    apt::Packages,
     files::read,
     install::{Source, Tool, cache_dir, executable, fill_cache, find_on_path, npm_install},
     root,
     run::{TaskResult, output_of, run},
+    version,
 };
 
 const AXE_VERSION: &str = "4.14.1";
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
+
+const NPM: Packages = Packages {
+    debian: &["npm"],
+    fedora: "sudo dnf install npm",
+    macos: "brew install node",
+    windows: "choco install nodejs",
+};
 
 /// The folders to put before the PATH so that installed tools are found.
 pub struct Tools {
@@ -37,6 +46,7 @@ impl Tools {
         let mut trunk = self.command("trunk");
         // trunk reads NO_COLOR as a boolean and rejects the customary `1`.
         trunk.args([subcommand, "--skip-version-check"]).env_remove("NO_COLOR");
+        trunk.env("NETSPLIT_VERSION", version::describe(&root()));
         trunk
     }
 
@@ -52,7 +62,7 @@ impl Tools {
 
 /// Installs the wasm target, trunk and wasm-bindgen where they are missing.
 pub fn ensure_trunk() -> TaskResult<Tools> {
-    ensure_wasm_target()?;
+    ensure_target(WASM_TARGET)?;
     let trunk = Tool {
         program: "trunk",
         package: "trunk",
@@ -109,11 +119,10 @@ fn path_of(tool: &Tool) -> TaskResult<PathBuf> {
 pub fn axe() -> TaskResult<PathBuf> {
     let home = cache_dir()?.join(format!("axe-core-{AXE_VERSION}"));
     let script = home.join("node_modules").join("axe-core").join("axe.min.js");
-    let missing = "the accessibility tests need npm on the PATH, to install axe-core";
     fill_cache(
         &home,
         || script.is_file(),
-        |partial| run(&mut npm_install("axe-core", AXE_VERSION, partial).context(missing)?),
+        |partial| run(&mut NPM.find_or_install("npm, for axe-core", || npm_install("axe-core", AXE_VERSION, partial))?),
     )?;
     Ok(script)
 }
@@ -128,14 +137,14 @@ pub fn ensure_component(probe: &[&str], name: &str) -> TaskResult {
         .map_err(|error| anyhow!("{error}; install {name} for this toolchain by hand"))
 }
 
-pub fn ensure_wasm_target() -> TaskResult {
-    let library = output_of("rustc", &["--print", "target-libdir", "--target", WASM_TARGET]);
+pub fn ensure_target(triple: &str) -> TaskResult {
+    let library = output_of("rustc", &["--print", "target-libdir", "--target", triple]);
     if library.is_some_and(|folder| fs::read_dir(folder).is_ok_and(|mut files| files.next().is_some())) {
         return Ok(());
     }
-    println!("installing the {WASM_TARGET} target with rustup (half a minute)");
-    run(Command::new("rustup").args(["target", "add", WASM_TARGET]))
-        .map_err(|error| anyhow!("{error}; install the {WASM_TARGET} target for this toolchain by hand"))
+    println!("installing the {triple} target with rustup (half a minute)");
+    run(Command::new("rustup").args(["target", "add", triple]))
+        .map_err(|error| anyhow!("{error}; install the {triple} target for this toolchain by hand"))
 }
 
 fn locked_version(lock: &str, package: &str) -> Option<String> {

@@ -28,6 +28,9 @@ use netsplit::parallel_fuzz::jobs;
 
 use error::BadInput;
 
+/// The version with its commit, from build.rs.
+const VERSION: &str = env!("NETSPLIT_VERSION");
+
 /// Simulations spend a tenth of their time in the system allocator.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -35,7 +38,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 /// A deterministic simulator, fuzzer and checker for distributed coordination protocols.
 #[derive(Parser)]
 #[command(
-    version,
+    version = VERSION,
     after_help = "Exit codes: 0 success; 1 an expectation or invariant was violated; 2 invalid input; 3 no verdict: `check` ran out of time, or `test` could not test the command."
 )]
 struct Cli {
