@@ -8,6 +8,9 @@ use std::sync::Arc;
 use tokio::sync::watch;
 use worker_api::frame::Position;
 
+/// Precedes the version in a recording. It is a comment, so that earlier releases can read the file.
+pub const RECORDED_BY: &str = "# Recorded by netsplit ";
+
 /// The lines are published once they have this size, even between two regular flushes.
 pub(crate) const CHUNK_BYTES: usize = 128 << 10;
 /// The part of the budget that is reserved for the last lines.

@@ -23,7 +23,7 @@ use crate::control::{Control, OwnHosts};
 use crate::gate::Status;
 use crate::injector::Injector;
 use crate::listener::listen;
-use crate::recording::Recording;
+use crate::recording::{RECORDED_BY, Recording};
 use crate::runner::{Request, Runner};
 use crate::{Cluster, Endpoint, FrontEnd, Listener, validation};
 
@@ -55,6 +55,8 @@ pub struct Setup {
     /// Serves the other paths of the control address.
     pub page: Router,
     pub record_to: Option<PathBuf>,
+    /// The version of the program, which the recording names.
+    pub version: &'static str,
     /// The maximum size of the recording, in bytes.
     pub budget: usize,
     /// Shows a message to the user.
@@ -128,7 +130,12 @@ impl Server {
         script.statements.retain(|(_, statement)| !validation::needs_replay(statement));
         validation::validate(&script, &*engine, &info).map_err(StartError::Script)?;
         let file = setup.record_to.as_deref().map(create_private_file).transpose()?;
-        let header = format!("# {} with real clients\n{}", system.title(), system::setup_script(*system, settings));
+        let header = format!(
+            "# {} with real clients\n{RECORDED_BY}{}\n{}",
+            system.title(),
+            setup.version,
+            system::setup_script(*system, settings)
+        );
         let recording = Recording::new(&header, setup.budget, file, *warn);
 
         let cluster = Cluster { info: info.clone(), requests, status };

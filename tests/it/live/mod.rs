@@ -237,6 +237,14 @@ fn a_recording_replays_to_the_same_trace_and_is_checked() {
         output.status.code() == Some(1) && String::from_utf8_lossy(&output.stderr).contains("trace hash"),
         "{output:?}"
     );
+
+    // Across releases, another hash is only a warning. The first releases did not name themselves.
+    let own_line = format!("# Recorded by {}", String::from_utf8_lossy(&netsplit(&["--version"]).stdout));
+    for (line, release) in [("# Recorded by netsplit 0.0.9 (01234567)\n", "0.0.9"), ("", "an earlier release")] {
+        let output = netsplit(&["play", &write_script("live-other-release", &edited.replace(&own_line, line))]);
+        let warns = String::from_utf8_lossy(&output.stderr).contains(&format!("as recorded by {release}"));
+        assert!(output.status.success() && warns, "{output:?}");
+    }
 }
 
 #[test]

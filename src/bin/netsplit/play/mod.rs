@@ -14,9 +14,9 @@ use engine::{PropertyReport, consistency_property};
 use serde_json::json;
 
 use crate::error::BadInput;
-use crate::millis;
 use crate::run::RunArgs;
-use crate::terminal::{BAD, GOOD, print, styled};
+use crate::terminal::{BAD, GOOD, UNDECIDED, print, styled};
+use crate::{VERSION, millis};
 
 #[derive(Args)]
 pub struct PlayArgs {
@@ -41,7 +41,7 @@ pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, Ba
     }
     let (mut playback, input) = run.play(RecordOptions { hash: *json, ..RecordOptions::default() })?;
     if let Some(recorded) = input.script.trace_hash.filter(|_| !run.has_overrides()) {
-        verify_trace_hash(&mut playback, recorded);
+        verify_trace_hash(&mut playback, recorded, &input.script.source);
     }
     if playback.settings.external_clients() > 0 && !*json {
         report_guarantee(&mut playback);
@@ -87,15 +87,24 @@ pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, Ba
     Ok(if playback.ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-/// Compares the run with the session that was recorded.
-fn verify_trace_hash(playback: &mut Playback, recorded: u64) {
+/// Compares the run with the session that was recorded. Wording is part of the hash, so only the same release must
+/// reproduce it.
+fn verify_trace_hash(playback: &mut Playback, recorded: u64, script: &str) {
+    let release = script.lines().find_map(|line| line.strip_prefix(live::RECORDED_BY));
     let replayed = playback.engine.trace_hash();
     if replayed == recorded {
         playback.transcript += &format!("trace hash {replayed:016x}: as recorded\n");
+    } else if release != Some(VERSION) {
+        anstream::eprintln!(
+            "{}: the trace hash is {replayed:016x}, not {recorded:016x} as recorded by {}; \
+             this is {VERSION}, whose wording or behaviour may differ",
+            styled(UNDECIDED, "warning"),
+            release.unwrap_or("an earlier release"),
+        );
     } else {
         let reason = format!(
             "the trace hash is {replayed:016x}, not {recorded:016x} as recorded; \
-             after an edit or with another release, remove the `trace-hash` line"
+             after an edit, remove the `trace-hash` line"
         );
         playback.transcript += &format!("FAILED: {reason}\n");
         playback.failures.push((0, reason.into()));

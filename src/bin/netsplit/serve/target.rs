@@ -141,6 +141,7 @@ impl Target {
             control_ports: vec![0],
             page: Router::new(),
             record_to: None,
+            version: crate::VERSION,
             budget: DEFAULT_BUDGET,
             warn,
         }
