@@ -247,7 +247,10 @@ fn lock_is_offered_on_clients_that_the_workload_uses() {
             let frame = &player.view.frame;
             for client in frame.nodes.iter().filter(|node| node.kind == NodeKind::Client) {
                 let line = format!("{} lock printer", client.name);
-                let is_offered = client.actions.iter().any(|action| action.command == line && action.is_primary);
+                // A holder shows Unlock and its failpoint at once, and has Lock under More.
+                let is_holder = !client.view.beliefs.is_empty();
+                let mut enabled = client.actions.iter().filter(|action| action.disabled_reason.is_none());
+                let is_offered = enabled.any(|action| action.command == line && (action.is_primary || is_holder));
                 let mut pending = frame.operations.iter().filter(|operation| operation.outcome == Outcome::Pending);
                 let is_releasing = pending
                     .any(|operation| operation.id.client == client.id && operation.request.starts_with("unlock"));

@@ -9,6 +9,7 @@ mod command_line;
 mod compare;
 mod conformance;
 mod container;
+mod controls;
 mod conventions;
 mod course;
 mod embedding;

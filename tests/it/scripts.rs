@@ -377,7 +377,8 @@ const LINES_WITH_A_NODE: &str = "zone a X Y; rtt a a 1ms; run 1s; expect X is up
     lose X Y 1%; duplicate X Y 1%; bandwidth X Y 50000; reset X Y; forget X Y; hold X -> Y; release X -> Y; \
     deliver X -> Y MESSAGE; drop Y -> X MESSAGE; duplicate X -> Y MESSAGE; fire X election; persist X FILE; \
     workload X KIND every 1h; workload X off; crash X before sync; pause X before write; heal; run 1s; stop X; \
-    crash X power; until X is down; isolate X; rejoin X; restore-disk X; wipe X; restart X; expect X is not down";
+    crash X power; until X is down; isolate X; rejoin X; restore-disk X; wipe X; restart X; expect X is not down; \
+    remove-node X; add-node X";
 
 #[test]
 fn a_fixed_role_does_what_the_name_does_in_every_line() {

@@ -103,7 +103,7 @@ fn frame_errors(frame: &Frame) -> Vec<String> {
         }
         let primary = actions.iter().take_while(|action| action.is_primary).count();
         check(
-            (1..=4).contains(&primary) && actions[primary..].iter().all(|action| !action.is_primary),
+            (3..=5).contains(&primary) && actions[primary..].iter().all(|action| !action.is_primary),
             "primary actions",
             name,
         );
@@ -170,19 +170,19 @@ fn lock_and_unlock_come_first() {
     for system in LOCK_SYSTEMS {
         let frame = last_frame(&format!("system {system}\noption clients 2\nrun 20s\nc1 lock printer\nrun 1s\n"));
         assert_eq!(
-            [&primary_actions(&frame, "c1")[0], &primary_actions(&frame, "c2")[0]],
+            [&primary_actions(&frame, "c1")[3], &primary_actions(&frame, "c2")[3]],
             ["Unlock", "Lock"],
             "{system}"
         );
-        assert_eq!(primary_actions(&frame, "n1")[..2], ["Crash", "Isolate"], "{system}");
+        assert_eq!(primary_actions(&frame, "n1")[..3], ["Crash", "Pause", "Isolate"], "{system}");
     }
 }
 
 #[test]
-fn promote_comes_first_when_the_primary_is_down() {
+fn promote_is_shown_at_once_when_the_primary_is_down() {
     let frame = last_frame("system replication\nrun 1s\ncrash n1\n");
-    assert_eq!(primary_actions(&frame, "n1")[..2], ["Restart", "Promote n2"]);
-    assert_eq!(primary_actions(&frame, "n2")[..3], ["Promote", "Crash", "Isolate"]);
+    assert_eq!(primary_actions(&frame, "n1"), ["Restart", "Pause", "Isolate", "Promote n2"]);
+    assert_eq!(primary_actions(&frame, "n2"), ["Crash", "Pause", "Isolate", "Promote"]);
 }
 
 #[test]

@@ -4,6 +4,8 @@ use sim::{NodeId, NodeKind, Protocol, World};
 use text::Text;
 
 use crate::StoreMode;
+use crate::experiments::Experiment;
+use crate::resizing::Resizing;
 
 /// The ways in which users and scripts operate a system.
 pub trait Controls: Protocol {
@@ -25,6 +27,13 @@ pub trait Controls: Protocol {
     /// The workloads of a resilience report that are not among [`Protocol::WORKLOADS`], from which the fuzzer samples.
     const STEADY_WORKLOADS: &'static [&'static str] = &[];
 
+    /// The three experiments that the page offers.
+    const EXPERIMENTS: &'static [Experiment<Self>] = &[];
+    /// How servers are added and removed.
+    const RESIZING: Resizing<Self> = Resizing::Fixed;
+    /// The input that points a client at the server whose name follows it: `use`.
+    const CONNECT_INPUT: Option<&'static str> = None;
+
     /// The five options that matter most. If empty, they are the first five.
     const MAIN_OPTIONS: &'static [&'static str] = &[];
 
@@ -43,8 +52,8 @@ pub trait Controls: Protocol {
         Vec::new()
     }
 
-    /// Returns the labels of the commands that come before the faults in a node's menu, best first. The first two that are
-    /// enabled are used. If there are no labels, they are the first two commands of a client or an instance.
+    /// Returns the labels of the commands and failpoints that a node's menu shows at once, best first. The first two that
+    /// are enabled are used. Without labels, they are a client's or instance's first two commands, or a server's first.
     fn preferred_actions(_world: &World<Self>, _id: NodeId) -> &'static [&'static str] {
         &[]
     }

@@ -6,7 +6,7 @@
 //! | Trait | Job |
 //! |---|---|
 //! | [`ClusterView`] | A [`NodeView`] per node and a [`MessageView`] per message |
-//! | [`Controls`] | Scenarios, commands and node menus |
+//! | [`Controls`] | Scenarios, commands, node menus, [`experiments`] and [`resizing`] |
 //! | [`Panels`] | The [`board`], timeline tracks, metrics, charts and tables |
 //! | [`Availability`] | The [`ServiceState`] for the status sentence; waits, requirements and deadlines for outages |
 //! | [`HistoryChecking`] | The consistency guarantee to clients |
@@ -24,6 +24,7 @@ pub mod board;
 mod cluster_view;
 mod controls;
 mod data;
+pub mod experiments;
 mod fuzz_hints;
 mod history_checking;
 mod lock_views;
@@ -36,6 +37,7 @@ mod ownership;
 mod panels;
 pub mod reachability;
 mod requirements;
+pub mod resizing;
 #[doc(hidden)]
 pub mod scenario;
 pub mod service;

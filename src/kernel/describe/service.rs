@@ -106,7 +106,7 @@ impl ServiceState {
         let is_server = |id: &NodeId| {
             matches!(world.roster().get(*id).kind, NodeKind::Server | NodeKind::Broker | NodeKind::Coordinator)
         };
-        let servers: Vec<NodeId> = world.roster().ids().filter(is_server).collect();
+        let servers: Vec<NodeId> = world.present_nodes().filter(is_server).collect();
         let serving = servers.iter().copied().filter(|id| world.host(*id).is_up()).collect();
         ServiceState { servers, serving, lock_expiry: Some(LockExpiry::Lease), ..ServiceState::default() }
     }

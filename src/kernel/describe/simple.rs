@@ -12,6 +12,8 @@ use sim::{
 };
 use text::{Inspect, Text, text};
 
+use crate::experiments::Experiment;
+use crate::resizing::Resizing;
 use crate::{
     Availability, ClusterView, Controls, Epoch, Fill, FuzzHints, HistoryChecking, LegendLine, MessageView,
     ModelCheckHints, NodeView, Panels, Requirement, RoleStyle, ServiceState, Shape, Translation, gauges,
@@ -42,6 +44,8 @@ pub trait SimpleNode: StateValue {
     const HAS_LEADER: bool = true;
     /// How the leader is chosen, as a clause for "Why?".
     const ELECTION_RULE: &'static str = "";
+    /// The experiments that the page offers.
+    const EXPERIMENTS: &'static [Experiment<Cluster<Self>>] = &[];
     /// The Chinese translation tables.
     const CHINESE: &'static [&'static str] = &[];
 
@@ -191,6 +195,8 @@ impl<N: SimpleNode> Availability for Cluster<N> {
 
 impl<N: SimpleNode> Controls for Cluster<N> {
     const SCENARIOS: &'static [(&'static str, &'static str)] = N::SCENARIOS;
+    const EXPERIMENTS: &'static [Experiment<Self>] = N::EXPERIMENTS;
+    const RESIZING: Resizing<Self> = Resizing::Restart { option: N::OPTIONS[0].name };
 
     fn has_disk(_world: &World<Self>, _id: NodeId) -> bool {
         false

@@ -174,6 +174,14 @@ pub enum Fault {
     RestoreDisk {
         node: NodeId,
     },
+    /// Boots an absent node. Whether it becomes a member is up to the protocol.
+    AddNode {
+        node: NodeId,
+    },
+    /// Kills a node's process and makes the node absent.
+    RemoveNode {
+        node: NodeId,
+    },
 }
 
 /// The action of a failpoint.

@@ -9,6 +9,7 @@ use super::clock::Clock;
 use super::effect_buffers::EffectBuffers;
 use super::embed::Embeds;
 use super::id::NodeId;
+use super::presence::Presence;
 use super::protocol::{Protocol, ProtocolTypes};
 use super::random::{self, KeyedRng};
 use super::time::{Span, Time};
@@ -61,6 +62,7 @@ pub enum Completion<A> {
 /// The state shared by a step's context and the contexts of its embedded children.
 pub(super) struct StepState<'a> {
     pub me: NodeId,
+    pub presence: &'a Presence,
     pub now: Time,
     pub clock: Clock,
     pub seed: u64,
@@ -99,6 +101,12 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
     #[inline]
     pub fn me(&self) -> NodeId {
         self.state.me
+    }
+
+    /// Tells which nodes exist, as an address list that the operator maintains does. It says nothing about their health.
+    #[inline]
+    pub fn presence(&self) -> &Presence {
+        self.state.presence
     }
 
     /// Returns this node's monotonic clock, on which its timers run.
@@ -194,7 +202,7 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
             return 0;
         }
         let name = random::hash_name(purpose);
-        let stream = || random::fold(&[2, u64::from(self.state.me.0), name]);
+        let stream = || random::fold(&[2, u64::from(self.state.presence.stable_id(self.state.me)), name]);
         random::below(self.state.rng.sample(self.state.seed, name, stream, self.state.now), bound)
     }
 
@@ -303,6 +311,7 @@ impl<'a, K: ProtocolTypes> Context<'a, K> {
         let effects = self.state.child_buffers.slot().map(std::mem::take).unwrap_or_default();
         let state = StepState {
             me: self.state.me,
+            presence: self.state.presence,
             now: self.state.now,
             clock: self.state.clock,
             seed: self.state.seed,

@@ -193,7 +193,7 @@ impl<P: Protocol> World<P> {
         let (now, seed) = (self.now, self.network_config.seed);
         let latency = self.network_config.disk_latency;
         let host = self.hosts.get_mut(node);
-        let stream = || random::fold(&[3, u64::from(node.0), u64::from(file)]);
+        let stream = || random::fold(&[3, u64::from(self.presence.stable_id(node)), u64::from(file)]);
         let bits = host.rng.sample(seed, u64::from(file), stream, now);
         let at = now + latency.sample(bits) + host.extra_sync_latency;
         let key = EventKey::new(at, EventRank::Persist, node, node, u32::from(file));

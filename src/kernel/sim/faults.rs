@@ -80,6 +80,16 @@ impl<P: Protocol> World<P> {
                 self.failpoints.push(Failpoint { node, before, nth, interrupt })
             }
             Fault::ClearFailpoints => self.failpoints.clear(),
+            Fault::AddNode { node } => {
+                self.presence.set_absent(node, false);
+                self.restart(node, observer);
+            }
+            Fault::RemoveNode { node } => {
+                self.presence.set_absent(node, true);
+                if self.host(node).health.is_alive() {
+                    self.crash(node, CrashKind::Process, observer);
+                }
+            }
         }
         Ok(())
     }
@@ -89,6 +99,14 @@ impl<P: Protocol> World<P> {
         let name = |id: NodeId| self.roster.name(id);
         let link = |from: NodeId, to: NodeId| format!("{} -> {}", name(from), name(to));
         match *inject_fault {
+            Fault::AddNode { node } if !self.presence.is_absent(node) => {
+                Some(text!("{node} already exists", node = name(node)))
+            }
+            Fault::RemoveNode { node } | Fault::Restart { node } | Fault::RestartWithFlags { node, .. }
+                if self.presence.is_absent(node) =>
+            {
+                Some(text!("{node} is absent; start it with `add-node {node}`", node = name(node)))
+            }
             Fault::Crash { node, .. } | Fault::Stop { node } if !self.host(node).health.is_alive() => {
                 Some(text!("{node} is already down", node = name(node)))
             }
@@ -241,6 +259,8 @@ impl Fault {
             | Fault::FailDisk { node, .. }
             | Fault::Wipe { node, .. }
             | Fault::SaveDisk { node }
+            | Fault::AddNode { node }
+            | Fault::RemoveNode { node }
             | Fault::RestoreDisk { node }
             | Fault::SetFailpoint { node, .. } => *node,
             Fault::Cut { from, .. }

@@ -56,6 +56,7 @@ pub struct Host<P: Protocol> {
     pub(super) extra_sync_latency: Span,
     pub(super) is_disk_failing: bool,
     pub(super) is_stopping: bool,
+    pub(super) has_quit: bool,
     /// The queue key of the sync in progress, per file.
     pub(super) sync_keys: Vec<Option<EventKey>>,
 }
@@ -110,6 +111,7 @@ impl<P: Protocol> Default for Host<P> {
             extra_sync_latency: Span::ZERO,
             is_disk_failing: false,
             is_stopping: false,
+            has_quit: false,
             sync_keys: Vec::new(),
         }
     }
@@ -119,6 +121,16 @@ impl<P: Protocol> Host<P> {
     /// Returns the pending timers, in the order of `P::Timer`.
     pub fn timers(&self) -> impl Iterator<Item = (&P::Timer, &PendingTimer)> {
         self.timers.iter()
+    }
+
+    /// Whether the process has exited of its own accord, as a removed member does, rather than by a fault or `stop`.
+    pub fn has_quit(&self) -> bool {
+        self.has_quit
+    }
+
+    /// Whether the node has invoked an operation that has not completed.
+    pub fn has_open_operations(&self) -> bool {
+        !self.open_operations.is_empty()
     }
 
     /// Returns the number of events buffered during a pause.

@@ -40,6 +40,7 @@ pub mod host;
 pub mod id;
 pub mod network;
 mod network_config;
+mod presence;
 mod property_checks;
 pub mod protocol;
 mod queue;
@@ -67,6 +68,7 @@ pub use host::{Health, Host, PendingTimer};
 pub use id::{Member, NodeId, NodeKind, Roster};
 pub use network::{CONTROL_PACKETS, ConnectionState, InFlight, LinkFaults, PacketId};
 pub use network_config::{Delivery, NetworkConfig};
+pub use presence::Presence;
 pub use property_checks::PropertyChecks;
 pub use protocol::{
     BootInfo, Expectation, Milestone, Observation, Property, PropertyResult, Protocol, ProtocolTypes, Route, StateValue,
@@ -75,4 +77,4 @@ pub use settings::{EXTERNAL_CLIENTS, InvalidSetting, NETWORK_OPTIONS, OptionRang
 pub use time::{Span, Time};
 pub use topology::{Topology, TopologyPreset, Zone};
 pub use trace::{NoteArg, NoteDetail, Observer, TraceEntry, TraceEvent};
-pub use world::{NoEffect, World};
+pub use world::{Failpoint, NoEffect, World};

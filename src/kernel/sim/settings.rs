@@ -157,6 +157,8 @@ pub const NETWORK_OPTIONS: &[OptionSpec] = &[
 pub struct Settings {
     pub seed: u64,
     pub topology: Topology,
+    /// The distinct names of the nodes that do not exist until [`Fault::AddNode`](crate::Fault::AddNode).
+    pub absent: Vec<String>,
     /// Whether the engine also checks each incremental property from scratch after every event, and reports a
     /// different result as a failed assertion. For testing input digests; scripts cannot set it.
     pub audits_inputs: bool,
@@ -245,6 +247,14 @@ impl Settings {
     /// Returns the value of [`EXTERNAL_CLIENTS`], or 0 in a system without that option.
     pub fn external_clients(&self) -> usize {
         self.values.get(EXTERNAL_CLIENTS).and_then(|value| value.parse().ok()).unwrap_or(0)
+    }
+
+    /// Returns the script lines for the zones and the absent nodes.
+    pub fn placement_script(&self) -> String {
+        match self.absent.as_slice() {
+            [] => self.topology.to_string(),
+            absent => format!("{}absent {}\n", self.topology, absent.join(" ")),
+        }
     }
 
     pub fn is(&self, name: &str, value: &str) -> bool {

@@ -27,6 +27,7 @@ impl<P: Protocol> World<P> {
         self.cause = self.record(id, TraceEvent::Booted, observer);
         let host = self.host_mut(id);
         host.health = Health::Up;
+        host.has_quit = false;
         host.records_written.clear();
         self.run_handler(id, observer, |node, stable, context| {
             let setup: BootInfo<'_, P> = BootInfo { role: roster.get(id).role, config: &config, roster: &roster };
@@ -84,6 +85,7 @@ impl<P: Protocol> World<P> {
         let mut node = before.clone();
         let state = StepState {
             me: to,
+            presence: &self.presence,
             now: self.now,
             clock: *clock,
             seed: self.network_config.seed,
@@ -130,6 +132,7 @@ impl<P: Protocol> World<P> {
         let Host { node, disk, clock, rng, last_operation, records_written, .. } = self.hosts.get_mut(id);
         let state = StepState {
             me: id,
+            presence: &self.presence,
             now: self.now,
             clock: *clock,
             seed: self.network_config.seed,
@@ -170,6 +173,8 @@ impl<P: Protocol> World<P> {
             }
             if matches!(effect, Effect::Exit) {
                 drop(rest);
+                let host = self.host_mut(id);
+                host.has_quit = !host.is_stopping;
                 self.crash(id, CrashKind::Process, observer);
                 return;
             }

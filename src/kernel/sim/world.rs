@@ -10,10 +10,11 @@ use super::context::Effect;
 use super::copy_on_write::CopyOnWrite;
 use super::effect_buffers::EffectBuffers;
 use super::event::Event;
-use super::host::{Host, Hosts};
+use super::host::{Health, Host, Hosts};
 use super::id::{NodeId, Roster};
 use super::network::{InFlight, Network, PacketId};
 use super::network_config::NetworkConfig;
+use super::presence::Presence;
 use super::protocol::{Observation, Protocol};
 use super::queue::{EventQueue, EventRank};
 use super::settings::Settings;
@@ -28,6 +29,7 @@ pub struct World<P: Protocol> {
     pub(super) network_config: NetworkConfig,
     pub(super) config: Arc<P::Config>,
     pub(super) roster: Arc<Roster<P::Role>>,
+    pub(super) presence: Presence,
     pub(super) hosts: Hosts<P>,
     pub(super) network: Network<P>,
     pub(super) queue: EventQueue,
@@ -48,7 +50,7 @@ pub struct World<P: Protocol> {
 
 /// Interrupts a node before its `nth` next effect named `before`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Failpoint {
+pub struct Failpoint {
     pub node: NodeId,
     pub before: &'static str,
     pub nth: u32,
@@ -68,6 +70,7 @@ impl<P: Protocol> World<P> {
         let mut world = World {
             now: Time::ZERO,
             network_config: NetworkConfig::new(settings, &roster.without_roles()),
+            presence: Presence::new(&settings.absent, &roster),
             hosts: Hosts::new(roster.len()),
             network: Network::new(roster.len()),
             config: Arc::new(config),
@@ -86,7 +89,11 @@ impl<P: Protocol> World<P> {
         };
         for id in world.roster().ids() {
             world.cause = 0;
-            world.boot(id, observer);
+            if world.presence.is_absent(id) {
+                world.host_mut(id).health = Health::Crashed;
+            } else {
+                world.boot(id, observer);
+            }
         }
         world.dispatch_deferred(observer);
         world
@@ -114,6 +121,21 @@ impl<P: Protocol> World<P> {
     #[inline]
     pub fn roster(&self) -> &Roster<P::Role> {
         &self.roster
+    }
+
+    #[inline]
+    pub fn presence(&self) -> &Presence {
+        &self.presence
+    }
+
+    /// Returns the nodes of the roster that are not absent.
+    pub fn present_nodes(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.roster.ids().filter(|id| !self.presence.is_absent(*id))
+    }
+
+    /// Whether any packet has been sent to a node, delivered or not.
+    pub fn has_been_addressed(&self, id: NodeId) -> bool {
+        self.roster.ids().any(|from| self.network.link(from, id).packets_sent > 0)
     }
 
     #[inline]
@@ -167,6 +189,11 @@ impl<P: Protocol> World<P> {
     /// Whether any failpoint has yet to trigger.
     pub fn has_failpoints(&self) -> bool {
         !self.failpoints.is_empty()
+    }
+
+    /// Returns the failpoints that have yet to trigger.
+    pub fn failpoints(&self) -> &[Failpoint] {
+        &self.failpoints
     }
 
     /// Returns the number of trace entries so far.

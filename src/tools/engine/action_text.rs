@@ -51,6 +51,8 @@ pub(crate) fn describe_fault(fault: &Fault, names: &NameTable) -> Text {
             let file = file.and_then(|file| names.files.get(usize::from(file)));
             Command::Wipe { node: selector(node), file: file.map(ToString::to_string) }
         }
+        Fault::AddNode { node } => Command::AddNode { node: selector(node) },
+        Fault::RemoveNode { node } => Command::RemoveNode { node: selector(node) },
         Fault::SaveDisk { node } => Command::SaveDisk { node: selector(node) },
         Fault::RestoreDisk { node } => Command::RestoreDisk { node: selector(node) },
         Fault::SetFailpoint { node, before, nth, interrupt } => {
@@ -92,6 +94,9 @@ fn describe_command(command: &Command, topology: &Topology) -> Option<Text> {
         Command::Partition(sides) => text!("The network is partitioned: {sides}", sides = sides_text(sides)),
         Command::HealPartition(sides) => text!("The partition is healed: {sides}", sides = sides_text(sides)),
         Command::HealAll => text!("All network and disk faults are healed"),
+        Command::RecoverAll => text!("All faults are healed"),
+        Command::AddNode { node } => text!("{node} starts as a new node", node = node_text(node)),
+        Command::RemoveNode { node } => text!("{node} is decommissioned", node = node_text(node)),
         Command::Slow { link, by: Span::ZERO } => text!("{link} has normal latency again", link = link_text(link)),
         Command::Slow { link, by } => text!("{link} has {by} of extra latency", link = link_text(link)),
         Command::Lose { link, percent: 0 } => text!("{link} stops dropping packets", link = link_text(link)),
@@ -169,6 +174,9 @@ pub fn selector_text(selector: &NodeSelector, topology: &Topology) -> Text {
 }
 
 fn link_text(LinkSelector { a, b, one_way }: &LinkSelector, topology: &Topology) -> Text {
+    if a.is_all() && b.is_all() {
+        return text!("Every link");
+    }
     let (a, b) = (selector_text(a, topology), selector_text(b, topology));
     if *one_way { text!("The link from {a} to {b}") } else { text!("The link between {a} and {b}") }
 }

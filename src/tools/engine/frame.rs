@@ -3,11 +3,14 @@
 use describe::reachability::connected_components;
 use describe::{Certainty, Deadline, Describe, RoleStyle, TimeSeries, WaitsFor};
 use litemap::LiteMap;
-use sim::{ConnectionState, Expectation, Health as WorldHealth, LinkFaults, NodeId, NodeKind, World};
+use sim::{
+    ConnectionState, Expectation, Failpoint, Health as WorldHealth, Interrupt, LinkFaults, NodeId, NodeKind, World,
+};
 use text::{Text, text};
+use worker_api::controls::NetworkFaults;
 use worker_api::frame::{
-    Frame, Health, InFlightMessage, LinkDirection, LinkFrame, LinkState, NodeFrame, PartitionSide, Position,
-    PropertyFrame, PropertyKind, RunStats,
+    ArmedFault, Frame, Health, InFlightMessage, LinkDirection, LinkFrame, LinkState, NodeFrame, PartitionSide,
+    Position, PropertyFrame, PropertyKind, RunStats,
 };
 
 use crate::node_actions::node_actions;
@@ -21,7 +24,8 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
     let world = &run.world;
     let ids: Vec<NodeId> = world.roster().ids().collect();
     let time_series = P::time_series(world);
-    let stats = run_stats(run, &ids, time_series.first());
+    let present: Vec<NodeId> = world.present_nodes().collect();
+    let stats = run_stats(run, &present, time_series.first());
     let mut nodes: Vec<NodeFrame> = ids.iter().map(|&id| node_frame(run, id, stats.leader)).collect();
     for (id, data) in P::replica_data(world) {
         nodes[usize::from(id.0)].view.data = data;
@@ -34,8 +38,8 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         deadlines: deadlines(world, &nodes, &waits),
         zones: run.zones.frames(&nodes, &|from, to| world.network().faults(from, to).cut),
         nodes,
-        links: links(world, &ids, !membership.is_empty()),
-        in_flight: in_flight_messages(world, &ids),
+        links: links(world, &present, !membership.is_empty()),
+        in_flight: in_flight_messages(world, &present),
         operations: run.recorder.operations.frames(),
         node_groups: P::node_groups(world),
         waits,
@@ -112,24 +116,59 @@ pub(super) fn node_frame<P: Describe>(run: &Run<P>, id: NodeId, leader: Option<N
     }
     let host = world.host(id);
     let member = world.roster().get(id);
+    let is_absent = world.presence().is_absent(id);
+    view.is_idle |= is_absent;
     NodeFrame {
         id,
         name: member.name.clone(),
         own_name: None,
         kind: member.kind,
         health: match host.health {
+            _ if is_absent => Health::Up,
             WorldHealth::Up => Health::Up,
             WorldHealth::Paused => Health::Paused,
             WorldHealth::Crashed => Health::Crashed,
             WorldHealth::PowerLost => Health::PowerLost,
         },
-        view,
         clock_offset: host.clock.wall_error_micros(world.now()),
         clock_drift_ppm: host.clock.ppm,
         inbox_len: host.inbox_len(),
         unsynced_records: host.disk.unsynced_count(),
-        actions: node_actions(world, id, run.workload_lock_request(id)),
+        actions: node_actions(world, id, &view, run.workload_lock_request(id)),
+        view,
+        armed_faults: world.failpoints().iter().filter(|it| it.node == id).map(|it| armed_fault(world, it)).collect(),
+        is_absent,
     }
+}
+
+/// Uses the label of the node's menu if that offers the failpoint.
+fn armed_fault<P: Describe>(world: &World<P>, failpoint: &Failpoint) -> ArmedFault {
+    let step = Text::verbatim(failpoint.before);
+    let (command, effect, label) = match failpoint.interrupt {
+        Interrupt::Pause => ("pause", Health::Paused, text!("Pause before `{step}`")),
+        Interrupt::Crash(_) => ("crash", Health::Crashed, text!("Crash before `{step}`")),
+    };
+
+    let mut presets = P::failpoints(world, failpoint.node).iter().filter(|_| failpoint.nth == 1);
+    let preset = presets.find(|preset| preset.command == command && preset.before == failpoint.before);
+    ArmedFault { effect, label: preset.map_or(label, |preset| preset.label.into()) }
+}
+
+/// The added latency and the loss that all links have in common.
+pub(super) fn network_faults<P: Describe>(world: &World<P>) -> NetworkFaults {
+    let mut common = None;
+    for from in world.present_nodes() {
+        for to in world.present_nodes().filter(|to| *to != from) {
+            let LinkFaults { extra_delay, loss_percent, .. } = world.network().faults(from, to);
+            let common = common.get_or_insert(NetworkFaults { extra_delay, loss_percent });
+            common.extra_delay = common.extra_delay.min(extra_delay);
+            common.loss_percent = common.loss_percent.min(loss_percent);
+            if *common == NetworkFaults::default() {
+                return *common;
+            }
+        }
+    }
+    common.unwrap_or_default()
 }
 
 /// From this many nodes on, a membership protocol's frame has only the faulty links, because there can be thousands.
@@ -138,12 +177,15 @@ const LARGE_CLUSTER_NODES: usize = 26;
 fn links<P: Describe>(world: &World<P>, ids: &[NodeId], has_membership: bool) -> Vec<LinkFrame> {
     let mut links = Vec::new();
     let is_large_cluster = has_membership && ids.len() >= LARGE_CLUSTER_NODES;
+
+    // A fault of the whole network does not make an unused link worth listing.
+    let NetworkFaults { extra_delay, loss_percent } = network_faults(world);
+    let usual = LinkFaults { extra_delay, loss_percent, ..LinkFaults::default() };
     for (index, &a) in ids.iter().enumerate() {
         for &b in &ids[index + 1..] {
-            let faulty = [world.network().faults(a, b), world.network().faults(b, a)]
-                .iter()
-                .any(|faults| *faults != LinkFaults::default());
-            if is_large_cluster && !faulty {
+            let faulty =
+                [world.network().faults(a, b), world.network().faults(b, a)].iter().any(|faults| *faults != usual);
+            if is_large_cluster && !faulty && usual == LinkFaults::default() {
                 continue;
             }
             let between_servers = [a, b].iter().all(|id| is_server(world.roster().get(*id).kind));

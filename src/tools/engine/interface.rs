@@ -4,6 +4,7 @@ use checkers::models::Checker;
 use describe::{Guarantee, Requirement, WaitsFor};
 use sim::{Expectation, NoEffect, Span, Time, Topology};
 use text::{Diagnostic, Text};
+use worker_api::controls::ClusterControls;
 use worker_api::frame::{Frame, InFlightMessage, Position, Violation};
 use worker_api::outage::Outage;
 use worker_api::{FaultBar, LeaderBar, Mark, ResourceArrival, Sentence, TraceLine, TrackInterval};
@@ -21,7 +22,15 @@ use crate::trace::TraceSegment;
 ///
 /// The methods of all supertraits can be called on a `dyn Engine` without importing them.
 pub trait Engine:
-    Stepping + CommandExecution + ConditionEvaluation + PropertyChecking + Viewing + Tracing + LiveRunning + Send
+    Stepping
+    + CommandExecution
+    + ClusterControl
+    + ConditionEvaluation
+    + PropertyChecking
+    + Viewing
+    + Tracing
+    + LiveRunning
+    + Send
 {
     /// Returns an independent copy of the run. State that is unchanged since the last checkpoint is shared.
     fn fork(&self) -> Box<dyn Engine>;
@@ -64,6 +73,26 @@ pub trait CommandExecution {
     /// # Errors
     /// The reason why the command has no effect now.
     fn execute(&mut self, command: &Command) -> Result<(), NoEffect>;
+}
+
+/// Writes the scripts of [experiments](describe::experiments) and [membership changes](describe::resizing) for the current
+/// state. A script is `None` while the cluster is not ready for it.
+pub trait ClusterControl {
+    /// The controls, with all experiments on offer.
+    fn controls(&self) -> ClusterControls;
+    fn experiment(&self, index: u32) -> Option<ExperimentInfo>;
+    fn experiment_script(&self, index: u32) -> Option<String>;
+    /// The names of the servers that are members of the cluster.
+    fn members(&self) -> Vec<String>;
+    fn membership_script(&self, server: &str, is_joining: bool) -> Option<String>;
+}
+
+/// An [`Experiment`](describe::experiments::Experiment) without its script.
+#[derive(Clone, Copy, Debug)]
+pub struct ExperimentInfo {
+    pub label: &'static str,
+    pub requirement: &'static str,
+    pub has_workload: bool,
 }
 
 /// Evaluates the conditions of `until` and `expect`.

@@ -38,8 +38,8 @@ mod trace_text;
 mod zones;
 
 pub use interface::{
-    CommandExecution, ConditionEvaluation, Engine, MilestoneCounts, PropertyChecking, PropertyReport, PropertyStatus,
-    Stepping, TimelineData, Tracing, Viewing,
+    ClusterControl, CommandExecution, ConditionEvaluation, Engine, ExperimentInfo, MilestoneCounts, PropertyChecking,
+    PropertyReport, PropertyStatus, Stepping, TimelineData, Tracing, Viewing,
 };
 pub use live::{LiveChanges, LiveRunning};
 pub use recorder::OutcomeCounts;

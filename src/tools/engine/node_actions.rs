@@ -1,13 +1,14 @@
 //! The entries of a node's action menu.
 
-use describe::{Describe, FailpointPreset};
+use describe::experiments::running_clients;
+use describe::{Describe, FailpointPreset, NodeView};
 use sim::{Health, NodeId, NodeKind, World};
 use text::{Text, text};
 use worker_api::frame::NodeAction;
 
 use crate::command::NodeSelector;
 
-const MAX_PRIMARY: usize = 4;
+/// The number of actions that are shown at once after the three faults.
 const MAX_PREFERRED: usize = 2;
 
 fn action(label: impl Into<Text>, command: String, disabled_reason: Option<Text>) -> NodeAction {
@@ -36,6 +37,8 @@ struct NodeState<'a> {
     /// Commands to other nodes, each with that node's name. Empty unless this node is down.
     failover_actions: Vec<(&'a str, describe::NodeAction)>,
     failpoints: &'static [FailpointPreset],
+    holds_lock: bool,
+    connect_actions: Vec<NodeAction>,
     /// Empty unless the node is down.
     start_flags: Vec<String>,
 }
@@ -47,13 +50,18 @@ impl NodeState<'_> {
 }
 
 /// The command `workload_request` stays enabled although it is pending, so that the user can take it over.
-pub fn node_actions<P: Describe>(world: &World<P>, id: NodeId, workload_request: Option<&str>) -> Vec<NodeAction> {
+pub fn node_actions<P: Describe>(
+    world: &World<P>,
+    id: NodeId,
+    view: &NodeView,
+    workload_request: Option<&str>,
+) -> Vec<NodeAction> {
     let mut operator_actions = P::node_actions(world, id);
     for action in operator_actions.iter_mut().filter(|action| Some(action.input.as_str()) == workload_request) {
         action.disabled_reason = None;
     }
     let host = world.host(id);
-    let others = world.roster().ids().filter(|other| *other != id);
+    let others = world.present_nodes().filter(|other| *other != id);
     let examples = P::START_FLAGS.iter().filter(|_| !host.health.is_alive());
     let failover = if host.health.is_alive() { Vec::new() } else { P::failover_actions(world, id) };
     list_actions(NodeState {
@@ -70,80 +78,96 @@ pub fn node_actions<P: Describe>(world: &World<P>, id: NodeId, workload_request:
         preferred_labels: P::preferred_actions(world, id),
         failover_actions: failover.into_iter().map(|(other, action)| (world.roster().name(other), action)).collect(),
         failpoints: P::failpoints(world, id),
+        holds_lock: !view.beliefs.is_empty(),
+        connect_actions: connect_actions(world, id, view),
         start_flags: examples.filter_map(|(example, _)| start_flags(world, id, example)).collect(),
     })
 }
 
-fn list_actions(node: NodeState<'_>) -> Vec<NodeAction> {
-    let mut actions = common_actions(&node);
-    let enabled = actions.iter_mut().filter(|action| action.disabled_reason.is_none());
-    enabled.take(MAX_PRIMARY).for_each(|action| action.is_primary = true);
-    actions.sort_by_key(|action| !action.is_primary);
-    actions.extend(rare_faults(&node));
-    actions
+/// The entries that point a client at each server.
+fn connect_actions<P: Describe>(world: &World<P>, id: NodeId, view: &NodeView) -> Vec<NodeAction> {
+    let is_client = || view.endpoint.is_some() && running_clients(world).contains(&id);
+    let Some(input) = P::CONNECT_INPUT.filter(|_| is_client()) else { return Vec::new() };
+
+    let roster = world.roster();
+    let servers = world.present_nodes().filter(|other| roster.get(*other).kind == NodeKind::Server);
+    servers
+        .map(|server| roster.name(server))
+        .map(|server| action(text!("Connect to {server}"), format!("{} {input} {server}", roster.name(id)), None))
+        .collect()
 }
 
-/// The actions that can be primary, best first: undoing a fault, the preferred commands, faults, and the other commands.
-fn common_actions(node: &NodeState<'_>) -> Vec<NodeAction> {
-    let NodeState { name, health, .. } = *node;
-    let is_isolated = !node.cuts.contains(&false);
-    let on_node = |label: &'static str, verb: &str| action(label, format!("{verb} {name}"), None);
-    let (mut actions, mut faults) = (Vec::new(), Vec::new());
-    if health.is_alive() {
-        faults.push(on_node("Crash", "crash"));
-    } else {
-        actions.push(on_node("Restart", "restart"));
-    }
-    for (other, failover) in &node.failover_actions {
-        let label = text!("{action} {node}", action = Text::from(failover.label), node = other);
-        actions.push(NodeAction { label, ..command(other, failover) });
-    }
-    actions.extend((health == Health::Paused).then(|| on_node("Resume", "resume")));
-    let reconnect = node.cuts.contains(&true).then(|| on_node("Reconnect", "rejoin"));
-    if is_isolated {
-        actions.extend(reconnect.clone());
-    } else {
-        faults.push(on_node("Isolate", "isolate"));
-    }
+/// The faults come first, so that they keep their places while the commands after them come and go.
+fn list_actions(node: NodeState<'_>) -> Vec<NodeAction> {
+    let mut others = commands_and_failpoints(&node);
+    let preferred = preferred_actions(&node, &others);
+    others.retain(|other| !preferred.contains(other));
 
-    let free_places = MAX_PRIMARY.saturating_sub(actions.len() + faults.len());
-    let preferred = preferred_commands(node, free_places.min(MAX_PREFERRED));
-    actions.extend(preferred.iter().map(|preferred| command(name, preferred)));
-    actions.append(&mut faults);
-    actions.extend(reconnect.filter(|_| !is_isolated));
-    if health != Health::Paused {
-        actions.push(NodeAction { disabled_reason: node.down_reason(), ..on_node("Pause", "pause") });
-    }
-    for other in node.operator_actions.iter().filter(|other| !preferred.contains(other)) {
+    let rare = rare_faults(&node);
+    let primary =
+        fault_slots(&node).into_iter().chain(preferred).map(|action| NodeAction { is_primary: true, ..action });
+    primary.chain(others).chain(node.connect_actions).chain(rare).collect()
+}
+
+/// Crash, Pause and Isolate, each replaced by its inverse while it is in effect.
+fn fault_slots(node: &NodeState<'_>) -> [NodeAction; 3] {
+    let name = node.name;
+    let on_node = |label: &'static str, verb: &str| action(label, format!("{verb} {name}"), None);
+    let pause = if node.health == Health::Paused { on_node("Resume", "resume") } else { on_node("Pause", "pause") };
+    let is_isolated = node.cuts.contains(&true) && !node.cuts.contains(&false);
+    let isolate = if is_isolated { on_node("Reconnect", "rejoin") } else { on_node("Isolate", "isolate") };
+    [
+        if node.health.is_alive() { on_node("Crash", "crash") } else { on_node("Restart", "restart") },
+        NodeAction { disabled_reason: node.down_reason(), ..pause },
+        NodeAction { disabled_reason: node.cuts.is_empty().then(|| text!("there is no other node")), ..isolate },
+    ]
+}
+
+/// The protocol's commands in their order, then its failpoints, then Reconnect for a node that is partly cut off.
+fn commands_and_failpoints(node: &NodeState<'_>) -> Vec<NodeAction> {
+    let name = node.name;
+    let mut actions = Vec::new();
+    for other in &node.operator_actions {
         let disabled_reason = node.down_reason().or(other.disabled_reason.clone());
         actions.push(NodeAction { disabled_reason, ..command(name, other) });
     }
+    for FailpointPreset { label, command, before } in node.failpoints {
+        actions.push(action(*label, format!("{command} {name} before {before}"), node.down_reason()));
+    }
+    if node.cuts.contains(&true) && node.cuts.contains(&false) {
+        actions.push(action("Reconnect", format!("rejoin {name}"), None));
+    }
     actions
 }
 
-fn preferred_commands<'a>(node: &'a NodeState<'_>, count: usize) -> Vec<&'a describe::NodeAction> {
-    let enabled =
-        || node.operator_actions.iter().filter(|action| action.disabled_reason.is_none() && node.health.is_alive());
-    if node.preferred_labels.is_empty() && matches!(node.kind, NodeKind::Client | NodeKind::Instance) {
-        return enabled().take(count).collect();
+/// Chooses the failover of a node that is down, or else the best of `candidates` that are enabled.
+fn preferred_actions(node: &NodeState<'_>, candidates: &[NodeAction]) -> Vec<NodeAction> {
+    let enabled = |label: &str| candidates.iter().find(|it| it.label == label && it.disabled_reason.is_none()).cloned();
+    let commands = node.operator_actions.iter().map(|action| action.label);
+    let mut preferred: Vec<NodeAction> = match (node.preferred_labels, node.kind) {
+        ([], NodeKind::Client | NodeKind::Instance) => commands.filter_map(enabled).collect(),
+        ([], _) => commands.take(1).filter_map(enabled).collect(),
+        (labels, _) => labels.iter().copied().filter_map(enabled).collect(),
+    };
+
+    // A pause at the wrong moment is the classic fault of a lock holder.
+    let pause = node.failpoints.iter().find(|failpoint| node.holds_lock && failpoint.command == "pause");
+    if let Some(pause) = pause.and_then(|pause| enabled(pause.label)) {
+        preferred.insert(preferred.len().min(1), pause);
     }
-    node.preferred_labels
-        .iter()
-        .filter_map(|label| enabled().find(|action| action.label == *label))
-        .take(count)
-        .collect()
+
+    for (other, failover) in &node.failover_actions {
+        let label = text!("{action} {node}", action = Text::from(failover.label), node = other);
+        preferred.push(NodeAction { label, ..command(other, failover) });
+    }
+    preferred.extend(enabled("Reconnect"));
+    preferred.truncate(MAX_PREFERRED);
+    preferred
 }
 
 fn rare_faults(node: &NodeState<'_>) -> Vec<NodeAction> {
     let name = node.name;
     let mut actions = Vec::new();
-    for failpoint in node.failpoints {
-        actions.push(action(
-            failpoint.label,
-            format!("{} {name} before {}", failpoint.command, failpoint.before),
-            node.down_reason(),
-        ));
-    }
     for flags in &node.start_flags {
         let label = text!("Restart with {flags}", flags = Text::verbatim(flags));
         actions.push(action(label, format!("restart {name} {flags}"), None));

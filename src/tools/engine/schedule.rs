@@ -29,6 +29,15 @@ impl Schedule {
         (index < self.entries.len()).then(|| self.entries.remove(index))
     }
 
+    pub fn retain(&mut self, keeps: impl FnMut(&ScheduleEntry) -> bool) {
+        self.entries.retain(keeps);
+    }
+
+    pub fn contains(&self, entry: &ScheduleEntry) -> bool {
+        let first = self.entries.partition_point(|other| other.at < entry.at);
+        self.entries[first..].iter().take_while(|other| other.at == entry.at).any(|other| other == entry)
+    }
+
     pub fn get(&self, index: usize) -> Option<&ScheduleEntry> {
         self.entries.get(index)
     }

@@ -36,6 +36,8 @@ pub struct Branch {
     pub at: Position,
     pub settings: Settings,
     pub schedule: Schedule,
+    /// The entries that came with its script. Any other entry of `schedule` is an action of the user.
+    pub scripted: Schedule,
     /// The end of its script.
     pub end: Time,
     /// The furthest position that the cursor has reached.
@@ -69,6 +71,7 @@ impl Branch {
             setting_lines: Vec::new(),
             at: Position::default(),
             settings,
+            scripted: schedule.clone(),
             schedule,
             end,
             visited_until: Position::default(),
@@ -90,6 +93,7 @@ impl Branch {
             setting_lines: Vec::new(),
             at,
             settings: self.settings.clone(),
+            scripted: self.scripted.clone(),
             schedule,
             end: self.end,
             visited_until: at,
@@ -98,6 +102,11 @@ impl Branch {
             liveness_violations: Vec::new(),
             source_script: self.source_script.clone(),
         }
+    }
+
+    /// Whether the user has added an entry.
+    pub fn is_user_action(&self, entry: &ScheduleEntry) -> bool {
+        !self.scripted.contains(entry)
     }
 
     /// Extends the visited and computed ranges to the timeline's cursor.
@@ -193,7 +202,7 @@ impl Branch {
                 let _infallible = writeln!(text, "option {} {value}", spec.name);
             }
         }
-        text.push_str(&self.settings.topology.to_string());
+        text.push_str(&self.settings.placement_script());
         for bug in self.settings.bugs() {
             let _infallible = writeln!(text, "flaw {bug}");
         }

@@ -7,6 +7,7 @@ use worker_api::frame::{Frame, Health, LinkFrame, NodeFrame, OperationFrame, Out
 
 use crate::draw::threads::accessible_text;
 use crate::selection::node_name;
+use crate::strings::StageStrings;
 
 /// Describes a node for screen readers, as in `n3, primary, epoch 4`.
 pub fn node_description(node: &NodeFrame, strings: &Strings) -> String {
@@ -27,6 +28,7 @@ pub fn node_description(node: &NodeFrame, strings: &Strings) -> String {
         Health::Paused => parts.push(strings.paused.into()),
         Health::Crashed | Health::PowerLost => parts.push(strings.down.into()),
     }
+    parts.extend(node.armed_faults.iter().map(|fault| fill(StageStrings::of(strings).armed, &[&fault.label])));
     parts.extend(node.view.threads.iter().filter(|program| program.current.is_some()).map(accessible_text));
     parts.join(strings.comma)
 }

@@ -260,6 +260,8 @@ mod tests {
             clock_drift_ppm: 0,
             inbox_len: 0,
             unsynced_records: 0,
+            armed_faults: Vec::new(),
+            is_absent: false,
             actions: Vec::new(),
         };
         let message = |number: u64| {

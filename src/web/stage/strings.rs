@@ -10,6 +10,9 @@ string_table! {
         queue: "waiting", "等待队列";
         free: "free", "空闲";
         stale_holder: "lost the lock", "已失去锁";
+        set_to_crash: "set to crash", "即将崩溃";
+        set_to_pause: "set to pause", "即将暂停";
+        armed: "armed: {}", "已预设：{}";
         lost_writes: "Acknowledged, then lost", "已确认但丢失的写入";
         waiting_for: "waiting {} s", "已等待 {} 秒";
         failed: "failed", "失败";

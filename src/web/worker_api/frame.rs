@@ -79,6 +79,18 @@ pub struct NodeFrame {
     /// Records written and not yet synced.
     pub unsynced_records: u32,
     pub actions: Vec<NodeAction>,
+    pub armed_faults: Vec<ArmedFault>,
+    /// Whether it has not been added yet, or has been removed. That is no fault, so it is reported as up and idle.
+    pub is_absent: bool,
+}
+
+/// A crash or pause that waits for a step of its node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ArmedFault {
+    /// The health that the node will have.
+    pub effect: Health,
+    /// `Crash before sending the decision`
+    pub label: Text,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -338,6 +350,8 @@ impl Frame {
             inbox_len: 0,
             unsynced_records: 0,
             actions: Vec::new(),
+            armed_faults: Vec::new(),
+            is_absent: false,
         };
         let link = |(a, b)| LinkFrame {
             a: NodeId(a),

@@ -15,6 +15,7 @@
 pub mod assess;
 pub mod cap;
 pub mod comparison;
+pub mod controls;
 pub mod course;
 pub mod deployment;
 pub mod frame;

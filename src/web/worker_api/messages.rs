@@ -7,6 +7,7 @@ use sim::{Span, Time};
 use text::Text;
 
 use crate::comparison::BranchComparison;
+use crate::controls::Procedure;
 use crate::frame::Position;
 use crate::fuzz::{BatchResult, Counterexample, FuzzSubject};
 use crate::history::{CheckedRecording, HistoryView, Recording};
@@ -28,8 +29,10 @@ pub enum Request {
     StepMark { forward: bool },
     /// Moves to the start of the next or previous burst of activity.
     StepBurst { forward: bool },
-    /// Executes one or more script lines at the position that the user saw. Later schedule entries are kept. A position
-    /// in the past creates a branch. In a live run, only validates the lines and replies with [`Reply::LiveCommand`].
+    /// Executes one or more script lines at the position that the user saw. A position in the past creates a branch,
+    /// which keeps the script's later entries but not the user's.
+    ///
+    /// In a live run, only validates the lines and replies with [`Reply::LiveCommand`].
     Execute { at: Position, line: String },
     /// Edits the schedule on a new branch, which is re-run as far as the old one had been computed.
     Edit { changes: Vec<ScheduleEdit> },
@@ -91,6 +94,8 @@ pub enum Request {
     Follow { lines: String, elapsed: Option<Span> },
     /// Turns a live run into an ordinary one.
     EndLive,
+    /// Like `Execute`, for the commands of a procedure. It waits some simulated seconds if the cluster is not ready.
+    Perform { at: Position, procedure: Procedure },
 }
 
 /// One edit of a schedule. `entry` is an index into the schedule as it was before all edits of the request.

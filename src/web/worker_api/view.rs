@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use sim::{NodeId, Time};
 use text::Text;
 
+use crate::controls::ClusterControls;
 use crate::deployment::Deployment;
 use crate::frame::{Frame, Position, Violation};
 use crate::live::LiveProgress;
@@ -30,6 +31,7 @@ pub struct View {
     pub live: Option<LiveProgress>,
     /// `None` if the run cannot have a background workload, as in a live run.
     pub workload: Option<WorkloadSwitch>,
+    pub controls: ClusterControls,
 }
 
 /// The switch for the workload that keeps a cluster busy.

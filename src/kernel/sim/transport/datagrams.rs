@@ -24,7 +24,7 @@ impl<P: Protocol> World<P> {
         let (now, bytes, config) = (self.now, P::size(&body), &self.network_config);
         let link = self.network.link_mut(from, to);
         let faults = link.faults;
-        let bits = link.sample(config.seed, now, from, to, u64::from(P::message_kind(&body)));
+        let bits = link.sample(config.seed, now, &self.presence, [from, to], u64::from(P::message_kind(&body)));
         let loss = faults.loss_percent.max(config.loss_percent);
         let lost = loss > 0 && random::chance(random::fold(&[bits, 1]), loss);
         if faults.cut || lost {

@@ -3,6 +3,7 @@
 use crate::host::Health;
 use crate::id::NodeId;
 use crate::network::{ConnectionState, Endpoint, Link, Packet, PacketId, Payload, PendingTimeout};
+use crate::presence::Presence;
 use crate::protocol::Protocol;
 use crate::queue::{EventKey, EventRank};
 use crate::random;
@@ -65,7 +66,7 @@ impl<P: Protocol> World<P> {
             {
                 break;
             }
-            let bits = link.sample(network_config.seed, now, from, to, kind);
+            let bits = link.sample(network_config.seed, now, &self.presence, [from, to], kind);
             let mut latency =
                 network_config.link_latency(from, to).sample(random::fold(&[bits, 3])) + faults.extra_delay;
             if loss > 0 {
@@ -200,8 +201,11 @@ impl<P: Protocol> World<P> {
 
 impl<P: Protocol> Link<P> {
     /// Returns the random bits for a packet's latency and loss. Each link and message kind has its own stream.
-    pub(super) fn sample(&mut self, seed: u64, now: Time, from: NodeId, to: NodeId, kind: u64) -> u64 {
-        let stream = || random::fold(&[1, u64::from(from.0), u64::from(to.0), kind]);
+    pub(super) fn sample(&mut self, seed: u64, now: Time, presence: &Presence, ends: [NodeId; 2], kind: u64) -> u64 {
+        let stream = || {
+            let [from, to] = ends.map(|id| u64::from(presence.stable_id(id)));
+            random::fold(&[1, from, to, kind])
+        };
         self.rng.sample(seed, kind, stream, now)
     }
 }

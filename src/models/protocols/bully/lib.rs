@@ -8,6 +8,7 @@
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
+use describe::experiments::Experiment;
 use describe::simple::{Cluster, SimpleNode};
 use describe::{NodeView, RoleStyle, Tally, Vote, scenarios};
 use sim::{Context, Event, Milestone, NodeId, OptionSpec, Property, PropertyResult, Roster, Settings, Span, World};
@@ -111,6 +112,8 @@ impl SimpleNode for Node {
     ];
     const ROLES: &'static [&'static str] = &["leader", "follower", "candidate"];
     const ELECTION_RULE: &'static str = "a server wins if no higher server answers it in time";
+    const EXPERIMENTS: &'static [Experiment<Bully>] =
+        &[Experiment::CRASH_LEADER, Experiment::PAUSE_LEADER, Experiment::SPLIT_NETWORK];
     const CHINESE: &'static [&'static str] = &[include_str!("chinese.txt")];
 
     type Message = Message;

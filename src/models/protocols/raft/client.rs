@@ -59,7 +59,7 @@ impl<M: Machine> Client<M> {
             Event::Connected { peer, channel } => ctx.close(peer, channel),
             Event::Disconnected { peer, .. } if peer == self.server => {
                 self.fail_sent_requests("connection lost", ctx);
-                self.switch_server(NodeId((self.server.0 + 1) % self.config.server_count()));
+                self.switch_server(ctx.presence().next_present(self.server, self.config.server_count()));
                 if !self.requests.is_empty() {
                     ctx.set_timer(Timer::Retry, RETRY_DELAY);
                 }

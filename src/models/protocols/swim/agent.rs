@@ -73,7 +73,7 @@ impl Agent {
         let mut peers = vec![Peer::default(); usize::from(config.agents)];
         let mut probe_order = vec![me];
         if is_initial_member {
-            probe_order = config.initial_members(me).collect();
+            probe_order = config.initial_members(me).filter(|id| !ctx.presence().is_absent(*id)).collect();
             probe_order.iter().for_each(|id| peers[usize::from(id.0)] = Peer::ALIVE);
         }
         let mut agent = Agent {

@@ -3,7 +3,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Completion, Event, NodeId, OperationId, Span};
+use sim::{Completion, Event, NodeId, OperationId, Presence, Span};
 use text::Text;
 
 use super::config::Config;
@@ -39,9 +39,9 @@ pub struct PendingRequest<M: Machine = KeyValue> {
 }
 
 impl<M: Machine> Client<M> {
-    pub fn boot(config: Config, me: NodeId) -> Client<M> {
+    pub fn boot(config: Config, me: NodeId, presence: &Presence) -> Client<M> {
         let ordinal = me.0 - config.server_count();
-        let server = NodeId(ordinal % config.server_count());
+        let server = NodeId(ordinal % presence.initial_count(config.server_count()));
         Client { me, config, server, is_connected: false, last_zxid_seen: Zxid::ZERO, requests: VecDeque::new() }
     }
 
@@ -158,7 +158,7 @@ impl<M: Machine> Client<M> {
 
     fn try_next_server(&mut self, ctx: &mut Ctx<'_, M>) {
         self.is_connected = false;
-        self.server = NodeId((self.server.0 + 1) % self.config.server_count());
+        self.server = ctx.presence().next_present(self.server, self.config.server_count());
         if !self.requests.is_empty() {
             ctx.set_timer(Timer::Retry, RETRY_DELAY);
         }

@@ -95,7 +95,7 @@ pub struct PendingSnapshot<M: Machine = KeyValue> {
 impl<M: Machine> Node<M> {
     pub fn boot(role: Role, config: Config, stable: &Stable<M>, ctx: &mut Ctx<'_, M>) -> Node<M> {
         match role {
-            Role::Client => Node::Client(Client::boot(config, ctx.me())),
+            Role::Client => Node::Client(Client::boot(config, ctx.me(), ctx.presence())),
             Role::Voter | Role::Observer | Role::Spare => Node::Server(Server::boot(config, stable, ctx)),
         }
     }

@@ -55,6 +55,7 @@ impl fmt::Display for Command {
                 Ok(())
             }
             Command::HealAll => f.write_str("heal"),
+            Command::RecoverAll => f.write_str("heal all"),
             Command::Slow { link, by } => write!(f, "slow {link} {by}"),
             Command::Lose { link, percent } => write!(f, "lose {link} {percent}%"),
             Command::DuplicateRandomly { link, percent } => write!(f, "duplicate {link} {percent}%"),
@@ -80,6 +81,8 @@ impl fmt::Display for Command {
             Command::FailDisk { node, fails } => write!(f, "disk-error {node}{}", if *fails { "" } else { " off" }),
             Command::Wipe { node, file: None } => write!(f, "wipe {node}"),
             Command::Wipe { node, file: Some(file) } => write!(f, "wipe {node} {file}"),
+            Command::AddNode { node } => write!(f, "add-node {node}"),
+            Command::RemoveNode { node } => write!(f, "remove-node {node}"),
             Command::SaveDisk { node } => write!(f, "save-disk {node}"),
             Command::RestoreDisk { node } => write!(f, "restore-disk {node}"),
             Command::SetFailpoint { node, pause, kind, before, nth } => {

@@ -72,6 +72,14 @@ pub enum Command {
     HealPartition(Vec<Vec<NodeSelector>>),
     /// Heals all links and disks, releases holds and clears failpoints. Nodes that are down stay down.
     HealAll,
+    /// `heal all`: like `HealAll`, and also restarts crashed nodes, resumes paused ones and stops clock drift.
+    RecoverAll,
+    AddNode {
+        node: NodeSelector,
+    },
+    RemoveNode {
+        node: NodeSelector,
+    },
     Slow {
         link: LinkSelector,
         by: Span,
@@ -182,7 +190,7 @@ pub const VERBS: &[(&str, &str)] = &[
     ("rejoin", "rejoin n2"),
     ("cut", "cut n1 n3, or cut n1 -> n3"),
     ("partition", "partition n1 n2 | n3"),
-    ("heal", "heal, or heal n1 n3, or heal n1 -> n3, or heal n1 n2 | n3"),
+    ("heal", "heal, or heal all, or heal n1 n3, or heal n1 -> n3, or heal n1 n2 | n3"),
     ("slow", "slow n1 n2 20ms"),
     ("lose", "lose n1 n2 30%"),
     ("bandwidth", "bandwidth n1 n2 50000 (bytes per second), or bandwidth n1 n2 off"),
@@ -201,6 +209,8 @@ pub const VERBS: &[(&str, &str)] = &[
     ("wipe", "wipe n2, or wipe n2 log"),
     ("save-disk", "save-disk n2"),
     ("restore-disk", "restore-disk n2"),
+    ("add-node", "add-node n4"),
+    ("remove-node", "remove-node n2"),
     ("workload", "workload c1 KIND every 2s [until 30s], or workload c1 off, or workload on, or workload off"),
     ("say", "say \"a sentence\""),
 ];
@@ -285,6 +295,8 @@ impl Command {
             | Command::FailDisk { node, .. }
             | Command::Wipe { node, .. }
             | Command::SaveDisk { node }
+            | Command::AddNode { node }
+            | Command::RemoveNode { node }
             | Command::RestoreDisk { node }
             | Command::SetFailpoint { node, .. }
             | Command::Input { node, .. }
@@ -306,6 +318,7 @@ impl Command {
             Command::Hold(None)
             | Command::Release(None)
             | Command::HealAll
+            | Command::RecoverAll
             | Command::BackgroundWorkload { .. }
             | Command::Say(_) => Vec::new(),
         }

@@ -36,6 +36,10 @@ impl Command {
             "cut" => Command::Cut(parse_link(line)?),
             "partition" => Command::Partition(parse_sides(line)?),
             "heal" if arguments.is_empty() => Command::HealAll,
+            "heal" if arguments.eq_ignore_ascii_case("all") => {
+                line.word("")?;
+                Command::RecoverAll
+            }
             "heal" | "mend" if arguments.contains('|') => Command::HealPartition(parse_sides(line)?),
             "heal" | "mend" => Command::HealLink(parse_link(line)?),
             "slow" => Command::Slow { link: parse_link(line)?, by: parse_duration(line)? },
@@ -64,6 +68,8 @@ impl Command {
                 let file = if line.is_at_end() { None } else { Some(line.word("a file name")?.text.to_owned()) };
                 Command::Wipe { node, file }
             }
+            "add-node" => Command::AddNode { node: parse_node(line)? },
+            "remove-node" => Command::RemoveNode { node: parse_node(line)? },
             "save-disk" => Command::SaveDisk { node: parse_node(line)? },
             "restore-disk" => Command::RestoreDisk { node: parse_node(line)? },
             "workload" if arguments.eq_ignore_ascii_case("on") || arguments.eq_ignore_ascii_case("off") => {

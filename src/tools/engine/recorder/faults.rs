@@ -59,6 +59,11 @@ impl FaultBars {
         self.record_stop(now, down(name));
     }
 
+    /// Ends the bar of a node that is down, because a removed node is not faulty.
+    pub fn record_removal(&mut self, now: Time, name: &str) {
+        self.end(now, &down(name), None);
+    }
+
     pub fn record_pause(&mut self, now: Time, name: &str) {
         self.record_stop(now, paused(name));
     }
@@ -193,6 +198,8 @@ fn part(fault: &Fault, name: NodeNamer<'_>) -> Option<(FaultPart, bool)> {
         Fault::StepClock { .. }
         | Fault::Wipe { .. }
         | Fault::SaveDisk { .. }
+        | Fault::AddNode { .. }
+        | Fault::RemoveNode { .. }
         | Fault::RestoreDisk { .. }
         | Fault::Reset { .. }
         | Fault::Blackhole { .. }

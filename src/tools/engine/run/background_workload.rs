@@ -216,7 +216,7 @@ impl<P: Describe> Run<P> {
     /// The workload's clients, except those that have a workload of their own.
     fn background_clients(&self, workload: &BackgroundWorkload<P>) -> Vec<NodeId> {
         let mut clients = (workload.clients)(&self.world);
-        clients.retain(|client| !self.has_own_workload(*client));
+        clients.retain(|client| !self.has_own_workload(*client) && !self.world.presence().is_absent(*client));
         clients
     }
 

@@ -1,7 +1,7 @@
 //! Executes commands by translating them to kernel actions.
 
 use describe::Describe;
-use sim::{Action, Fault, Interrupt, LinkFaults, NoEffect, NodeId, QueuedEvent, Span};
+use sim::{Action, Fault, Health, Interrupt, LinkFaults, NoEffect, NodeId, QueuedEvent, Span};
 use text::{Diagnostic, Text, text};
 use worker_api::MarkKind;
 
@@ -106,7 +106,8 @@ impl<P: Describe> Run<P> {
         inverse.to_string()
     }
 
-    fn heal_all(&mut self) -> Result<(), NoEffect> {
+    /// Returns what `heal` injects.
+    fn network_and_disk_repairs(&self) -> Vec<Fault> {
         let mut faults = Vec::new();
         for from in self.world.roster().ids() {
             faults.extend(
@@ -128,7 +129,34 @@ impl<P: Describe> Run<P> {
         if self.world.has_failpoints() {
             faults.push(Fault::ClearFailpoints);
         }
+        faults
+    }
+
+    /// Returns what `heal all` injects. A process that has quit, such as a removed member, stays down.
+    pub(super) fn all_repairs(&self) -> Vec<Fault> {
+        let mut faults = self.network_and_disk_repairs();
+        for node in self.world.present_nodes() {
+            let host = self.world.host(node);
+            if host.clock.ppm != 0 {
+                faults.push(Fault::SkewClock { node, ppm: 0 });
+            }
+            if host.is_stopping() || !host.health.is_alive() && !host.has_quit() {
+                faults.push(Fault::Restart { node });
+            } else if host.health == Health::Paused {
+                faults.push(Fault::Resume { node });
+            }
+        }
+        faults
+    }
+
+    fn repair(&mut self, faults: Vec<Fault>) -> Result<(), NoEffect> {
         self.inject_all(faults).map_err(|_| NoEffect(text!("there is no fault to heal")))
+    }
+
+    fn remove_node(&mut self, node: NodeId) -> Result<(), NoEffect> {
+        self.apply(Action::Fault(Fault::RemoveNode { node }))?;
+        self.recorder.timeline.faults.record_removal(self.world.now(), self.world.roster().name(node));
+        Ok(())
     }
 
     fn inject_on_link(&mut self, link: &LinkSelector, fault: &dyn Fn(NodeId, NodeId) -> Fault) -> Result<(), NoEffect> {
@@ -184,7 +212,10 @@ impl<P: Describe> Run<P> {
                 let sides = self.resolve_sides(sides)?;
                 self.heal_between(&sides).map_err(|_| NoEffect(text!("no link between these nodes is cut")))
             }
-            Command::HealAll => self.heal_all(),
+            Command::HealAll => self.repair(self.network_and_disk_repairs()),
+            Command::RecoverAll => self.repair(self.all_repairs()),
+            Command::AddNode { node } => self.inject_on_node(node, &|node| Fault::AddNode { node }),
+            Command::RemoveNode { node } => self.on_each(self.resolve_nodes(node)?, &Self::remove_node),
             Command::Slow { link, by } => self.inject_on_link(link, &|from, to| Fault::Delay { from, to, by: *by }),
             Command::Lose { link, percent } => {
                 self.inject_on_link(link, &|from, to| Fault::PacketLoss { from, to, percent: *percent })
@@ -253,6 +284,7 @@ impl<P: Describe> Run<P> {
                 let input = Self::parse_input(text).or_else(|_| {
                     Self::parse_input(&self.resolve_arguments(text, Self::parse_input)?).map_err(NoEffect)
                 })?;
+                self.require_known_servers(node, text)?;
                 self.submit_user_input(node, input, text)
             }
             Command::Workload { node, kind, every, until } => {
@@ -308,6 +340,7 @@ fn changes_network(command: &Command) -> bool {
             | Command::Isolate { .. }
             | Command::Rejoin { .. }
             | Command::HealAll
+            | Command::RecoverAll
     )
 }
 

@@ -4,6 +4,7 @@ mod arguments;
 mod background_workload;
 mod commands;
 mod conditions;
+mod controls;
 mod inputs;
 mod live;
 mod node_state;

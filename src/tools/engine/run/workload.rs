@@ -94,7 +94,13 @@ impl<P: Describe> Run<P> {
         let workload = &mut Arc::make_mut(&mut self.workloads)[index];
         let node = workload.node;
         workload.next_tick = tick + 1;
-        let bits = random::fold(&[seed, 5, u64::from(node.0), random::hash_name(&workload.kind), tick]);
+        let bits = random::fold(&[
+            seed,
+            5,
+            u64::from(self.world.presence().stable_id(node)),
+            random::hash_name(&workload.kind),
+            tick,
+        ]);
         if let Some(input) = P::workload(&workload.kind, node, tick, bits) {
             // A client that is down skips the tick.
             let _missed = self.apply(Action::Input { node, input });

@@ -29,6 +29,8 @@ pub struct Script {
     pub zones: Vec<ZoneLine>,
     pub round_trips: Vec<RttLine>,
     pub bugs: Vec<Token>,
+    /// The nodes that do not exist until `add-node`.
+    pub absent: Vec<Token>,
     /// As (line number, statement).
     pub statements: Vec<(u32, Statement)>,
     /// In a link: the position to open at, the selection, and digests of the run up to that position.
@@ -98,6 +100,7 @@ pub const KEYWORDS: &[&str] = &[
     "option",
     "zone",
     "rtt",
+    "absent",
     "flaw",
     "run",
     "at",
@@ -197,6 +200,12 @@ impl Script {
             }
             "zone" => self.zones.push(ZoneLine::parse(&mut line, number)?),
             "rtt" => self.round_trips.push(RttLine::parse(&mut line, number)?),
+            "absent" => loop {
+                self.absent.push(Token::name(line.word("a node name")?, number));
+                if line.is_at_end() {
+                    break;
+                }
+            },
             "flaw" => {
                 self.bugs.push(Token::name(line.word("the name of a seeded bug")?, number));
                 line.skip("on");

@@ -7,7 +7,7 @@ use text::{Text, text};
 use worker_api::{Diagnostic, did_you_mean};
 
 use super::{ModelCheck, System, find, topology};
-use crate::lexer::Lexer;
+use crate::lexer::{Lexer, unknown_name};
 use crate::script::{RttLine, Script, ZoneLine};
 
 /// Returns the system and the settings that a script selects.
@@ -37,7 +37,23 @@ pub fn settings(
     for round_trip in &script.round_trips {
         topology::set_rtt(&mut settings.topology, round_trip)?;
     }
+    for name in &script.absent {
+        set_absent(system, &mut settings, &name.text).map_err(|error| name.locate(error))?;
+    }
     Ok((system, settings))
+}
+
+fn set_absent(system: &dyn System, settings: &mut Settings, name: &str) -> Result<(), Diagnostic> {
+    let roster = system.roster(settings);
+    if roster.find(name).is_none() {
+        let hint = did_you_mean(name, roster.ids().map(|id| roster.name(id)));
+        return Err(Diagnostic::new(unknown_name("node", name), hint));
+    }
+
+    if !settings.absent.iter().any(|other| other == name) {
+        settings.absent.push(name.to_owned());
+    }
+    Ok(())
 }
 
 /// Writes the script lines that select this system and these settings: the inverse of [`settings`].
@@ -49,7 +65,7 @@ pub fn setup_script(system: &dyn System, settings: &Settings) -> String {
             let _infallible = writeln!(text, "option {} {value}", spec.name);
         }
     }
-    text.push_str(&settings.topology.to_string());
+    text.push_str(&settings.placement_script());
     for bug in settings.bugs() {
         let _infallible = writeln!(text, "flaw {bug}");
     }
@@ -85,11 +101,13 @@ fn invalid_setting_error(system: &dyn System, InvalidSetting { option, reason }:
 /// # Errors
 /// The option is unknown, or the value is out of range.
 pub fn set_option(system: &dyn System, settings: &mut Settings, name: &str, value: &str) -> Result<(), Diagnostic> {
-    let before = (!settings.topology.is_empty()).then(|| system.roster(settings));
+    let names_nodes = !settings.topology.is_empty() || !settings.absent.is_empty();
+    let before = names_nodes.then(|| system.roster(settings));
     set_value(settings, find_option(system, name)?, value)?;
     if let Some(before) = before {
         let after = system.roster(settings);
         settings.topology.fit(&before, &after);
+        settings.absent.retain(|name| after.find(name).is_some());
     }
     Ok(())
 }

@@ -54,7 +54,7 @@ impl FailingRun {
         for (name, value) in settings.values().filter(|(name, value)| defaults.text(name) != *value) {
             let _ = writeln!(text, "option {name} {value}");
         }
-        text.push_str(&settings.topology.to_string());
+        text.push_str(&settings.placement_script());
         for bug in settings.bugs() {
             let _ = writeln!(text, "flaw {bug}");
         }

@@ -16,15 +16,36 @@ use super::{OpenRun, SEEK_BUDGET};
 /// The steps that are computed ahead of the cursor after an edit.
 const PRECOMPUTE_BUDGET: u32 = 40_000;
 
+/// The position that was on screen when the user acted.
+#[derive(Clone, Copy)]
+pub(super) struct Seen {
+    pub at: Position,
+    /// Whether the user had rewound. The page may also lag a few replies behind the cursor, which does not count.
+    pub is_past: bool,
+}
+
 impl OpenRun {
+    /// Classifies the position of a request. Call it before moving the cursor.
+    pub(super) fn seen(&self, at: Position) -> Seen {
+        let reached = if self.recent_positions.contains(&at) { self.timeline.position() } else { at };
+        Seen { at, is_past: reached < self.branch().visited_until }
+    }
+
+    /// Whether an action continues the current branch: neither a visited future nor the rest of a script would be lost.
+    pub(super) fn continues_branch(&self, seen: Seen, at: Position, schedule: &Schedule) -> bool {
+        let mut later = schedule.iter().rev().take_while(|entry| entry.at > at);
+        !seen.is_past && later.all(|entry| self.branch().is_user_action(entry))
+    }
+
     /// Executes commands at the position that the user saw. Several lines are one undoable action.
     pub(super) fn execute(&mut self, at: Position, lines: &str) -> Result<(), Diagnostic> {
         let commands = lines.split('\n').map(|line| self.parse_command(line)).collect::<Result<Vec<_>, _>>()?;
         let is_note = commands.iter().all(|command| matches!(command, Command::Say(_)));
         let is_request = commands.iter().all(|command| matches!(command, Command::Input { .. }));
-        let (seen, at) = (at, if is_request { self.request_position(at, &commands) } else { at });
+        let seen = self.seen(at);
+        let at = if is_request { self.request_position(at, &commands) } else { at };
         let mut schedule =
-            if is_note { self.timeline.schedule().clone() } else { self.schedule_for_action(at, &commands) };
+            if is_note { self.timeline.schedule().clone() } else { self.schedule_for_action(seen, at, &commands) };
         // They follow the entries that are already at that position.
         let indexes: Vec<u32> =
             commands.into_iter().map(|command| schedule.insert(ScheduleEntry { at, command })).collect();
@@ -32,10 +53,9 @@ impl OpenRun {
             self.annotate(schedule, at);
             return Ok(());
         }
-        let live = seen >= self.branch().visited_until || self.recent_positions.contains(&seen);
-        let in_place = live && !schedule.has_entries_after(at);
+        let in_place = self.continues_branch(seen, at, &schedule);
         let label = describe_lines(lines, &self.branch().settings.topology);
-        self.adopt_schedule(schedule, at, seen, in_place, label.clone());
+        self.adopt_schedule(schedule, at, seen.at, in_place, label.clone());
         if is_request {
             self.record_request();
         }
@@ -149,7 +169,14 @@ impl OpenRun {
     }
 
     /// Switches to a schedule that differs from `at` on, either in place or on a new branch, and seeks to `at`.
-    fn adopt_schedule(&mut self, schedule: Schedule, at: Position, seen: Position, in_place: bool, label: Text) {
+    pub(super) fn adopt_schedule(
+        &mut self,
+        schedule: Schedule,
+        at: Position,
+        seen: Position,
+        in_place: bool,
+        label: Text,
+    ) {
         self.push_undo(seen, label.clone());
         self.timeline = self.timeline.branch(schedule.clone(), at);
         self.revision += 1;
@@ -192,6 +219,6 @@ pub(super) fn describe_lines(lines: &str, topology: &Topology) -> Text {
     }
 }
 
-fn on_new_branch(label: &Text) -> Text {
+pub(super) fn on_new_branch(label: &Text) -> Text {
     text!("{label}. Created a new branch; the previous one is kept")
 }

@@ -8,6 +8,7 @@ use worker_api::frame::Position;
 use worker_api::{Pace, PaceSegment, WorkloadSwitch};
 
 use super::OpenRun;
+use super::edit::Seen;
 use crate::timeline::Replay;
 
 /// The steps that one request may add to the forecast.
@@ -103,23 +104,31 @@ impl OpenRun {
         Some(WorkloadSwitch { is_on, command: Command::BackgroundWorkload { is_on: !is_on }.to_string() })
     }
 
-    /// The schedule to which an action at `at` is added. The first action in an opening ends its script, whose later
-    /// lines assume that nothing else happens, and starts the workload at once.
-    pub(super) fn schedule_for_action(&self, at: Position, commands: &[Command]) -> Schedule {
-        let schedule = self.timeline.schedule();
-        let is_early = self.is_opening && self.has_scenario_schedule() && schedule.has_entries_after(at);
-        if !is_early {
-            return schedule.clone();
+    /// The schedule to which an action at `at` is added. After a rewind, it lacks the user's later actions.
+    ///
+    /// The first action in an opening ends its script, whose later lines assume that nothing else happens, and starts the
+    /// workload at once.
+    pub(super) fn schedule_for_action(&self, seen: Seen, at: Position, commands: &[Command]) -> Schedule {
+        let branch = self.branch();
+        let mut schedule = self.timeline.schedule().clone();
+        if seen.is_past {
+            schedule.retain(|entry| entry.at <= seen.at || !branch.is_user_action(entry));
         }
-        let mut shortened = Schedule::default();
-        for entry in schedule.iter().take_while(|entry| entry.at <= at) {
-            shortened.insert(entry.clone());
-        }
+
         let is_switch = |command: &Command| matches!(command, Command::BackgroundWorkload { .. });
-        if !commands.iter().any(is_switch) {
-            shortened.insert(start_workload(at));
+        let is_free_play = schedule.iter().any(|entry| entry.at <= at && is_switch(&entry.command));
+        if self.runs_opening() && !is_free_play {
+            schedule.retain(|entry| entry.at <= at);
+            if !commands.iter().any(is_switch) {
+                schedule.insert(start_workload(at));
+            }
         }
-        shortened
+        schedule
+    }
+
+    /// Whether the current branch derives from the opening, rather than from a script that replaced it.
+    pub(super) fn runs_opening(&self) -> bool {
+        self.is_opening && self.branch().scripted == self.branches[0].scripted
     }
 
     /// Where a request that the user makes at `at` is sent. A few seconds on screen can be a millisecond of the run, so it

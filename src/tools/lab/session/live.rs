@@ -118,6 +118,7 @@ impl OpenRun {
             self.branch_mut().end = live.edge();
             self.timeline.set_horizon(Time::MAX);
             self.branch_mut().schedule = self.timeline.schedule().clone();
+            self.branch_mut().scripted = self.timeline.schedule().clone();
             (self.pace, self.notice) = (None, None);
         }
     }

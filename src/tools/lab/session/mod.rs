@@ -9,7 +9,9 @@ mod link;
 mod live;
 mod navigation;
 mod open;
+mod procedures;
 mod queries;
+mod rehearsal;
 mod slow_messages;
 mod view;
 
@@ -185,6 +187,7 @@ impl OpenRun {
             Request::StepMark { forward } => self.step_mark(forward),
             Request::StepBurst { forward } => self.step_burst(forward),
             Request::Execute { at, line } => self.execute(at, &line)?,
+            Request::Perform { at, procedure } => self.perform(at, &procedure)?,
             Request::Edit { changes } => self.edit(&changes)?,
             Request::Configure { line, amend } => self.configure(&line, amend)?,
             Request::SwitchBranch { branch } => self.switch_branch(branch)?,

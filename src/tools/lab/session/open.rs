@@ -80,6 +80,11 @@ impl OpenRun {
             scenario,
             script,
         };
+        if resume.is_some() {
+            // The saved script does not say who added an entry, but in free play only the user acts.
+            let start = open.free_play_start();
+            open.branch_mut().scripted.retain(|entry| entry.at.time <= start);
+        }
         if is_live {
             open.start_live();
         } else if let Some(at) = resume.or(open.script.playhead) {
@@ -112,6 +117,7 @@ impl OpenRun {
         schedule.insert(start_workload(at));
         self.timeline = self.timeline.branch(schedule.clone(), at);
         self.timeline.seek(at, SEEK_BUDGET);
+        self.branch_mut().scripted = schedule.clone();
         self.branch_mut().schedule = schedule;
     }
 
@@ -135,6 +141,7 @@ impl OpenRun {
             title: if script.title.is_empty() { UNTITLED.to_owned() } else { script.title },
             source_script,
             settings: playback.settings,
+            scripted: playback.schedule.clone(),
             end: playback.end.time,
             liveness_violations: playback.liveness_violations,
             ..self.branch().child(id, label, playback.schedule, Position::default())

@@ -67,6 +67,7 @@ impl OpenRun {
             undo: self.undo.last().map(|undo| undo.label.clone()),
             live: self.live.as_ref().map(|live| live.progress(self.branch().computed_until.time)),
             workload: self.workload_switch(),
+            controls: self.controls(),
         }
     }
 

@@ -186,6 +186,7 @@ fn classify(
         | Command::HealLink(_)
         | Command::HealPartition(_)
         | Command::HealAll
+        | Command::RecoverAll
         | Command::Release(_)
         | Command::Deliver(_) => (CauseKind::Recovery, describe_line(line, topology)),
         Command::Slow { by: Span::ZERO, .. }

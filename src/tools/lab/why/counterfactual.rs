@@ -94,7 +94,7 @@ fn negated(command: &Command, topology: &Topology) -> Option<Text> {
             }
         }
         Command::Partition(_) => text!("the network had not been partitioned"),
-        Command::HealAll => text!("the faults had not been healed"),
+        Command::HealAll | Command::RecoverAll => text!("the faults had not been healed"),
         Command::Input { node, text } => {
             text!("{node} had not run `{command}`", node = name(node)?, command = Text::verbatim(text))
         }

@@ -103,6 +103,7 @@ mod tests {
             schedule: Vec::new(),
             is_seeking_condition: false,
             workload: None,
+            controls: Default::default(),
             undo: None,
             live: None,
         };

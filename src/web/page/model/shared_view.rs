@@ -56,6 +56,7 @@ pub fn empty_view() -> View {
         undo: None,
         live: None,
         workload: None,
+        controls: Default::default(),
     }
 }
 

@@ -5,6 +5,7 @@ use describe::{NodeKind, RoleStyle};
 use worker_api::frame::{Health, NodeFrame};
 
 use super::Scene;
+use super::armed::draw_armed_badge;
 use super::data::draw_data;
 use super::header::{draw_header, emblem_centre};
 use super::node::{LockRole, NodeStyle};
@@ -91,6 +92,8 @@ fn draw_badges(scene: Scene, node: &NodeFrame, sections: &Sections, style: &Node
     let corner = point(header.x + header.w - radius * 0.55, header.y + radius * 0.05);
     if node.health != Health::Up {
         draw_fault_badge(brush, corner, radius * 0.86, node.health);
+    } else if let Some(fault) = node.armed_faults.first() {
+        draw_armed_badge(brush, corner, radius * 0.86, fault);
     } else if let Some(badge) = &node.view.badge {
         draw_transaction_state(brush, corner, radius * 0.75, badge.certainty);
     } else if let Some(status) = node.view.status.filter(|status| *status != Status::Ok) {

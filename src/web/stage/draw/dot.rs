@@ -5,6 +5,7 @@ use describe::board::Status;
 use worker_api::frame::{Health, NodeFrame};
 
 use super::Scene;
+use super::armed::draw_armed_badge;
 use super::header::kind_outline;
 use super::node::{LockRole, NodeStyle};
 use super::symbols::{draw_fault_badge, draw_padlock, draw_status};
@@ -63,6 +64,8 @@ pub fn draw_dot(scene: Scene, node: &NodeFrame, placement: &NodePlacement, style
         if is_named { (at.plus(point(0.85, -0.85), radius), radius * 0.5) } else { (at, radius.max(3.0)) };
     if node.health != Health::Up {
         draw_fault_badge(brush, corner, size, node.health);
+    } else if let Some(fault) = node.armed_faults.first() {
+        draw_armed_badge(brush, corner, size, fault);
     } else if let Some(status) = node.view.status.filter(|status| *status != Status::Ok) {
         draw_status(brush, corner, size * 0.85, status);
     }

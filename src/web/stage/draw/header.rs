@@ -78,6 +78,12 @@ fn state_line<'a>(scene: Scene<'a>, node: &NodeFrame, style: &NodeStyle) -> Opti
         None
     } else if style.lock_role == LockRole::StaleHolder {
         Some((scene.words().stale_holder.to_owned(), &palette.harm))
+    } else if let Some(fault) = node.armed_faults.first() {
+        let words = scene.words();
+        Some((
+            if fault.effect == Health::Paused { words.set_to_pause } else { words.set_to_crash }.to_owned(),
+            &palette.fault,
+        ))
     } else if node.inbox_len > 0 {
         muted(fill(strings.inbox_waiting, &[&node.inbox_len]))
     } else if let Some(skew) = clock_skew_text(node) {

@@ -4,6 +4,7 @@
 //! write, a second lock holder or a violated invariant; both always come with a shape. Filled means agreed, hollow
 //! stored, and dashed uncertain.
 
+mod armed;
 mod card;
 mod data;
 mod dot;

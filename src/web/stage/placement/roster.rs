@@ -44,7 +44,9 @@ impl Roster {
     /// Hides the nodes that take no part in the run, unless they are down or paused.
     pub fn of(frame: &Frame) -> Roster {
         let members = frame.membership.members;
-        let is_visible = |node: &&NodeFrame| !node.view.is_idle || node.health != Health::Up || node.id.0 < members;
+        let is_visible = |node: &&NodeFrame| {
+            !node.view.is_idle || node.health != Health::Up || node.id.0 < members && !node.is_absent
+        };
         let visible = || frame.nodes.iter().filter(is_visible);
         let contents =
             NodeKind::ALL.map(|kind| Content::of(visible().filter(|node| node.kind == kind), frame.locks.is_empty()));

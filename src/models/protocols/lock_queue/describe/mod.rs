@@ -2,6 +2,7 @@
 
 mod availability;
 pub mod board;
+mod experiments;
 pub mod messages;
 mod nodes;
 pub mod ownership;
@@ -10,6 +11,7 @@ pub mod shared_views;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
+use describe::experiments::Experiment;
 use describe::{
     Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, FailpointPreset, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockView, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels,
@@ -156,6 +158,8 @@ impl Controls for LockQueue {
         ("deduplication", "The server remembers each request until its client confirms the final response"),
         ("deadlock", "Clients wait for each other's locks in a cycle"),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[Experiment::PAUSE_HOLDER, Experiment::CUT_OFF_WAITER, experiments::CRASH_SERVER];
     const MAIN_OPTIONS: &'static [&'static str] = &["clients", "resources", "lease", "wait", "renewal"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 

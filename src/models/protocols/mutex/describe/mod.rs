@@ -2,11 +2,14 @@
 
 mod availability;
 mod board;
+mod experiments;
 mod ownership;
 
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Datum, Fill, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockView, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Row,
@@ -120,6 +123,9 @@ impl Controls for Mutex {
         ("robust", "If the owner's process dies, the next thread acquires the lock with EOWNERDEAD"),
         ("consistent", "The state that a dead owner left has been repaired (pthread_mutex_consistent)"),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[experiments::SKIP_LOCK, experiments::OPPOSITE_ORDERS, experiments::TIME_OUT];
+    const RESIZING: Resizing<Self> = Resizing::Restart { option: "machines" };
     const MAIN_OPTIONS: &'static [&'static str] = &["machines", "threads", "program", "handover", "reentrant"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 

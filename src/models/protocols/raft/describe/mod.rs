@@ -5,10 +5,13 @@ mod board;
 pub mod cluster;
 pub mod messages;
 pub mod nodes;
+pub mod resizing;
 pub mod state;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
     Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
@@ -158,6 +161,10 @@ impl Controls for Raft {
         ),
         ("local", "A serializable read, served from one server's state without the leader; it may be stale"),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[Experiment::CRASH_LEADER, Experiment::TRAP_LEADER, Experiment::CRASH_MAJORITY];
+    const RESIZING: Resizing<Self> = resizing::by_member_commands();
+    const CONNECT_INPUT: Option<&'static str> = Some("use");
     const MAIN_OPTIONS: &'static [&'static str] =
         &["voters", "clients", "election_timeout", "pre_vote", "check_quorum"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];

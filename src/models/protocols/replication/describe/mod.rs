@@ -2,6 +2,7 @@
 
 mod availability;
 mod board;
+mod experiments;
 mod lag;
 mod messages;
 mod nodes;
@@ -10,6 +11,8 @@ use std::cmp::Reverse;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     AckedWrite, AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind,
     FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
@@ -138,6 +141,10 @@ impl Controls for Replication {
         ("snapshot", "The full state at one log position; it replaces the earlier entries"),
         ("session", "The newest position a client has seen; gives monotonic reads and read-your-writes"),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[experiments::CRASH_PRIMARY, experiments::CUT_OFF_BACKUPS, experiments::PROMOTE_SECOND_PRIMARY];
+    const RESIZING: Resizing<Self> = Resizing::Restart { option: "backups" };
+    const CONNECT_INPUT: Option<&'static str> = Some("use");
     const MAIN_OPTIONS: &'static [&'static str] = &["backups", "clients", "mode", "acknowledgements", "reads"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
     const STORES: &'static [StoreMode] = &[

@@ -22,6 +22,7 @@ impl Availability for Swim {
         let members: Vec<&Agent> = running_members(world).collect();
         let has_left = |id: &NodeId| match world.node(*id) {
             Some(agent) => agent.lifecycle == Lifecycle::Shutdown,
+            None if world.presence().is_absent(*id) => true,
             None => !members.is_empty() && members.iter().all(|agent| agent.peer(*id).status == Status::Left),
         };
         let problem =

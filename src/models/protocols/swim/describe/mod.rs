@@ -2,10 +2,14 @@
 
 mod availability;
 mod board;
+mod experiments;
 pub mod messages;
 pub mod nodes;
+mod resizing;
 
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric, MetricSource,
     ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
@@ -120,6 +124,9 @@ impl Controls for Swim {
         ("left", "A member that left gracefully or was removed with force-leave"),
         ("Lamport clock", "A logical clock that orders join and leave intents, so that old ones are ignored"),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[experiments::CRASH_MEMBER, experiments::PAUSE_MEMBER, Experiment::SPLIT_NETWORK];
+    const RESIZING: Resizing<Self> = resizing::BY_GOSSIP;
     const MAIN_OPTIONS: &'static [&'static str] = &["agents", "profile", "lifeguard", "probe_interval", "tcp_pings"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 

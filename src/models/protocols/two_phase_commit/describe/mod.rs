@@ -3,6 +3,7 @@
 mod actions;
 mod availability;
 mod board;
+mod experiments;
 mod messages;
 mod nodes;
 mod progress;
@@ -11,6 +12,8 @@ mod waiting;
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, FailpointPreset, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
@@ -137,6 +140,9 @@ impl Controls for TwoPhaseCommit {
         ("deadlock", "Transactions wait for each other's locks; here a timeout breaks the cycle"),
         ("forgotten", "Every participant has acknowledged the commit, so the coordinator can drop its record"),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[experiments::CRASH_COORDINATOR, experiments::CRASH_PARTICIPANT, experiments::VOTE_NO];
+    const RESIZING: Resizing<Self> = Resizing::Restart { option: "participants" };
     const MAIN_OPTIONS: &'static [&'static str] =
         &["participants", "clients", "termination", "vote_timeout", "work_timeout"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
@@ -151,7 +157,11 @@ impl Controls for TwoPhaseCommit {
     }
 
     fn preferred_actions(world: &World<Self>, id: NodeId) -> &'static [&'static str] {
-        if world.roster().get(id).kind == NodeKind::Client { &["Commit", "Roll back", "Transfer", "Read"] } else { &[] }
+        match world.roster().get(id).kind {
+            NodeKind::Client => &["Commit", "Roll back", "Transfer", "Read"],
+            NodeKind::Coordinator => &["Crash before sending the decision"],
+            _ => &["Vote no", "Crash before voting"],
+        }
     }
 
     fn node_actions(world: &World<Self>, id: NodeId) -> Vec<NodeAction> {

@@ -8,10 +8,13 @@ pub mod log;
 pub mod messages;
 pub mod nodes;
 pub mod requirements;
+pub mod resizing;
 pub mod state;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
     Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
@@ -173,6 +176,10 @@ impl Controls for Zab {
             "Makes the client's server catch up with the leader before the next read. It does not contact a quorum",
         ),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[Experiment::CRASH_LEADER, Experiment::TRAP_LEADER, Experiment::CRASH_MAJORITY];
+    const RESIZING: Resizing<Self> = resizing::by_reconfig();
+    const CONNECT_INPUT: Option<&'static str> = Some("use");
     const MAIN_OPTIONS: &'static [&'static str] = &["voters", "observers", "clients", "tick_time", "sync_limit"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[include_str!("../released.txt")];
 

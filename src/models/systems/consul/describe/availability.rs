@@ -30,7 +30,9 @@ impl Availability for Consul {
         let config = world.config();
         let mut service = cluster::service(world);
         // Autopilot removes a failed server from the configuration, but it has still failed.
-        service.servers.extend(service.spares.extract_if(.., |id| !config.is_spare(*id)));
+        service
+            .servers
+            .extend(service.spares.extract_if(.., |id| !config.is_spare(*id) && !world.presence().is_absent(*id)));
         service.servers.sort();
         let remote = || world.roster().of_kind(NodeKind::Server).filter(|id| config.raft.is_in_second_cluster(*id));
         service.servers.extend(remote().filter(|id| !service.servers.contains(id)).collect::<Vec<_>>());

@@ -3,13 +3,17 @@
 mod availability;
 mod board;
 mod data;
+mod experiments;
 mod health;
 mod history;
 mod locks;
 mod messages;
 mod nodes;
+mod resizing;
 
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
     LegendLine, LockUse, LockView, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
@@ -209,6 +213,10 @@ impl Controls for Consul {
     const START_FLAGS: &'static [(&'static str, &'static str)] = crate::input::START_FLAGS;
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[experiments::CRASH_INSTANCE, Experiment::CRASH_LEADER, Experiment::TRAP_LEADER];
+    const RESIZING: Resizing<Self> = resizing::BY_GOSSIP;
+    const CONNECT_INPUT: Option<&'static str> = Some("use");
     const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "session_ttl", "lock_delay", "lifeguard"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[
         include_str!("../released.txt"),

@@ -114,7 +114,7 @@ fn resource_view(world: &World<Consul>, id: NodeId, resource: &Resource) -> Node
     NodeView {
         label: text!("resource"),
         detail: text!("highest token {highest}"),
-        is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
+        is_idle: !world.has_been_addressed(id),
         resource_log: Some(log),
         data: fence_data(&resource.fence),
         rows: vec![Row::new("highest token", highest)],

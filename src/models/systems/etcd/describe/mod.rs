@@ -3,6 +3,7 @@
 mod availability;
 mod board;
 mod data;
+mod experiments;
 mod history;
 mod locks;
 mod messages;
@@ -10,6 +11,8 @@ mod nodes;
 mod revisions;
 
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, FuzzHints, HistoryChecking,
     LegendLine, LockUse, LockView, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, StoreMode,
@@ -209,6 +212,10 @@ impl Controls for Etcd {
     ];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[Experiment::CRASH_LEADER, Experiment::TRAP_LEADER, experiments::CUT_OFF_WATCHER];
+    const RESIZING: Resizing<Self> = raft::describe::resizing::by_member_commands();
+    const CONNECT_INPUT: Option<&'static str> = Some("use");
     const MAIN_OPTIONS: &'static [&'static str] = &["members", "clients", "election_timeout", "ttl", "pre_vote"];
     const LEGACY_SPELLINGS: &'static [&'static str] =
         &[include_str!("../released.txt"), raft::Raft::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];

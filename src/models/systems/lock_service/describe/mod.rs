@@ -4,6 +4,8 @@ mod availability;
 mod nodes;
 
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, Guarantee, HistoryChecking, LegendLine,
     LockView, MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView, Panels, Shape,
@@ -130,6 +132,9 @@ impl Controls for LockService {
         ("zxid", "An operation's id: the epoch in which it was proposed and a counter, such as 4:3"),
         ("deduplication", "The lock table remembers each request until its client confirms the final response"),
     ];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[Experiment::PAUSE_HOLDER, Experiment::CUT_OFF_WAITER, Experiment::CRASH_LEADER];
+    const RESIZING: Resizing<Self> = Resizing::Restart { option: "servers" };
     const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "lease", "wait", "tick_time"];
     const LEGACY_SPELLINGS: &'static [&'static str] =
         &[include_str!("../released.txt"), lock_queue::LockQueue::LEGACY_SPELLINGS[0], zab::Zab::LEGACY_SPELLINGS[0]];

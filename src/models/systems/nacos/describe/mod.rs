@@ -3,12 +3,15 @@
 mod availability;
 mod board;
 mod data;
+mod experiments;
 mod locks;
 mod messages;
 mod nodes;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, Fill, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockUse, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape,
@@ -222,6 +225,10 @@ impl Controls for Nacos {
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[crate::input::COMMANDS, services::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, distro::describe::GLOSSARY, services::describe::GLOSSARY];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[experiments::CUT_OFF_INSTANCE, experiments::CRASH_OWNER, Experiment::SPLIT_NETWORK];
+    const RESIZING: Resizing<Self> = Resizing::Restart { option: "servers" };
+    const CONNECT_INPUT: Option<&'static str> = Some("use");
     const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "sdk", "registration", "protect_threshold"];
     const LEGACY_SPELLINGS: &'static [&'static str] = &[
         include_str!("../released.txt"),

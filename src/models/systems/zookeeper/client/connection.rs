@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{NodeId, Span, Time};
+use sim::{NodeId, Presence, Span, Time};
 use zab::Zxid;
 use zab::message::CLIENT_CHANNEL;
 
@@ -88,8 +88,8 @@ impl Client {
     }
 
     /// The timeout for the TCP connection and the handshake together (`connectTimeout`).
-    pub fn connect_timeout(&self) -> Span {
-        Span(self.session_timeout().0 / u64::from(self.config.zab.server_count()))
+    pub fn connect_timeout(&self, presence: &Presence) -> Span {
+        Span(self.session_timeout().0 / u64::from(presence.initial_count(self.config.zab.server_count())))
     }
 
     /// Two thirds of the session timeout (`readTimeout`), so that a third remains to find another server.
@@ -109,7 +109,7 @@ impl Client {
             return;
         }
         self.connection.state = State::Connecting;
-        ctx.set_timer(Timer::Read, self.connect_timeout());
+        ctx.set_timer(Timer::Read, self.connect_timeout(ctx.presence()));
         ctx.connect(self.connection.server, CLIENT_CHANNEL);
     }
 
@@ -155,15 +155,18 @@ impl Client {
     pub(super) fn clean_up(&mut self, ctx: &mut Ctx<'_>) {
         let servers = self.config.zab.server_count();
         self.connection.failures = self.connection.failures.saturating_add(1);
-        let is_first_round = !self.session.exists() && self.connection.failures < servers;
+        let is_first_round = !self.session.exists() && self.connection.failures < ctx.presence().initial_count(servers);
         self.notify_disconnected(ctx);
         if self.is_closing() && !is_first_round {
             self.close_handle("ConnectionLoss", ctx);
             return;
         }
         let connection = &mut self.connection;
-        let step = u16::from(!self.config.bugs.no_failover);
-        let next_server = NodeId((connection.server.0 + step) % servers);
+        let next_server = if self.config.bugs.no_failover {
+            connection.server
+        } else {
+            ctx.presence().next_present(connection.server, servers)
+        };
         connection.server = connection.rw_server.take().unwrap_or(next_server);
         connection.state = State::Backoff;
         let jitter =

@@ -65,7 +65,8 @@ pub struct Client {
 impl Client {
     /// Creates a client without a handle. Clients are spread over the servers in order.
     pub fn boot(config: Config, ctx: &Ctx<'_>) -> Client {
-        let server = NodeId((ctx.me().0 - config.zab.server_count()) % config.zab.server_count());
+        let servers = ctx.presence().initial_count(config.zab.server_count());
+        let server = NodeId((ctx.me().0 - config.zab.server_count()) % servers);
         Client {
             config,
             connection: Connection::closed(server),

@@ -43,7 +43,7 @@ impl Client {
             return;
         }
         let ReadWriteSearch { last_probed, interval } = &mut self.rw_search;
-        *last_probed = NodeId((last_probed.0 + 1) % self.config.zab.server_count());
+        *last_probed = ctx.presence().next_present(*last_probed, self.config.zab.server_count());
         *interval = interval.times(2).min(MAX_PING_RW_TIMEOUT);
         ctx.set_timer(Timer::Isro, *interval);
         ctx.send(*last_probed, Message::IsReadOnly);

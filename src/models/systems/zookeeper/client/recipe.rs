@@ -150,7 +150,11 @@ impl Client {
 
     /// The prefix that identifies a recipe's znodes. The seeded bug `no_unique_id` leaves it empty.
     fn unique_prefix(&self, id: u64, ctx: &Ctx<'_>) -> String {
-        if self.config.bugs.no_unique_id { String::new() } else { format!("c{}.{id}-", ctx.me().0) }
+        if self.config.bugs.no_unique_id {
+            String::new()
+        } else {
+            format!("c{}.{id}-", ctx.presence().stable_id(ctx.me()))
+        }
     }
 
     pub(super) fn acquire(&mut self, kind: RecipeKind, name: Word, ctx: &mut Ctx<'_>) {

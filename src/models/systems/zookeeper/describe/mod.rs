@@ -11,6 +11,8 @@ mod zxids;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::experiments::Experiment;
+use describe::resizing::Resizing;
 use describe::{
     AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockUse, LockView, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
@@ -189,6 +191,10 @@ impl Controls for ZooKeeper {
         &[input::COMMANDS, zab::RECONFIG_COMMANDS, services::COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] =
         concat_slices![OWN_GLOSSARY, services::describe::GLOSSARY];
+    const EXPERIMENTS: &'static [Experiment<Self>] =
+        &[Experiment::PAUSE_HOLDER, Experiment::CUT_OFF_WAITER, Experiment::CRASH_LEADER];
+    const RESIZING: Resizing<Self> = zab::describe::resizing::by_reconfig();
+    const CONNECT_INPUT: Option<&'static str> = Some("use");
     const MAIN_OPTIONS: &'static [&'static str] = &["servers", "clients", "session_timeout", "tick_time", "read_only"];
     const LEGACY_SPELLINGS: &'static [&'static str] =
         &[include_str!("../released.txt"), zab::Zab::LEGACY_SPELLINGS[0], services::describe::LEGACY_SPELLINGS];

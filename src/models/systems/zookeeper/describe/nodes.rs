@@ -191,7 +191,7 @@ fn resource_view(world: &World<ZooKeeper>, id: NodeId, resource: &Resource) -> N
     NodeView {
         label: text!("resource"),
         detail: text!("fencing token {highest}"),
-        is_idle: resource.fence.writes.is_empty() && world.in_flight().all(|message| message.id.to != id),
+        is_idle: !world.has_been_addressed(id),
         role: "resource".to_owned(),
         resource_log: Some(log),
         data: fence_data(&resource.fence),

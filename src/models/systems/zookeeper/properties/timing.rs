@@ -83,7 +83,7 @@ pub fn disconnected_requests_fail(world: &World<ZooKeeper>) -> PropertyResult {
     for (id, client) in clients(world).filter(|(_, client)| client.session.suspended_at.is_some()) {
         let Some(packet) = client.queue.iter().find(|packet| packet.is_from_user()) else { continue };
         result = PropertyResult::Holds;
-        let limit = MAX_BACKOFF + SPIN_DELAY + client.connect_timeout();
+        let limit = MAX_BACKOFF + SPIN_DELAY + client.connect_timeout(world.presence());
         let host = world.host(id);
         let has_run = host.is_up() && !world.is_held() && world.now().since(world.ghost().last_stall) > limit;
         let waited = host.clock.monotonic(world.now()).since(packet.queued_at);

@@ -95,6 +95,7 @@ impl Reader<'_> {
         self.update(&mut view.undo)?;
         self.update(&mut view.live)?;
         self.update(&mut view.workload)?;
+        self.update(&mut view.controls)?;
         self.rest.is_empty().then_some(())
     }
 
