@@ -9,6 +9,7 @@ mod accessibility;
 mod embedding;
 mod extended;
 mod figures;
+mod films;
 mod gestures;
 mod harness;
 mod keyboard;

@@ -1,14 +1,16 @@
-//! The three hints of the tour: each waits for its event, and none is shown to returning users.
+//! The hints of the tour: each waits for its event, and none is shown to returning users.
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::harness::Page;
 
-/// Opens the page as a first visitor, which has the first hint.
+/// Opens the page as a first visitor, and crashes the leader, which leads to the first hint.
 async fn open_at_first_hint() -> Page {
     let page = Page::open_first_visit("").await;
-    page.find("button", "Crash the leader").await;
+    page.click("button", "Crash the leader").await;
+    page.wait_until("the leader is down", |page| page.has_status("n5", "down")).await;
     page.pause().await;
+    step_until_text(&page, "The cluster recovered. Now cut the link").await;
     page
 }
 
@@ -17,20 +19,19 @@ async fn step_until_text(page: &Page, text: &str) {
 }
 
 #[wasm_bindgen_test]
-async fn three_hints_wait_for_their_events() {
+async fn the_hints_wait_for_their_events() {
     let page = open_at_first_hint().await;
-    page.click("button", "Crash the leader").await;
-    page.wait_until("the leader is down", |page| page.has_status("n5", "down")).await;
-    page.wait_until("the crash dismisses the hint", |page| !page.text().contains("Crash the leader")).await;
-    step_until_text(&page, "The cluster recovered. Now cut the link").await;
     page.hover_at(page.find("button", "n4, …").await.centre()).await;
     page.press("i").await;
     step_until_text(&page, "n4 has no quorum, so it cannot commit conflicting writes. Press “Heal all”.").await;
     page.click("button", "Heal all").await;
-    page.wait_for_text("All network and disk faults are healed").await;
-    page.wait_for_text("End of the tour.").await;
+    page.wait_for_text("All faults are healed").await;
+    page.find("group", "Experiments").await;
+    assert!(!page.has_status("n5", "down") && !page.has("button", "Skip"));
     page.open_in_new_tab("").await;
-    page.wait_for_run().await;
+    page.click("button", "Crash the leader").await;
+    page.pause().await;
+    page.step_until("n4 leads", |page| page.has_status("n4", "leading")).await;
     assert!(!page.has("button", "Skip"), "the tour is not repeated in the same browser");
 }
 

@@ -8,6 +8,7 @@
 
 mod assess;
 mod board;
+mod cluster;
 mod command;
 mod default_level;
 mod drawer;

@@ -140,6 +140,10 @@ async fn hints_can_be_skipped() {
     let page = Page::open_run("").await;
     page.find("button", "Crash the leader").await;
     page.assert_fits_phone();
+    page.click("button", "Crash the leader").await;
+    page.pause().await;
+    page.step_until("a hint appears", |page| page.has("button", "Skip")).await;
+    page.assert_fits_phone();
     page.click("button", "Skip").await;
     page.wait_until("the hint is gone", |page| !page.has("button", "Skip")).await;
 }

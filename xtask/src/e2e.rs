@@ -18,6 +18,7 @@ use crate::{
 /// The prefix of the end-to-end "tests" that only take screenshots.
 const SHOTS: &str = "shots::pictures";
 const SHEET: &str = "sheet::pictures_of_systems";
+const FILMS: &str = "films::pictures_of_experiments";
 const SCENES: &str = "shots::pictures_of_scenes";
 /// The end-to-end "test" that makes the README's animation.
 const README: &str = "readme::animations";
@@ -42,10 +43,11 @@ pub fn e2e(mut args: Args) -> TaskResult {
 
 /// Takes screenshots of the page at each supported size, in light and dark.
 pub fn shots(mut args: Args) -> TaskResult {
-    let (filter, result) = match ["--readme", "--sheet", "--scenes"].map(|flag| args.flag(flag)) {
-        [true, _, _] => (README, "the animation is docs/animation.gif"),
-        [_, true, _] => (SHEET, "the contact sheet is target/e2e/sheet.html"),
-        [_, _, is_scenes] => (if is_scenes { SCENES } else { SHOTS }, "the screenshots are in target/e2e/"),
+    let (filter, result) = match ["--readme", "--sheet", "--films", "--scenes"].map(|flag| args.flag(flag)) {
+        [true, ..] => (README, "the animation is docs/animation.gif"),
+        [_, true, ..] => (SHEET, "the contact sheet is target/e2e/sheet.html"),
+        [_, _, true, _] => (FILMS, "the film strips are in target/e2e/films.html"),
+        [.., is_scenes] => (if is_scenes { SCENES } else { SHOTS }, "the screenshots are in target/e2e/"),
     };
     let (site, _) = built_site(&mut args)?;
     let address = args.positional().unwrap_or_default();
@@ -57,7 +59,7 @@ pub fn shots(mut args: Args) -> TaskResult {
 
 /// The arguments that select the tests for a site.
 pub fn selection<'a>(is_published: bool, with_extended: bool) -> Vec<&'a str> {
-    let mut args = vec!["--ignored", "--skip", SHOTS, "--skip", SHEET, "--skip", README];
+    let mut args = vec!["--ignored", "--skip", SHOTS, "--skip", SHEET, "--skip", FILMS, "--skip", README];
     if !is_published {
         args.extend(["--skip", PUBLISHED_ONLY, "--skip", MEASUREMENTS]);
     }

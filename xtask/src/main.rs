@@ -55,6 +55,7 @@ cargo xtask <command>
              <page#link>       of this address in the site
              --scenes          of instants that show each kind of drawing, or those with a word in their name
              --sheet           of every system healthy, crashed and partitioned, or those with a word in their name
+             --films           a film strip of each experiment of every system, or those with a word in their name
              --readme          export the README's animation into docs/ instead
   bench    measure all parts, or the named ones; ratios are medians of rounds in which the two sides take turns
              native            the simulator (`netsplit bench`)

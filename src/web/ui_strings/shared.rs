@@ -66,6 +66,7 @@ string_table! {
         legend: "Legend", "图例";
         command_button: "Command", "命令";
         client: "Client", "客户端";
+        cluster_controls: "Cluster", "集群";
         heal_all: "Heal all", "全部恢复";
         command: "Command", "命令";
         command_hint: "any script line, such as crash n2", "任意一行脚本，例如 crash n2";
@@ -575,7 +576,6 @@ string_table! {
         hint_heal:
             "{} has no quorum, so it cannot commit conflicting writes. Press “{}”.",
             "{} 凑不齐多数派，因此不会提交冲突的写入。请点击“{}”。";
-        tour_over: "End of the tour. Pick a scenario to try more.", "导览结束。选一个场景继续尝试。";
         drop_here: "Drop the file here", "拖放到此处";
         drop_kinds:
             "A script, a history (Jepsen, Porcupine or JSON Lines, optionally gzipped), or the configuration files \

@@ -8,6 +8,7 @@ use stage::placement::arrangement::Arrangement;
 use stage::selection::Selection;
 use web_sys::{File, MouseEvent};
 use worker_api::ScheduleEdit;
+use worker_api::controls::Procedure;
 use worker_api::frame::{NodeAction, Position};
 use worker_api::fuzz::Counterexample;
 use worker_api::history::CheckOptions;
@@ -63,6 +64,8 @@ pub enum Intent {
     ResetScene,
     /// Applies script commands at the displayed instant.
     RunCommand(String),
+    /// Starts an experiment, or adds or removes a node, and plays on.
+    Perform(Procedure),
     /// Sets an option, a seeded bug or the seed, given as a script line.
     ChangeSetting(String),
     /// Applies changes to the schedule, which creates a branch.

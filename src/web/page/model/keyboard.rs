@@ -5,6 +5,7 @@ use stage::placement::hit_test::Hit;
 use stage::selection::Selection;
 use ui_strings::{Strings, string_table};
 use worker_api::ScheduleEdit;
+use worker_api::controls::HEAL_ALL;
 
 use crate::model::actions;
 use crate::model::cursors::Cursors;
@@ -92,7 +93,7 @@ pub fn intent_for(press: &KeyPress, state: &AppState) -> Option<Intent> {
         ("Escape", _) if press.in_drawer && state.panel.is_none() => Intent::CloseDrawer,
         ("Escape", _) => escape_intent(state)?,
         ("Delete" | "Backspace", false) => Intent::EditSchedule(remove_selected_fault(state)?),
-        ("h" | "H", false) => Intent::RunCommand("heal".into()),
+        ("h" | "H", false) => Intent::RunCommand(HEAL_ALL.into()),
         ("0", false) => Intent::SetArrangement(Arrangement::default()),
         ("+" | "=", false) => Intent::Zoom { zoom_in: true },
         ("-", false) => Intent::Zoom { zoom_in: false },

@@ -56,6 +56,8 @@ pub enum Panel {
     Assess,
     /// The form for importing a configuration, or the result.
     Import(Option<Rc<crate::model::import::ImportOutcome>>),
+    /// Adds and removes nodes, and degrades the whole network.
+    Cluster,
     Incident,
     /// The endpoints of the live cluster.
     Live,

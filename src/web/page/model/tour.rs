@@ -1,8 +1,9 @@
-//! The introductory tour: three hints and a closing message. A hint appears when its condition holds in the run, never
-//! after a delay, and the user's next action dismisses it.
+//! The introductory tour: after the first fault, two hints lead to a cut link and to Heal all. A hint appears when its
+//! condition holds in the run, never after a delay, and the user's next action dismisses it.
 
 use describe::{NodeId, RoleStyle};
 use stage::placement::hit_test::Hit;
+use worker_api::controls::{HEAL_ALL, Procedure};
 use worker_api::frame::{Frame, Health, LinkFrame};
 
 use crate::model::intent::Intent;
@@ -13,21 +14,16 @@ pub enum TourStep {
     /// The tour is finished or skipped.
     #[default]
     Inactive,
-    /// Suggests crashing the leader, once there is one.
+    /// Waits for the first crash or experiment. It has no hint, because the experiments are on offer.
     Crash,
     /// Suggests cutting a link, once there is a leader again.
     Cut,
     /// Suggests healing, once a node cannot make progress.
     Heal,
-    /// Points to the scenario menu.
-    Closing,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hint {
-    Crash {
-        node: NodeId,
-    },
     Cut {
         a: NodeId,
         b: NodeId,
@@ -36,16 +32,14 @@ pub enum Hint {
     Heal {
         node: NodeId,
     },
-    Closing,
 }
 
 impl Hint {
-    /// Returns the node or link that the hint points at.
+    /// Returns the link that the hint points at.
     pub fn target(self) -> Option<Hit> {
         match self {
-            Hint::Crash { node } => Some(Hit::Node(node)),
             Hint::Cut { a, b } => Some(Hit::Link(a, b)),
-            Hint::Heal { .. } | Hint::Closing => None,
+            Hint::Heal { .. } => None,
         }
     }
 }
@@ -68,9 +62,11 @@ impl TourStep {
     pub fn hint(self, frame: &Frame) -> Option<Hint> {
         let leader = frame.stats.leader;
         match self {
-            TourStep::Inactive => None,
-            TourStep::Closing => Some(Hint::Closing),
-            TourStep::Crash => leader.map(|node| Hint::Crash { node }),
+            TourStep::Inactive | TourStep::Crash => None,
+            // An experiment may have done more than crash one node.
+            TourStep::Cut if !frame.status.sides.is_empty() || frame.cluster_outage().is_some() => {
+                TourStep::Heal.hint(frame)
+            }
             TourStep::Cut => {
                 let has_recovered = leader.is_some() || frame.stats.leaderless.is_none();
                 let has_unhealthy_node = frame.nodes.iter().any(|node| node.health != Health::Up);
@@ -98,7 +94,8 @@ impl TourStep {
         let next = match (self, intent) {
             (TourStep::Inactive, _) => return None,
             (_, Intent::SkipTour) => TourStep::Inactive,
-            (TourStep::Closing, Intent::RunCommand(_) | Intent::TogglePanel(_)) => TourStep::Inactive,
+            (_, Intent::RunCommand(line)) if line == HEAL_ALL => TourStep::Inactive,
+            (TourStep::Crash, Intent::Perform(Procedure::Experiment(_))) => self.next(),
             (_, Intent::RunCommand(line)) if is_client_request(line) => return None,
             (_, Intent::RunCommand(_)) if hint.is_some() => self.next(),
             // Skip a hint if the user does it unprompted.
@@ -118,8 +115,7 @@ impl TourStep {
         match self {
             TourStep::Crash => TourStep::Cut,
             TourStep::Cut => TourStep::Heal,
-            TourStep::Heal => TourStep::Closing,
-            TourStep::Closing | TourStep::Inactive => TourStep::Inactive,
+            TourStep::Heal | TourStep::Inactive => TourStep::Inactive,
         }
     }
 }
@@ -130,7 +126,6 @@ mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
 
     use super::*;
-    use crate::model::panel::Panel;
 
     fn frame() -> Frame {
         let mut frame = Frame::cluster(3, 0);
@@ -141,9 +136,8 @@ mod tests {
     #[wasm_bindgen_test]
     fn each_hint_waits_for_its_event() {
         let mut frame = frame();
-        assert_eq!(TourStep::Crash.hint(&frame), None, "there is no leader");
         frame.stats.leader = Some(NodeId(2));
-        assert_eq!(TourStep::Crash.hint(&frame), Some(Hint::Crash { node: NodeId(2) }));
+        assert_eq!(TourStep::Crash.hint(&frame), None, "the experiments are on offer");
         assert_eq!(TourStep::Cut.hint(&frame), None, "no node has crashed");
         frame.nodes[2].health = Health::Crashed;
         frame.stats.leader = None;
@@ -165,26 +159,26 @@ mod tests {
     #[wasm_bindgen_test]
     fn acting_or_skipping_dismisses_a_hint() {
         let act = |line: &str| Intent::RunCommand(line.into());
-        let shown = Some(Hint::Crash { node: NodeId(0) });
-        assert_eq!(TourStep::Crash.after_intent(shown, &act("pause n1")), Some(TourStep::Cut));
+        let shown = Some(Hint::Cut { a: NodeId(0), b: NodeId(1) });
+        assert_eq!(TourStep::Cut.after_intent(shown, &act("pause n1")), Some(TourStep::Heal));
         assert_eq!(TourStep::Crash.after_intent(None, &act("pause n1")), None, "nothing was shown");
-        assert_eq!(TourStep::Crash.after_intent(shown, &act("c1 put x 1")), None, "a client request is not a fault");
+        assert_eq!(TourStep::Cut.after_intent(shown, &act("c1 put x 1")), None, "a client request is not a fault");
         assert_eq!(
-            TourStep::Crash.after_intent(shown, &act("n2 promote")),
-            Some(TourStep::Cut),
+            TourStep::Cut.after_intent(shown, &act("n2 promote")),
+            Some(TourStep::Heal),
             "an admin command counts as an action"
         );
         assert_eq!(TourStep::Crash.after_intent(None, &act("crash n1")), Some(TourStep::Cut));
         assert_eq!(TourStep::Cut.after_intent(None, &act("partition n1 | n2")), Some(TourStep::Heal));
         let stuck = Some(Hint::Heal { node: NodeId(0) });
-        assert_eq!(TourStep::Heal.after_intent(stuck, &act("heal")), Some(TourStep::Closing));
-        assert_eq!(TourStep::Heal.after_intent(stuck, &Intent::Undo), Some(TourStep::Closing));
+        assert_eq!(TourStep::Heal.after_intent(stuck, &act("heal")), Some(TourStep::Inactive));
+        assert_eq!(TourStep::Heal.after_intent(stuck, &Intent::Undo), Some(TourStep::Inactive));
         assert_eq!(
             TourStep::Heal.after_intent(stuck, &Intent::StepEvents(-1)),
             None,
             "stepping back does not advance the tour"
         );
-        assert_eq!(TourStep::Closing.after_intent(None, &Intent::TogglePanel(Panel::Menu)), Some(TourStep::Inactive));
+        assert_eq!(TourStep::Cut.after_intent(None, &act(HEAL_ALL)), Some(TourStep::Inactive));
         assert_eq!(TourStep::Crash.after_intent(None, &Intent::SkipTour), Some(TourStep::Inactive));
         assert_eq!(TourStep::Inactive.after_intent(None, &act("crash n1")), None);
     }

@@ -23,7 +23,8 @@ use crate::runtime::driver::Driver;
 
 /// Returns whether an intent concerns the run, so that the imported history must be closed.
 pub fn needs_run_visible(intent: &Intent) -> bool {
-    let is_about_run = |panel: &Panel| matches!(panel, Panel::Settings | Panel::About | Panel::ClientRequest);
+    let is_about_run =
+        |panel: &Panel| matches!(panel, Panel::Settings | Panel::About | Panel::ClientRequest | Panel::Cluster);
     match intent {
         Intent::OpenScenario { .. } | Intent::RunScript(_) | Intent::Undo | Intent::ResetScene => true,
         Intent::TogglePanel(panel) => is_about_run(panel),

@@ -8,6 +8,7 @@ use stage::paint::RenderOptions;
 use stage::placement::arrangement::Arrangement;
 use ui_strings::fill;
 use ui_strings::format::diagnostic_text;
+use worker_api::controls::HEAL_ALL;
 use worker_api::frame::Position;
 use worker_api::{Request, RunSource, View};
 use yew::UseReducerDispatcher;
@@ -303,6 +304,12 @@ impl Controller {
         props.check_move.and_then(|check| check.emit(lines.to_owned()))
     }
 
+    fn allows_heal_all(&self) -> bool {
+        let spec = &self.props().spec;
+        let is_button = spec.buttons.iter().any(|button| button.lines == HEAL_ALL);
+        self.refusal(HEAL_ALL).is_none() && (is_button || spec.allows("restart") || spec.allows("resume"))
+    }
+
     pub fn handle(&self, intent: Intent) {
         match intent {
             Intent::Select(selection) => {
@@ -347,6 +354,10 @@ impl Controller {
             }
             Intent::Seek(to) => self.seek(to),
             Intent::ShowNotice(text) => self.show_notice(text),
+            // An author who allows only `heal` does not let the reader bring nodes back.
+            Intent::RunCommand(lines) if lines == HEAL_ALL && !self.allows_heal_all() => {
+                self.handle(Intent::RunCommand("heal".to_owned()));
+            }
             Intent::RunCommand(lines) => match self.refusal(&lines) {
                 Some(reason) => self.show_notice(reason),
                 None => {

@@ -132,7 +132,10 @@ impl Driver {
         }
         let is_undoable = match request {
             Request::Open { source } => matches!(source, RunSource::Counterexample { .. }),
-            request => matches!(request, Request::Execute { .. } | Request::Edit { .. } | Request::Configure { .. }),
+            request => matches!(
+                request,
+                Request::Perform { .. } | Request::Execute { .. } | Request::Edit { .. } | Request::Configure { .. }
+            ),
         };
         let notice = view.notice.as_ref().map(|notice| WorkerNotice { text: notice.to_string(), is_undoable });
         if matches!(request, Request::Open { source: RunSource::Script { .. } }) {

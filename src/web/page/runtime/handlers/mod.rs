@@ -10,6 +10,7 @@ mod why;
 use std::rc::Rc;
 
 use worker_api::Request;
+use worker_api::controls::Procedure;
 use worker_api::frame::Position;
 use yew::UseReducerDispatcher;
 
@@ -51,9 +52,18 @@ impl Handler<'_> {
     fn advance_tour(&self, intent: &Intent) {
         let Some(next) = self.state.tour.after_intent(self.state.hint(), intent) else { return };
         self.update(StateAction::SetTourStep(next));
-        if matches!(next, TourStep::Closing | TourStep::Inactive) {
+        if next == TourStep::Inactive {
             storage::save_tour_done();
         }
+    }
+
+    fn perform(&self, procedure: Procedure) {
+        // A dialog would hide the effect, and a new node may take the id of the selected one.
+        self.update(StateAction::SetPanel(None));
+        self.select(None);
+
+        self.driver.send(Request::Perform { at: self.driver.position(), procedure });
+        self.driver.set_playing(!self.is_stepping());
     }
 
     fn handle(&self, intent: Intent) {
@@ -86,6 +96,7 @@ impl Handler<'_> {
                 self.update(StateAction::CommandSent);
                 driver.run_command(line);
             }
+            Intent::Perform(procedure) => self.perform(procedure),
             Intent::ChangeSetting(line) => {
                 self.update(StateAction::CommandSent);
                 driver.send(Request::Configure { line, amend: state.has_changed_settings });

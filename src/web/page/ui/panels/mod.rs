@@ -7,6 +7,7 @@ mod about;
 mod caption;
 mod dock;
 mod drawer;
+mod experiments;
 mod gallery;
 mod hint;
 pub mod interval_rows;

@@ -9,6 +9,7 @@ use ui_strings::{fill, string_table};
 use yew::{Callback, Html, html};
 
 use super::caption::Caption;
+use super::experiments::experiment_offer;
 use super::hint::hint_pill;
 use super::side::{selection_card, why_panel};
 use super::tracks::branch_letter;
@@ -49,10 +50,12 @@ pub fn stage_footer(
             (None, None) => lesson,
         };
         let hint = state.hint();
+        let has_room_for_offer = !shows_details && hint.is_none() && state.selection.is_none();
         html! {
             <>
                 if !shows_details { <Caption view={view.clone()} {is_playing} /> }
                 if let Some(hint) = hint { { hint_pill(strings, &view.frame, hint, on_intent) } }
+                if has_room_for_offer { { experiment_offer(strings, &view.controls.experiments, on_intent) } }
                 if let Some(card) = (!shows_details).then(card).flatten() {
                     <div class="stage-card" tabindex="0" role="group" aria-label={strings.details}>{ card }</div>
                 }

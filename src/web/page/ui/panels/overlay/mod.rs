@@ -1,5 +1,6 @@
 //! Modal dialogs: the menu, the options, the help and others. At most one is open, and Escape closes it.
 
+mod cluster;
 mod command;
 mod help;
 mod incident;
@@ -12,6 +13,7 @@ mod workload;
 
 use std::rc::Rc;
 
+use cluster::cluster_panel;
 use command::CommandForm;
 use help::Help;
 use incident::IncidentEditor;
@@ -122,6 +124,7 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
             menu(strings, catalog.as_ref(), view.as_ref(), props.is_side_by_side, on_intent),
         ),
         Panel::More => ("more-dialog", strings.menu.to_owned(), more_menu(props)),
+        Panel::Cluster => ("cluster-dialog", strings.cluster_controls.to_owned(), cluster_panel(props)),
         Panel::About => {
             let title = view.as_ref().map(|view| view.run.caption.to_string()).filter(|title| !title.is_empty());
             (

@@ -2,6 +2,7 @@
 
 use stage::gesture::Tool;
 use ui_strings::{Strings, fill, string_table};
+use worker_api::controls::HEAL_ALL;
 use yew::{Callback, Html, Properties, component, html, use_mut_ref};
 
 use crate::model::intent::Intent;
@@ -13,6 +14,7 @@ use crate::ui::widgets::switch::switch;
 
 string_table! {
     struct ToolStrings {
+        cluster_note: "Add or remove nodes, and set latency and loss", "增删节点，设置延迟和丢包";
         workload: "Workload", "负载";
         workload_note: "Clients keep sending requests while this is on", "开启时，客户端会持续发送请求";
     }
@@ -43,7 +45,8 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     // A tool stays once it has appeared, so that it keeps its place and the focus.
     let needed = use_mut_ref(|| (false, false));
     let (needs_heal, needs_undo) = &mut *needed.borrow_mut();
-    *needs_heal |= view.timeline.faults.iter().any(|fault| fault.from <= view.frame.at.time);
+    *needs_heal |=
+        view.controls.has_faults || view.timeline.faults.iter().any(|fault| fault.from <= view.frame.at.time);
     *needs_undo |= view.undo.is_some() || *has_previous_run;
     let tool_button = |which: Tool, name: &'static str, label: &'static str, keys: &'static str| {
         let pressed = if *tool == which { "true" } else { "false" };
@@ -62,11 +65,14 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
             <button onclick={Intent::TogglePanel(Panel::ClientRequest).on_click(on_intent)} title={strings.command_button}>
                 { icon("pencil") }<span>{ strings.command_button }</span>
             </button>
+            <button onclick={Intent::TogglePanel(Panel::Cluster).on_click(on_intent)} title={own.cluster_note}>
+                { icon("sliders") }<span>{ strings.cluster_controls }</span>
+            </button>
             if let Some(workload) = &view.workload {
                 { switch(own.workload, own.workload_note.to_owned(), workload.is_on, Intent::RunCommand(workload.command.clone()).on_click(on_intent)) }
             }
             if *shows_all || *needs_heal {
-                <button class={heal_class} onclick={Intent::RunCommand("heal".into()).on_click(on_intent)} title={format!("{} (H)", strings.heal_all)}>
+                <button class={heal_class} onclick={Intent::RunCommand(HEAL_ALL.into()).on_click(on_intent)} title={format!("{} (H)", strings.heal_all)}>
                     { icon("mend") }<span>{ strings.heal_all }</span>
                 </button>
             }
