@@ -253,7 +253,7 @@ impl Settings {
     pub fn placement_script(&self) -> String {
         match self.absent.as_slice() {
             [] => self.topology.to_string(),
-            absent => format!("{}absent {}\n", self.topology, absent.join(" ")),
+            absent => format!("{}absent-nodes {}\n", self.topology, absent.join(" ")),
         }
     }
 

@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 
 use catalogue::SYSTEMS;
 use worker_api::controls::{HEAL_ALL, Procedure};
-use worker_api::{Reply, Request};
+use worker_api::frame::Position;
+use worker_api::{Reply, Request, View};
 
 use super::{User, for_systems};
 use crate::chinese::Audit;
 
-/// One line per experiment: the system, the label, and the phrases that then appear in this order in the status or on the
-/// timeline. `heal all` stands for pressing Heal all.
+/// One line per experiment: the system, the label, and the phrases that then appear in this order among the
+/// [`visible_texts`]. `heal all` stands for pressing Heal all.
 const EFFECTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/it/controls/effects.txt");
 
 fn effects(system: &str) -> Vec<Vec<String>> {
@@ -19,11 +20,22 @@ fn effects(system: &str) -> Vec<Vec<String>> {
     rows.map(|row| row.split(" | ").map(str::to_owned).collect()).collect()
 }
 
+/// The status, the timeline's marks and the data on each card.
+fn visible_texts(view: &View, since: Position) -> Vec<String> {
+    let marks = view.timeline.marks.iter().filter(|mark| (since..=view.frame.at).contains(&mark.at));
+    let mut texts: Vec<String> = marks.map(|mark| mark.text.to_string()).collect();
+    texts.push(view.frame.status.sentence.to_string());
+    for node in &view.frame.nodes {
+        texts.extend(node.view.data.iter().map(|datum| format!("{} has {} = {}.", node.name, datum.key, datum.value)));
+    }
+    texts
+}
+
 fn check_effect(mut user: User, index: u32, phrases: &[String]) -> Result<(), String> {
     user.perform(Procedure::Experiment(index));
 
     let mut since = user.view.frame.at;
-    let mut story: Vec<String> = Vec::new();
+    let mut story = BTreeSet::new();
     for phrase in phrases {
         if *phrase == HEAL_ALL {
             assert!(user.view.controls.experiments.is_empty(), "an offer during a fault");
@@ -32,17 +44,20 @@ fn check_effect(mut user: User, index: u32, phrases: &[String]) -> Result<(), St
             continue;
         }
         let is_seen = user.sees(|view| {
-            let marks = view.timeline.marks.iter().filter(|mark| (since..=view.frame.at).contains(&mark.at));
-            marks.map(|mark| &mark.text).chain([&view.frame.status.sentence]).any(|text| {
-                story.extend((!story.contains(&text.to_string())).then(|| text.to_string()));
-                text.contains(phrase)
-            })
+            let texts = visible_texts(view, since);
+            let has_phrase = texts.iter().any(|text| text.contains(phrase));
+            story.extend(texts);
+            has_phrase
         });
         if !is_seen {
             return Err(format!("`{phrase}` is not in {story:?}"));
         }
     }
 
+    // An opening may end with a fault of its own.
+    if user.view.controls.has_faults {
+        user.execute(HEAL_ALL);
+    }
     assert!(user.sees(|view| view.controls.experiments.len() == 3), "no offer after {phrases:?}");
     assert_eq!(user.view.schedule.iter().find(|entry| entry.no_effect.is_some()), None);
     Ok(())

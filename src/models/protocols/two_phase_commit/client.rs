@@ -10,6 +10,7 @@ use text::Text;
 use super::config::Config;
 use super::message::{Goal, Message, Reading, TxId};
 use super::node::Ctx;
+use super::numbering::transaction_id;
 use super::reason::AbortReason;
 use super::{Input, Timer, TwoPhaseCommit};
 
@@ -146,10 +147,7 @@ impl Client {
         }
         let Some((order, via, goal)) = self.queue.pop_front() else { return };
         let operation = ctx.invoke(order.clone());
-        // Clients take transaction ids round-robin, so ids are unique without coordination.
-        let ordinal = self.me.0 - self.config.first_client();
-        let number = (operation.number - 1) * u64::from(self.config.clients) + u64::from(ordinal) + 1;
-        let tx = TxId(number as u32);
+        let tx = transaction_id(&self.config, ctx.presence(), self.me, operation.number);
         self.pending = Some(PendingTransaction { operation, tx, order, via, is_sent: false, goal });
         ctx.set_timer(Timer::Request, self.config.request_timeout);
         if self.connected_peers.contains(&via) {

@@ -64,6 +64,7 @@ mod input;
 mod interactive;
 mod message;
 mod node;
+mod numbering;
 mod participant;
 mod projection;
 mod properties;

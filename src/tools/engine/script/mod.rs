@@ -100,7 +100,7 @@ pub const KEYWORDS: &[&str] = &[
     "option",
     "zone",
     "rtt",
-    "absent",
+    "absent-nodes",
     "flaw",
     "run",
     "at",
@@ -200,7 +200,7 @@ impl Script {
             }
             "zone" => self.zones.push(ZoneLine::parse(&mut line, number)?),
             "rtt" => self.round_trips.push(RttLine::parse(&mut line, number)?),
-            "absent" => loop {
+            "absent-nodes" => loop {
                 self.absent.push(Token::name(line.word("a node name")?, number));
                 if line.is_at_end() {
                     break;

@@ -18,10 +18,9 @@ use crate::participant::{BranchState, LocalBranch};
 
 type TwoPhaseWorld = World<TwoPhaseCommit>;
 
-/// Returns the client that issued a transaction. Clients take ids round-robin.
+/// Returns the client that issued a transaction.
 fn client(world: &TwoPhaseWorld, tx: TxId) -> NodeId {
-    let config = world.config();
-    NodeId(config.first_client() + (tx.0.saturating_sub(1) % u32::from(config.clients.max(1))) as u16)
+    crate::numbering::issuer(world.config(), world.presence(), tx)
 }
 
 /// Returns the participants that are in doubt about `tx`, including crashed ones with a prepare record on disk.
