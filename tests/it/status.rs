@@ -66,7 +66,7 @@ fn clients_that_serving_servers_do_not_serve() {
           Degraded: n2 and c1 are down. n1, n3, n4 and n5 keep serving.
           n2 和 c1 已宕机。n1、n3、n4 和 n5 继续提供服务。
         replication; run 1s; partition n1 | n2 n3; n2 promote; run 10s
-          Unavailable: n1 is cut off. n1 and n2 act as the primary, but only n2 accepts writes. c1 and c2 still use servers that cannot serve. [n1 c1 c2 -cannot commit] [n2 n3 +accepts writes]
+          Unavailable: n1 is cut off. n1 and n2 act as the primary, but only n2 accepts writes. c1 and c2 still use servers that cannot serve. [n1 -cannot commit] [n2 n3 +accepts writes]
           n1 已被隔离。n1 和 n2 都自认为是主节点，但只有 n2 能写入。c1 和 c2 仍在使用无法服务的节点。 [无法提交] [可写入]
         lock_service; run 2s; cut c1 leader
           Degraded: The link between c1 and n3 is cut. n3 leads. c1 cannot reach the leader.
@@ -111,13 +111,13 @@ fn a_leader_and_its_quorum() {
           Degraded: The disk of n2 is slow. All 5 servers keep serving.
           n2 的磁盘变慢。5 台服务器都继续提供服务。
         etcd/opening; isolate n3; run 5s
-          Degraded: n3 is cut off. n1 and n2 keep serving. [n1 n2 c1 c2 c3 +serving] [n3 -cannot commit]
+          Degraded: n3 is cut off. n1 and n2 keep serving. [n1 n2 c1 c2 c3 r1 +serving] [n3 -cannot commit]
           n3 已被隔离。n1 和 n2 继续提供服务。 [正常] [无法提交]
         etcd/opening; cut n1 n3; run 5s
           Degraded: The link between n1 and n3 is cut. n1 and n2 keep serving.
           n1 与 n3 之间的链路已断开。n1 和 n2 继续提供服务。
         etcd/opening; partition n1 | n2 | n3; run 5s
-          Unavailable: The network is split into 3 parts. No quorum: writes must wait. [n1 c1 -cannot commit] [n2 c2 -cannot commit] [n3 c3 -cannot commit]
+          Unavailable: The network is split into 3 parts. No quorum: writes must wait. [n1 -cannot commit] [n2 -cannot commit] [n3 -cannot commit]
           网络分成了 3 个分区。凑不齐多数派：写请求只能等待。 [无法提交] [无法提交] [无法提交]
         zab/opening; isolate n1; run 20s
           Degraded: n1 is cut off. n2, n3, n4 and n5 keep serving. [n1 -cannot commit] [n2 n3 n4 n5 c1 c2 +serving]
@@ -150,8 +150,8 @@ fn locks_and_their_holders() {
           Healthy: c1 holds the lock; c2 and c3 wait.
           c1 持有锁，c2 和 c3 在等待。
         lock_queue; c1 lock printer; run 1s; cut c1 b1; run 4s
-          Degraded: c1 is cut off but still holds the lock; its lease ends in 6 s. [c1 -cut off] [c2 c3 b1 n1 r1 +serving]
-          c1 已被隔离，但仍持有锁；租约 6 秒后到期。 [被隔离] [正常服务]
+          Degraded: c1 is cut off but still holds the lock; its lease ends in 6 s.
+          c1 已被隔离，但仍持有锁；租约 6 秒后到期。
         lock_queue; c1 lock printer; run 1s; crash b1
           Unavailable: b1 is down. No lock request gets through. c1 holds the lock.
           b1 已宕机。加锁请求都无法处理。c1 持有锁。

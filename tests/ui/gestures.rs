@@ -113,12 +113,12 @@ async fn the_cut_tool_cuts_the_links_it_crosses() {
     page.press("h").await;
     page.find("button", "link n1 n2").await;
     page.wait_for_rest().await;
-    // Holding the key works like the tool. A stroke below a node and its clients is a partition.
+    // Holding the key works like the tool. A stroke below the first row is a partition.
     let (x, y) = (x1, y1);
     let arc = [(x - 150, y + 10), (x - 90, y + 100), (x, y + 120), (x + 90, y + 100), (x + 150, y + 10)];
     page.holding("x", page.stroke(&arc)).await;
     page.find("button", "link n1 n3, cut").await;
-    assert_script_has(&page, "partition n1 c1 c2 | n2 n3").await;
+    assert_script_has(&page, "partition n1 c1 | n2 n3 c2").await;
 }
 
 #[wasm_bindgen_test]

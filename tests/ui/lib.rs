@@ -38,6 +38,7 @@ mod recordings;
 mod side_by_side;
 mod timeline;
 mod tutorial;
+mod walls;
 mod why;
 mod workers;
 mod zones;

@@ -51,6 +51,7 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         board: P::board(world),
         membership,
         locks: P::locks(world),
+        plan: None,
         status: Default::default(),
     };
     Frame { status: cluster_status(run, &frame), ..frame }

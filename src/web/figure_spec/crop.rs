@@ -52,10 +52,13 @@ impl Crop {
     /// Crops a frame that is not translated yet.
     pub fn apply(&self, frame: &mut Frame) {
         for node in &mut frame.nodes {
+            let mut card = frame.plan.as_mut().and_then(|plan| plan.cards.get_mut(usize::from(node.id.0)));
             if let Some(label) = self.label(&node.name) {
+                card.iter_mut().for_each(|card| card.has_log = false);
                 node.view = relabelled(std::mem::take(&mut node.view), label);
             }
             if let Some((_, values)) = self.values.iter().find(|(name, _)| *name == node.name) {
+                card.iter_mut().for_each(|card| card.data = values.len());
                 node.view.data = chosen_data(&node.view, values, node.health);
             }
             node.view.epoch.take_if(|_| self.hides_epochs);

@@ -1,16 +1,19 @@
 //! Turns cut strokes and lasso selections into script commands. It uses no browser API.
 
+use describe::NodeId;
 use describe::reachability::connected_components;
-use describe::{NodeId, NodeKind};
-use itertools::Itertools;
+use itertools::{Either, Itertools};
 use rustc_hash::FxHashSet;
 use worker_api::frame::Frame;
 
 use crate::links::{DrawnLink, drawn_links, is_core, is_cut};
 use crate::node_set::NodeSet;
-use crate::placement::geometry::{Point, Segment};
-use crate::placement::layout::Layout;
+use crate::placement::arrangement::Arrangement;
+use crate::placement::cell::{Cell, HalfPlane};
+use crate::placement::geometry::{Point, Segment, point};
+use crate::placement::layout::{Layout, NodePlacement};
 use crate::placement::roster::side_index;
+use crate::placement::sketch::SketchedWall;
 use crate::selection::{node_name, node_names};
 
 /// Returns the nodes whose centres are inside a polygon.
@@ -34,12 +37,29 @@ fn is_inside(at: Point, polygon: &[Point]) -> bool {
 
 type Pair = (NodeId, NodeId);
 
-/// Returns the script lines for a cut along `stroke`, or `None` if it crosses no intact link.
+/// The effect of a stroke with the cut tool.
+pub struct Cut {
+    pub commands: String,
+    /// The stroke as a straight wall, in screen coordinates, if it divides the nodes like one.
+    wall: Option<SketchedWall>,
+}
+
+impl Cut {
+    /// Makes the new wall appear on the stroke, and keeps the present walls where they are.
+    pub fn sketch(&self, layout: &Layout, arrangement: &mut Arrangement) {
+        let Some(wall) = &self.wall else { return };
+        let line = wall.line.map(|at| layout.to_fraction(arrangement.to_stage(at)));
+        arrangement.sketch.walls = layout.straight_walls.clone();
+        arrangement.sketch.walls.push(SketchedWall { line, ..wall.clone() });
+    }
+}
+
+/// Returns the cut along `stroke`, or `None` if it separates nothing.
 ///
-/// If it separates groups of nodes, that is one `partition`, which also covers the links that are not drawn. Any other link
-/// that it crosses gets a `cut`.
-pub fn cut_commands(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Option<String> {
-    let pieces: Vec<Segment> = stroke.windows(2).map(|piece| Segment { a: piece[0], b: piece[1] }).collect();
+/// If it separates groups of nodes, that is one `partition` with every node on a side. Otherwise each link that it
+/// crosses gets a `cut`.
+pub fn cut_along(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Option<Cut> {
+    let pieces = segments(stroke);
     let is_crossed = |&(a, b): &Pair| layout.axis(a, b).is_some_and(|path| path.first_crossing(&pieces).is_some());
     let (mut crossed, mut intact) = (Vec::new(), Vec::new());
     let links = drawn_links(frame, layout, None);
@@ -55,15 +75,81 @@ pub fn cut_commands(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Option<
     for pair in hidden_mesh(frame, layout, &links) {
         if is_crossed(&pair) { crossed.push(pair) } else { intact.push(pair) }
     }
+
+    if let Some(halves) = halves(layout, stroke, &crossed, &intact) {
+        let wall = straight_wall(layout, stroke, &halves);
+        return Some(Cut { commands: partition_line(frame, &halves.into_iter().sorted().collect_vec()), wall });
+    }
+
     let sides = sides(layout, &crossed, &intact);
     let side_of = |id: NodeId| sides.iter().position(|side| side.contains(&id));
     let mut lines = Vec::new();
     if sides.len() > 1 {
-        lines.push(format!("partition {}", sides.iter().map(|side| node_names(frame, side)).join(" | ")));
+        lines.push(partition_line(frame, &sides));
     }
     let single = crossed[..visible_count].iter().filter(|&&(a, b)| side_of(a) == side_of(b));
     lines.extend(single.map(|&(a, b)| format!("cut {} {}", node_name(frame, a), node_name(frame, b))));
-    (!lines.is_empty()).then(|| lines.join("\n"))
+    (!lines.is_empty()).then(|| Cut { commands: lines.join("\n"), wall: None })
+}
+
+fn segments(points: &[Point]) -> Vec<Segment> {
+    points.iter().tuple_windows().map(|(&a, &b)| Segment { a, b }).collect()
+}
+
+fn partition_line(frame: &Frame, sides: &[Vec<NodeId>]) -> String {
+    format!("partition {}", sides.iter().map(|side| node_names(frame, side)).join(" | "))
+}
+
+/// Returns the nodes on the left and on the right of a stroke, extended at both ends, if it is meant to divide them: it
+/// passes all nodes, or it crosses all links between the halves, or all of those between servers.
+fn halves(layout: &Layout, stroke: &[Point], crossed: &[Pair], intact: &[Pair]) -> Option<[Vec<NodeId>; 2]> {
+    const FAR_PX: f64 = 1e5;
+    let chord = Segment { a: *stroke.first()?, b: *stroke.last()? };
+    let along = chord.direction();
+    let (before, after) = (chord.a.plus(along, -FAR_PX), chord.b.plus(along, FAR_PX));
+    let left_area =
+        [stroke, &[after, after.plus(along.right(), -FAR_PX), before.plus(along.right(), -FAR_PX), before]].concat();
+
+    // A stroke within one side of a partition leaves the other sides alone.
+    let passes = |node: &NodePlacement| (0.0..=chord.length()).contains(&chord.a.to(node.at).dot(along));
+    let passes_all = layout.placements.iter().all(passes) && chord.length() > layout.height.min(layout.width) / 2.0;
+    let is_affected =
+        |node: &&NodePlacement| passes_all || crossed.iter().any(|(end, _)| !layout.are_divided(node.id, *end));
+    let (left, right): (Vec<NodeId>, Vec<NodeId>) =
+        layout.placements.iter().filter(is_affected).partition_map(|node| {
+            if is_inside(node.at, &left_area) { Either::Left(node.id) } else { Either::Right(node.id) }
+        });
+
+    let is_between = |(a, b): &&Pair| left.binary_search(a).is_ok() != left.binary_search(b).is_ok();
+    let is_server = |id| layout.placement(id).is_some_and(|node| is_core(node.kind));
+    let joins_servers = |pair: &&Pair| is_server(pair.0) && is_server(pair.1);
+    let crosses_all = crossed.iter().all(|pair| is_between(&pair)) && !intact.iter().any(|pair| is_between(&pair));
+    let divides_servers = |pairs: &[Pair]| pairs.iter().filter(joins_servers).any(|pair| is_between(&pair));
+    let is_meant = passes_all || crosses_all || divides_servers(crossed) && !divides_servers(intact);
+    let is_new = left.iter().cartesian_product(&right).any(|(a, b)| !layout.are_divided(*a, *b));
+    (is_meant && is_new).then_some([left, right])
+}
+
+/// Returns the straight line through a stroke, or `None` if the stroke bends around a node.
+fn straight_wall(layout: &Layout, stroke: &[Point], [left, right]: &[Vec<NodeId>; 2]) -> Option<SketchedWall> {
+    /// The sine of the angle up to which a hand's stroke counts as vertical or horizontal.
+    const SNAP: f64 = 0.15;
+    let middle = stroke.iter().fold(Point::default(), |sum, at| sum.plus(*at, 1.0 / stroke.len() as f64));
+    let drawn = stroke.first()?.to(*stroke.last()?).unit().right();
+    let snap = |value: f64| if value.abs() < SNAP { 0.0 } else { value };
+    let planes = [point(snap(drawn.x), snap(drawn.y)).unit(), drawn]
+        .map(|normal| HalfPlane { normal, offset: normal.dot(middle) });
+
+    let holds = |plane: HalfPlane, ids: &[NodeId]| {
+        ids.iter().filter_map(|id| layout.placement(*id)).all(|node| plane.excess(node.at) <= node.half_size.y / 2.0)
+    };
+    let plane = planes.into_iter().find(|plane| holds(*plane, left) && holds(plane.opposite(), right))?;
+    Some(SketchedWall {
+        line: Cell::of(layout.field).chord(plane)?,
+        left: left.iter().copied().collect(),
+        right: right.iter().copied().collect(),
+        drops: Default::default(),
+    })
 }
 
 /// Returns the links between the servers of one side, if there are too many to draw.
@@ -78,7 +164,7 @@ fn hidden_mesh(frame: &Frame, layout: &Layout, drawn: &[DrawnLink]) -> Vec<Pair>
 
 /// Returns the sides that remain when the links in `intact` are kept and those in `crossed` are cut. Groups that no
 /// crossed link divides share a side, as do three clients that are cut off from one server. Groups without a crossed link
-/// are left out.
+/// join the largest side, unless a wall already separates them from it.
 fn sides(layout: &Layout, crossed: &[Pair], intact: &[Pair]) -> Vec<Vec<NodeId>> {
     let intact: FxHashSet<&Pair> = intact.iter().collect();
     let ids: Vec<NodeId> = layout.placements.iter().map(|placement| placement.id).collect();
@@ -95,6 +181,13 @@ fn sides(layout: &Layout, crossed: &[Pair], intact: &[Pair]) -> Vec<Vec<NodeId>>
             None => sides.push(group.clone()),
         }
     }
+
+    if let Some(largest) = sides.iter_mut().max_by_key(|side| side.len()) {
+        let anchor = largest[0];
+        let others = groups.iter().filter(|group| !is_affected(group)).flatten();
+        largest.extend(others.filter(|id| !layout.are_divided(anchor, **id)));
+        largest.sort();
+    }
     sides
 }
 
@@ -103,32 +196,28 @@ pub fn heal_partition_command(frame: &Frame) -> String {
     format!("heal {}", frame.status.sides.iter().map(|side| node_names(frame, &side.members)).join(" | "))
 }
 
-fn is_server(frame: &Frame, id: NodeId) -> bool {
-    frame.nodes.get(usize::from(id.0)).is_some_and(|node| node.kind != NodeKind::Client)
-}
-
-/// Returns the command that separates a group from the other nodes, such as `partition n1 n2 | n3`, or `None` if either
-/// side is empty. Clients stay connected to both sides unless the group contains one.
+/// Returns the command that separates a group from all other visible nodes, such as `partition n1 n2 | n3 c1`, or `None`
+/// if either side is empty.
 pub fn partition_command(frame: &Frame, group: NodeSet) -> Option<String> {
-    let with_clients = group.iter().any(|id| !is_server(frame, id));
-    let candidates = frame.nodes.iter().map(|node| node.id).filter(|&id| with_clients || is_server(frame, id));
-    let (inside, outside): (Vec<NodeId>, Vec<NodeId>) = candidates.partition(|&id| group.contains(id));
-    if inside.is_empty() || outside.is_empty() {
-        return None;
-    }
-    Some(format!("partition {} | {}", node_names(frame, &inside), node_names(frame, &outside)))
+    let visible = frame.nodes.iter().filter(|node| frame.shows(node)).map(|node| node.id);
+    let (inside, outside): (Vec<NodeId>, Vec<NodeId>) = visible.partition(|&id| group.contains(id));
+    (!inside.is_empty() && !outside.is_empty()).then(|| partition_line(frame, &[inside, outside]))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::placement::geometry::point;
     use crate::placement::layout::tests::{five_servers, layout_of};
+    use describe::NodeKind;
 
     fn cluster() -> (Frame, Layout) {
         let frame = five_servers();
         let layout = layout_of(&frame);
         (frame, layout)
+    }
+
+    fn cut_commands(frame: &Frame, layout: &Layout, stroke: &[Point]) -> Option<String> {
+        cut_along(frame, layout, stroke).map(|cut| cut.commands)
     }
 
     fn horizontal(y: f64) -> [Point; 2] {
@@ -143,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stroke_that_separates_is_one_partition_and_clients_stay_with_their_server() {
+    fn a_stroke_that_separates_is_one_partition_of_all_nodes() {
         let (frame, layout) = cluster();
         let below = |id: usize| horizontal(layout.placements[id].at.y + layout.placements[id].half_size.y + 12.0);
         assert_eq!(cut_commands(&frame, &layout, &below(0)).unwrap(), "partition n1 c1 | n2 n3 n4 n5");
@@ -184,9 +273,9 @@ mod tests {
             [(-60.0, -60.0), (60.0, -60.0), (60.0, 60.0), (-60.0, 60.0)].map(|(x, y)| point(at.x + x, at.y + y));
         let group = enclosed_nodes(&layout, &square);
         assert_eq!(group.iter().collect::<Vec<_>>(), [NodeId(1)]);
-        assert_eq!(partition_command(&frame, group).unwrap(), "partition n2 | n1 n3 n4 n5");
+        assert_eq!(partition_command(&frame, group).unwrap(), "partition n2 | n1 n3 n4 n5 c1");
         let with_client: NodeSet = [NodeId(0), NodeId(5)].into_iter().collect();
         assert_eq!(partition_command(&frame, with_client).unwrap(), "partition n1 c1 | n2 n3 n4 n5");
-        assert_eq!(partition_command(&frame, (0..5).map(NodeId).collect()), None, "the other side would be empty");
+        assert_eq!(partition_command(&frame, (0..6).map(NodeId).collect()), None, "the other side would be empty");
     }
 }

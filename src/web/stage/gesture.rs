@@ -21,9 +21,10 @@ pub struct Pointer {
 }
 
 /// The gesture that a press starts if the pointer then moves.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub enum DragAction {
-    Move(NodeId),
+    /// With the vector from the pointer to the node's centre, which stays the same.
+    Move(NodeId, Point),
     Lasso,
     Cut,
     Pan,
@@ -43,6 +44,7 @@ enum Phase {
     Moving {
         id: i32,
         node: NodeId,
+        grip: Point,
     },
     Drawing {
         id: i32,
@@ -108,7 +110,7 @@ impl Gesture {
                 return false;
             }
             self.phase = match action {
-                DragAction::Move(node) => Phase::Moving { id: pointer.id, node },
+                DragAction::Move(node, grip) => Phase::Moving { id: pointer.id, node, grip },
                 DragAction::Pan => Phase::Panning { id: pointer.id, last: from.at },
                 DragAction::Lasso | DragAction::Cut => {
                     Phase::Drawing { id: pointer.id, is_cut: action == DragAction::Cut, line: vec![from.at] }
@@ -117,7 +119,9 @@ impl Gesture {
             };
         }
         match &mut self.phase {
-            Phase::Moving { id, node } if *id == pointer.id => arrangement.move_node(*node, pointer.at, size),
+            Phase::Moving { id, node, grip } if *id == pointer.id => {
+                arrangement.move_node(*node, pointer.at.plus(*grip, 1.0), size)
+            }
             Phase::Drawing { id, line: stroke, .. } if *id == pointer.id => {
                 if stroke.last().is_some_and(|last| last.distance(pointer.at) < MIN_POINT_DISTANCE_PX) {
                     return false;
@@ -230,7 +234,7 @@ mod tests {
     #[test]
     fn a_small_movement_is_still_a_click() {
         let (mut gesture, mut arrangement) = (Gesture::default(), Arrangement::default());
-        gesture.press(mouse(100.0, 100.0), DragAction::Move(NodeId(0)));
+        gesture.press(mouse(100.0, 100.0), DragAction::Move(NodeId(0), Point::default()));
         assert!(!gesture.move_to(mouse(102.0, 101.0), &mut arrangement, SIZE));
         assert_eq!(gesture.release(mouse(102.0, 101.0)), GestureOutcome::Click(point(102.0, 101.0)));
         assert!(arrangement.is_default());
@@ -239,9 +243,9 @@ mod tests {
     #[test]
     fn dragging_a_node_moves_it_and_nothing_else() {
         let (mut gesture, mut arrangement) = (Gesture::default(), Arrangement::default());
-        gesture.press(mouse(100.0, 100.0), DragAction::Move(NodeId(2)));
-        assert!(gesture.move_to(mouse(500.0, 300.0), &mut arrangement, SIZE));
-        assert_eq!(arrangement.moved(NodeId(2)), Some(point(0.5, 0.5)));
+        gesture.press(mouse(100.0, 100.0), DragAction::Move(NodeId(2), point(20.0, 0.0)));
+        assert!(gesture.move_to(mouse(480.0, 300.0), &mut arrangement, SIZE));
+        assert_eq!(arrangement.dragged, Some((NodeId(2), point(0.5, 0.5))));
         assert_eq!(gesture.release(mouse(500.0, 300.0)), GestureOutcome::Arranged);
     }
 
@@ -273,7 +277,7 @@ mod tests {
     #[test]
     fn two_fingers_zoom_and_neither_clicks() {
         let (mut gesture, mut arrangement) = (Gesture::default(), Arrangement::default());
-        gesture.press(finger(1, 400.0, 300.0), DragAction::Move(NodeId(0)));
+        gesture.press(finger(1, 400.0, 300.0), DragAction::Move(NodeId(0), Point::default()));
         gesture.press(finger(2, 600.0, 300.0), DragAction::None);
         gesture.move_to(finger(1, 300.0, 300.0), &mut arrangement, SIZE);
         gesture.move_to(finger(2, 700.0, 300.0), &mut arrangement, SIZE);

@@ -7,7 +7,6 @@ use litemap::LiteMap;
 use worker_api::frame::{Frame, LinkDirection, LinkFrame, LinkState, NodeFrame};
 
 use crate::placement::layout::{Layout, Pattern};
-use crate::placement::roster::side_index;
 use crate::selection::Selection;
 
 /// With more servers, the links between them would hide everything else.
@@ -53,7 +52,7 @@ pub fn is_core(kind: NodeKind) -> bool {
 
 /// Returns the links to draw, sorted: those in use, those with a fault that no wall shows, and those of `focus`.
 pub fn drawn_links(frame: &Frame, layout: &Layout, focus: Option<Selection>) -> Vec<DrawnLink> {
-    let mut links = Links { frame, layout, drawn: LiteMap::new() };
+    let mut links = Links { layout, drawn: LiteMap::new() };
     for (a, b) in structural_pairs(frame, layout) {
         links.add(a, b).into_iter().for_each(|drawn| drawn.is_structural = true);
     }
@@ -76,7 +75,7 @@ pub fn drawn_links(frame: &Frame, layout: &Layout, focus: Option<Selection>) -> 
     let is_focused = |id| focus == Some(Selection::Node(id));
     for link in &frame.links {
         let is_wanted = if is_faulty(link) {
-            links.drawn.len() < MAX_LINES && !links.are_divided(link.a, link.b)
+            links.drawn.len() < MAX_LINES && !layout.are_divided(link.a, link.b)
         } else {
             link.state == LinkState::Open && (is_focused(link.a) || is_focused(link.b))
         };
@@ -87,21 +86,16 @@ pub fn drawn_links(frame: &Frame, layout: &Layout, focus: Option<Selection>) -> 
 }
 
 struct Links<'a> {
-    frame: &'a Frame,
     layout: &'a Layout,
     drawn: LiteMap<(NodeId, NodeId), DrawnLink>,
 }
 
 impl Links<'_> {
-    fn are_divided(&self, a: NodeId, b: NodeId) -> bool {
-        side_index(self.frame, a) != side_index(self.frame, b)
-    }
-
     /// Returns `None` unless the ends are two visible nodes.
     fn add(&mut self, one: NodeId, other: NodeId) -> Option<&mut DrawnLink> {
         let (a, b) = (one.min(other), one.max(other));
         self.layout.placement(a).and(self.layout.placement(b)).filter(|_| a != b)?;
-        let crosses_wall = self.are_divided(a, b);
+        let crosses_wall = self.layout.are_divided(a, b);
         let new = DrawnLink { link: idle_link(a, b), is_structural: false, is_busy: false, crosses_wall };
         Some(self.drawn.entry((a, b)).or_insert(new))
     }

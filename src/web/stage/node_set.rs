@@ -3,7 +3,7 @@
 use describe::NodeId;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct NodeSet(u128);
+pub struct NodeSet(pub(crate) u128);
 
 impl NodeSet {
     pub fn contains(self, id: NodeId) -> bool {

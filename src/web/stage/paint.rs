@@ -80,6 +80,8 @@ pub struct Painter {
     spare: DisplayList,
     palette: Palette,
     layout: Layout,
+    /// `layout` without the drag in progress, the zoom and the pan.
+    plain_layout: Layout,
     /// The nodes that `layout` was computed for.
     roster: Roster,
     arrangement: Arrangement,
@@ -108,6 +110,7 @@ impl Painter {
             spare: DisplayList::default(),
             palette,
             layout: Layout::default(),
+            plain_layout: Layout::default(),
             roster: Roster::default(),
             arrangement: Arrangement::default(),
             screen: Screen::default(),
@@ -151,9 +154,30 @@ impl Painter {
     }
 
     fn lay_out(&mut self) {
+        let size = (self.size.0 / self.magnification(), self.size.1 / self.magnification());
+        self.plain_layout = Layout::sketched(self.screen, &self.roster, size, &self.arrangement.sketch);
+        self.arrange();
+    }
+
+    fn arrange(&mut self) {
         self.shown = None;
-        let (width, height) = (self.size.0 / self.magnification(), self.size.1 / self.magnification());
-        self.layout = Layout::for_roster(self.screen, &self.roster, width, height).arranged(&self.arrangement);
+        self.layout = self.plain_layout.clone().arranged(&self.arrangement);
+    }
+
+    fn update_layout(&mut self, roster: Roster, RenderOptions { arrangement, screen, .. }: &RenderOptions) {
+        let is_outdated =
+            roster != self.roster || *screen != self.screen || arrangement.sketch != self.arrangement.sketch;
+        if !is_outdated && *arrangement == self.arrangement {
+            return;
+        }
+        // The nodes follow the pointer at once.
+        if *screen != self.screen || arrangement.dragged.is_some() || !arrangement.has_same_viewport(&self.arrangement)
+        {
+            self.transitions.reset();
+        }
+
+        (self.roster, self.arrangement, self.screen) = (roster, arrangement.clone(), *screen);
+        if is_outdated { self.lay_out() } else { self.arrange() }
     }
 
     pub fn set_palette(&mut self, palette: Palette) {
@@ -163,22 +187,13 @@ impl Painter {
 
     /// Paints a frame. Returns true if a transition is in progress and needs another repaint.
     pub fn paint(&mut self, canvas: &dyn Canvas, frame: &Frame, options: &RenderOptions, elapsed_ms: f64) -> bool {
-        let roster = Roster::of(frame);
-        if options.arrangement != self.arrangement || options.screen != self.screen {
-            // The nodes follow the pointer at once.
-            self.transitions.reset();
-            (self.roster, self.arrangement, self.screen) = (roster, options.arrangement.clone(), options.screen);
-            self.lay_out();
-        } else if roster != self.roster {
-            self.roster = roster;
-            self.lay_out();
-        }
+        self.update_layout(Roster::of(frame), options);
         self.transitions.begin_frame(if options.reduced_motion { f64::INFINITY } else { elapsed_ms });
         if options.is_moving && options.rate > 0.0 && !options.reduced_motion {
             self.dash_offset = advance_dash_offset(self.dash_offset, elapsed_ms);
         }
         let scale = self.pixel_ratio * self.magnification();
-        let layout = self.transitions.layout(&self.layout);
+        let layout = self.transitions.layout(&self.layout, frame);
         canvas.set_scale(scale);
         let whole = Area { x: 0.0, y: 0.0, w: layout.width, h: layout.height };
         let display_list = self.is_incremental.then(|| RefCell::new(std::mem::take(&mut self.spare)));

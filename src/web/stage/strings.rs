@@ -22,6 +22,16 @@ string_table! {
         stored: "not committed", "未提交";
         partition: "partition", "网络分区";
         nothing_to_cut: "Nothing was cut. Draw across a line between two nodes.", "没有断开任何链路。请划过两个节点之间的连线。";
+        reaches_both_sides: "reaches both sides", "与两侧均连通";
+        reaches_several_sides: "between the sides", "与多侧连通";
+        use_cut_tool: "To cut these links, choose Cut links and draw again.", "要断开这些链路，请先选择“断网”再划线。";
         heal_partition: "Heal the partition", "恢复网络分区";
+    }
+}
+
+impl StageStrings {
+    /// The label of the nodes that are on none of `sides` sides.
+    pub fn bridge_label(&self, sides: usize) -> &'static str {
+        if sides == 2 { self.reaches_both_sides } else { self.reaches_several_sides }
     }
 }

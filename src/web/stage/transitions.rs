@@ -5,10 +5,12 @@ use std::hash::BuildHasher;
 
 use describe::NodeId;
 use rustc_hash::{FxBuildHasher, FxHashMap};
+use worker_api::frame::Frame;
 
 use crate::placement::geometry::point;
 use crate::placement::layout::Layout;
 use crate::placement::routing::RouteCache;
+use crate::selection::node_name;
 
 /// The time after which 1% of a distance remains.
 const DURATION_MS: f64 = 650.0;
@@ -17,8 +19,10 @@ const DECAY_RATE: f64 = 4.6;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Key {
-    X(NodeId),
-    Y(NodeId),
+    /// These three have the hash of a node's name, because its id shifts when another node is added.
+    X(u64),
+    Y(u64),
+    HalfWidth(u64),
     Wall,
     Crown(NodeId),
     Ticket(u64),
@@ -72,13 +76,16 @@ impl Transitions {
     }
 
     /// Returns `target` with its nodes on their way there.
-    pub fn layout<'a>(&mut self, target: &'a Layout) -> Cow<'a, Layout> {
+    pub fn layout<'a>(&mut self, target: &'a Layout, frame: &Frame) -> Cow<'a, Layout> {
         let mut layout = Cow::Borrowed(target);
         for (index, placement) in target.placements.iter().enumerate() {
-            let (id, to) = (placement.id, placement.at);
+            let id = FxBuildHasher.hash_one(node_name(frame, placement.id));
+            let to = placement.at;
             let at = point(self.follow(Key::X(id), None, to.x), self.follow(Key::Y(id), None, to.y));
-            if at != to {
+            let growth = self.follow(Key::HalfWidth(id), None, placement.half_size.x) / placement.half_size.x;
+            if at != to || growth != 1.0 {
                 let layout = layout.to_mut();
+                layout.placements[index].half_size = placement.half_size.times(growth);
                 (layout.placements[index].at, layout.routes) = (at, RouteCache::straight());
             }
         }
@@ -93,8 +100,6 @@ impl Transitions {
 
 #[cfg(test)]
 mod tests {
-    use worker_api::frame::Frame;
-
     use super::*;
     use crate::placement::layout::tests::{layout_of, partitioned};
 
@@ -115,16 +120,19 @@ mod tests {
 
     #[test]
     fn nodes_glide_to_their_sides_except_in_the_first_picture() {
-        let whole = layout_of(&Frame::cluster(3, 0));
-        let divided = layout_of(&partitioned(Frame::cluster(3, 0), &[0]));
+        let frame = Frame::cluster(4, 0);
+        let whole = layout_of(&frame);
+        let divided = layout_of(&partitioned(Frame::cluster(4, 0), &[0, 2]));
         let mut transitions = Transitions::default();
         transitions.begin_frame(16.0);
-        assert_eq!(*transitions.layout(&whole), whole);
+        assert_eq!(*transitions.layout(&whole, &frame), whole);
         transitions.begin_frame(100.0);
-        let [from, at, to] = [&whole, &*transitions.layout(&divided), &divided].map(|layout| layout.placements[0].at);
+        let moved = (0..4).find(|&id| whole.placements[id].at.distance(divided.placements[id].at) > 9.0).unwrap();
+        let [from, at, to] =
+            [&whole, &*transitions.layout(&divided, &frame), &divided].map(|layout| layout.placements[moved].at);
         assert!(transitions.is_moving() && at.distance(from) > 1.0 && at.distance(to) > 1.0);
         transitions.reset();
         transitions.begin_frame(16.0);
-        assert_eq!(*transitions.layout(&divided), divided);
+        assert_eq!(*transitions.layout(&divided, &frame), divided);
     }
 }

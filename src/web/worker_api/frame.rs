@@ -10,6 +10,7 @@ use sim::{NodeId, NodeKind, OperationId, Span, Time};
 use text::Text;
 
 use crate::outage::Outage;
+use crate::stage_plan::StagePlan;
 use crate::status::ClusterStatus;
 
 pub use sim::{Roster, Topology, TopologyPreset};
@@ -38,6 +39,8 @@ pub struct Frame {
     pub board: Vec<Section>,
     /// The locks of the cluster; see [`ClusterView::locks`](describe::ClusterView::locks).
     pub locks: Vec<LockView>,
+    /// Set by a session. Without one, the stage fits this frame alone.
+    pub plan: Option<StagePlan>,
     pub status: ClusterStatus,
 }
 
@@ -308,6 +311,11 @@ pub struct Violation {
 }
 
 impl Frame {
+    /// Whether the stage shows a node. One that takes no part in the run is hidden, unless it is down or paused.
+    pub fn shows(&self, node: &NodeFrame) -> bool {
+        !node.view.is_idle || node.health != Health::Up || node.id.0 < self.membership.members && !node.is_absent
+    }
+
     /// Returns the first outage that affects the whole cluster, such as a missing leader or quorum.
     pub fn cluster_outage(&self) -> Option<&Outage> {
         self.outages.iter().find(|outage| outage.waiter.is_none())

@@ -37,6 +37,7 @@ pub mod recording_link;
 pub mod search;
 pub mod seed_queue;
 pub mod share;
+pub mod stage_plan;
 pub mod status;
 mod suggest;
 pub mod system_name;

@@ -13,8 +13,8 @@ pub struct ClusterStatus {
     pub finding: Text,
     /// For example `n3 is cut off. n1 and n2 keep serving.`
     pub sentence: Text,
-    /// Empty unless the network is partitioned. Otherwise every node that takes part is on exactly one side, and the
-    /// sides are sorted by their first member.
+    /// Empty unless the network is partitioned. No message can pass between two sides; a node that reaches several is
+    /// on none. They are sorted by their first member.
     pub sides: Vec<Side>,
 }
 
@@ -50,7 +50,7 @@ pub enum StatusTopic {
     LostWrite,
 }
 
-/// The nodes on one side of a partition, with the clients that use them.
+/// The nodes on one side of a partition.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Side {
     /// Ascending.

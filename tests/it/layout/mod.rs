@@ -1,5 +1,6 @@
 //! The stage has no clutter: its geometry in every scenario and course figure, at several instants, on all common screens.
 
+pub mod motion;
 mod rules;
 
 use catalogue::SYSTEMS;
@@ -11,22 +12,24 @@ use figure_spec::course::Disclosure;
 use figure_spec::crop::Crop;
 use lab::session::Session;
 use sim::{Time, TopologyPreset};
-use stage::placement::layout::{Roster, Screen};
+use stage::placement::layout::{Layout, Roster, Screen};
 use ui_strings::{EN, ZH};
 use worker_api::course::Language;
 use worker_api::frame::{Frame, Position};
 use worker_api::{Reply, Request, RunSource, View};
 
+use self::motion::unexplained_move;
 use self::rules::Picture;
 use crate::course::{figures, spec};
 use crate::search_size;
 
-type Stage = (Screen, f64, f64);
+pub type Stage = (Screen, f64, f64);
 
-/// The default level, Details, a phone and a projector.
-const PAGE_STAGES: [Stage; 4] = [
+/// The default level on a desktop, a phone and a laptop; Details; and a projector.
+pub const PAGE_STAGES: [Stage; 5] = [
     (Screen::Desktop, 1_440.0, 660.0),
     (Screen::Phone, 390.0, 470.0),
+    (Screen::Desktop, 1_366.0, 410.0),
     (Screen::Desktop, 1_020.0, 580.0),
     (Screen::Projector, 1_920.0, 820.0),
 ];
@@ -53,14 +56,23 @@ fn check_run(name: &str, source: RunSource, start: Time, crop: &Crop, stages: &[
     let mut session = Session::without_look_ahead(SYSTEMS);
     let timeline = view(&mut session, Request::Open { source }).timeline;
     let (count, length) = (search_size(2, 12), timeline.end.since(start).0);
-    let even = (1..=count).map(|step| Time(start.0 + length * step / count));
+    let even = (0..=count).map(|step| Time(start.0 + length * step / count));
     let after_faults = timeline.faults.iter().take(search_size(1, 4) as usize).map(|fault| Time(fault.from.0 + 700));
     let mut times: Vec<Time> = even.chain(after_faults).collect();
     times.sort();
     let frames = times.into_iter().map(|time| view(&mut session, Request::Seek { to: Position::at(time) }).frame);
+    let mut earlier = Vec::new();
     let check = |mut frame: Frame| {
         crop.apply(&mut frame);
-        violations(name, &frame, stages)
+        let mut failures = violations(name, &frame, stages);
+
+        let (screen, width, height) = stages[0];
+        let layout = Layout::for_roster(screen, &Roster::of(&frame), width, height);
+        let now = (frame, layout);
+        let moved = earlier.iter().find_map(|before| unexplained_move(before, &now));
+        failures.extend(moved.map(|failure| format!("{name} at {}: {failure}", now.0.at.to_script())));
+        earlier.push(now);
+        failures
     };
     frames.flat_map(check).collect()
 }
@@ -71,7 +83,7 @@ fn assert_none(failures: &[String]) {
 
 #[test]
 fn every_scenario_is_free_of_clutter() {
-    let (mut failures, stages) = (Vec::new(), &PAGE_STAGES[..search_size(2, 4) as usize]);
+    let (mut failures, stages) = (Vec::new(), &PAGE_STAGES[..search_size(3, 5) as usize]);
     for system in SYSTEMS {
         for (name, text) in system.scenarios().iter().step_by(search_size(3, 1) as usize) {
             let source = RunSource::Script { text: (*text).to_owned() };

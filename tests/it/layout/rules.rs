@@ -14,6 +14,8 @@ use stage::selection::{Selection, node_name};
 use ui_strings::Strings;
 use worker_api::frame::Frame;
 
+use super::motion::crossed_wall;
+
 /// Records where text is drawn. Widths are estimated; the browser's are used in the same way to shorten text.
 #[derive(Default)]
 struct TextRecorder {
@@ -124,30 +126,24 @@ impl Picture<'_> {
         })
     }
 
-    /// Each node is within its zone and its side, and within no other. Sides are separated by walls.
+    /// Each node is within its zone and its side, and within no other.
     pub fn misplaced_node(&self) -> Option<String> {
         let Picture { frame, layout, .. } = self;
-        let zones = layout.regions.iter().map(|region| (&frame.zones[usize::from(region.zone)].members, region.area));
-        let sides = layout.sides.iter().map(|(index, area)| (&frame.status.sides[*index].members, *area));
-        for placement in &layout.placements {
-            let is_in_a_zone = frame.zones.iter().any(|zone| zone.members.contains(&placement.id));
-            let groups = [
-                (zones.clone().collect_vec(), is_in_a_zone),
-                (sides.clone().collect_vec(), !frame.status.sides.is_empty()),
-            ];
-            for (areas, belongs) in groups {
-                let touched = areas.iter().filter(|(_, area)| area.overlap(&placement.area()) > 0.0).collect_vec();
-                let is_right = match touched[..] {
-                    [] => !belongs,
-                    [(members, area)] => members.contains(&placement.id) && area.contains(&placement.area()),
-                    _ => false,
-                };
-                if !is_right {
-                    return Some(format!("{} is in the wrong zone or on the wrong side", self.name(placement)));
-                }
-            }
-        }
-        (layout.walls.len() + 1 < layout.sides.len()).then(|| "a wall is missing".to_owned())
+        let is_misplaced = |node: &&NodePlacement| {
+            let zone = frame.zones.iter().position(|zone| zone.members.contains(&node.id));
+            let touched = layout.regions.iter().filter(|region| region.area.overlap(&node.area()) > 0.0).collect_vec();
+            let is_in_its_zone = match touched[..] {
+                [] => zone.is_none(),
+                [region] => zone == Some(region.zone.into()) && region.area.contains(&node.area()),
+                _ => false,
+            };
+
+            let side = frame.status.sides.iter().position(|side| side.members.contains(&node.id));
+            let is_on_its_side = |at| layout.side_at(at).is_some_and(|area| area.index == side);
+            !is_in_its_zone || !layout.walls.is_empty() && !node.area().corners().into_iter().all(is_on_its_side)
+        };
+        let node = layout.placements.iter().find(is_misplaced)?;
+        Some(format!("{} is in the wrong zone or on the wrong side", self.name(node)))
     }
 
     /// The menus of the first and the last node, of a link and of the zones stay on the stage.
@@ -169,6 +165,10 @@ impl Picture<'_> {
     }
 
     pub fn violation(&self) -> Option<String> {
-        self.clutter().or_else(|| self.hidden_line()).or_else(|| self.misplaced_node()).or_else(|| self.clipped_menu())
+        self.clutter()
+            .or_else(|| self.hidden_line())
+            .or_else(|| self.misplaced_node())
+            .or_else(|| crossed_wall(self.frame, &self.layout))
+            .or_else(|| self.clipped_menu())
     }
 }

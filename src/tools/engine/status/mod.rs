@@ -9,6 +9,7 @@ mod harm;
 mod locks;
 mod service;
 mod sides;
+mod walls;
 
 use describe::Describe;
 use sim::NodeId;
@@ -88,5 +89,5 @@ fn build(cluster: &Cluster<'_>) -> ClusterStatus {
     let sentence = Text::sentences(clauses.iter().map(|clause| clause.text.capitalized()));
     let notable = clauses.into_iter().max_by_key(|clause| (clause.topic.clone(), clause.level));
     let Clause { text: finding, topic, .. } = notable.unwrap_or_else(|| Clause::normal(Text::default()));
-    ClusterStatus { level, topic, finding, sentence: text!("{sentence}."), sides: partition.into_sides(cluster) }
+    ClusterStatus { level, topic, finding, sentence: text!("{sentence}."), sides: sides::walled_sides(cluster) }
 }

@@ -6,8 +6,9 @@ use text::{Text, text};
 use worker_api::status::Side;
 
 use super::cluster::Cluster;
+use super::walls::walled_groups;
 
-/// The visible nodes, grouped by side. Without a partition there is at most one group.
+/// The visible nodes, grouped by the servers that they can use, for the sentence. Without a partition there is at most one group.
 pub struct Partition {
     groups: Vec<Group>,
 }
@@ -46,19 +47,16 @@ impl Partition {
     pub fn split(&self) -> Option<(&Group, &[Group])> {
         self.groups.split_first().filter(|(_, others)| !others.is_empty())
     }
+}
 
-    pub fn into_sides(self, cluster: &Cluster<'_>) -> Vec<Side> {
-        if self.split().is_none() {
-            return Vec::new();
-        }
-        let side = |group: Group| {
-            let can_serve = serves(cluster, &group) || contains_any(&group, &cluster.service.independent);
-            Side { can_serve, label: label(cluster, &group, can_serve), members: group.members }
-        };
-        let mut sides: Vec<Side> = self.groups.into_iter().map(side).collect();
-        sides.sort_by_key(|side| side.members[0]);
-        sides
-    }
+/// The sides that the stage draws, with their labels.
+pub fn walled_sides(cluster: &Cluster<'_>) -> Vec<Side> {
+    let side = |members: Vec<NodeId>| {
+        let group = Group { servers: members.iter().copied().filter(|id| cluster.is_server(*id)).collect(), members };
+        let can_serve = serves(cluster, &group) || contains_any(&group, &cluster.service.independent);
+        Side { can_serve, label: label(cluster, &group, can_serve), members: group.members }
+    };
+    walled_groups(cluster).into_iter().map(side).collect()
 }
 
 /// The index of the group of a node that is no server: that of its endpoint, or else the first that it can use.

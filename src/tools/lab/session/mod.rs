@@ -13,6 +13,7 @@ mod procedures;
 mod queries;
 mod rehearsal;
 mod slow_messages;
+mod survey;
 mod view;
 
 use std::collections::VecDeque;
@@ -29,6 +30,7 @@ use self::branches::UndoEntry;
 use self::free_play::{Forecast, LastRequest};
 use self::live::LiveRun;
 use self::navigation::ConditionSearch;
+use self::survey::Survey;
 use crate::branch::Branch;
 use crate::outage::LookAhead;
 use crate::sample::SeedSampler;
@@ -75,6 +77,7 @@ struct OpenRun {
     lesson: Option<(Lesson, Schedule)>,
     /// Valid for one revision and one number of executed schedule entries; `None` if disabled.
     look_ahead: Option<((u32, usize), LookAhead)>,
+    survey: Option<Survey>,
     live: Option<LiveRun>,
     /// Whether this is a system's first scenario, opened for free play.
     is_opening: bool,

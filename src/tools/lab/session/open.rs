@@ -73,6 +73,7 @@ impl OpenRun {
             search: None,
             lesson,
             look_ahead: None,
+            survey: None,
             live: None,
             is_opening,
             forecast: None,
@@ -148,6 +149,7 @@ impl OpenRun {
         };
         branch.set_timeline_data(playback.engine.timeline_data(), playback.end);
         self.branches.push(branch);
+        self.survey = None;
         self.reopen(id, to);
         self.notice = failure.or_else(|| Some(notice.into()));
         Ok(())

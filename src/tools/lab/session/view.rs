@@ -32,6 +32,7 @@ impl OpenRun {
             *self.pace.insert(pace)
         });
         let mut frame = self.frame();
+        self.apply_survey(&mut frame);
         if let Some(slow_messages) = self.live.as_ref().and_then(|live| live.slow_messages.as_ref()) {
             slow_messages.apply(&mut frame);
         }

@@ -25,14 +25,23 @@ pub fn is_run_with_details() -> bool {
     current().is_some_and(|fragment| share::is_link(&fragment)) && query_parameter("details").as_deref() != Some("off")
 }
 
-/// Records the level in the URL's query, for the link that is about to be made from it.
-pub fn set_level(shows_details: bool) {
+/// Returns the text of the nodes and walls that the sender of a link to a run placed by hand.
+pub fn shared_sketch() -> Option<String> {
+    current().filter(|fragment| share::is_link(fragment)).and(query_parameter("stage"))
+}
+
+/// Records the level and the sketch in the URL's query, for the link that is about to be made from it.
+pub fn set_look(shows_details: bool, sketch: &str) {
     let fragment = current().map(|fragment| format!("#{fragment}")).unwrap_or_default();
     let search = window().and_then(|window| window.location().search().ok()).unwrap_or_default();
     let Ok(query) = UrlSearchParams::new_with_str(&search) else { return };
     query.delete("details");
     if !shows_details {
         query.append("details", "off");
+    }
+    query.delete("stage");
+    if !sketch.is_empty() {
+        query.append("stage", sketch);
     }
     let query = String::from(query.to_string());
     replace_url(&format!("{}{}{query}{fragment}", path(), if query.is_empty() { "" } else { "?" }));

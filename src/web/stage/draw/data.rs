@@ -13,11 +13,20 @@ pub fn draw_data(scene: Scene, node: &NodeFrame, sections: &Sections) {
     let (brush, palette, scale) = (scene.brush, scene.brush.palette, sections.scale);
     let mut data: Vec<(&Datum, bool)> =
         node.view.data.iter().map(|datum| (datum, has_diverged(scene.frame, node, datum))).collect();
-    if data.len() > sections.data.count {
+    // A card never grows, so further items share its rows.
+    let shown = data.len().min(sections.metrics.max_data_rows);
+    let columns = shown.div_ceil(sections.data.count.max(1));
+    if data.len() > shown {
         data.sort_by_key(|(_, has_diverged)| !has_diverged);
     }
-    let size = sections.metrics.font * scale;
-    for ((Datum { key, value }, has_diverged), row) in data.into_iter().zip(sections.data.iter()) {
+    let cells = sections.data.iter().flat_map(|row| {
+        let w = row.w / columns as f64;
+        (0..columns).map(move |column| Area { x: row.x + w * column as f64, w, ..row })
+    });
+
+    let (size, equals) = if columns > 1 { (0.88, "=") } else { (1.0, " = ") };
+    let size = size * sections.metrics.font * scale;
+    for ((Datum { key, value }, has_diverged), row) in data.into_iter().zip(cells) {
         let mut line = Area { x: row.x + 3.0 * scale, w: row.w - 6.0 * scale, ..row };
         let (mut key_colour, mut value_colour) = (&palette.text_muted, &palette.text);
         if has_diverged {
@@ -28,7 +37,8 @@ pub fn draw_data(scene: Scene, node: &NodeFrame, sections: &Sections) {
         }
         let value_width = brush.measure(value, palette.mono(650, size));
         let key_area = Area { w: (line.w * 0.66).max(line.w - value_width), ..line };
-        let taken = brush.text_in(&format!("{key} = "), key_area, palette.mono(400, size), key_colour, Align::Left);
+        let taken =
+            brush.text_in(&format!("{key}{equals}"), key_area, palette.mono(400, size), key_colour, Align::Left);
         let rest = Area { x: line.x + taken, w: line.w - taken, ..line };
         brush.text_in(value, rest, palette.mono(650, size), value_colour, Align::Left);
     }

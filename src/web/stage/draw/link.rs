@@ -18,7 +18,7 @@ const BREAK_FRACTION: f64 = 0.44;
 /// Returns the distance along a cut lane at which its messages stop: at the first wall, or else at its break.
 pub fn stop_distance(layout: &Layout, lane: &Polyline, from: NodeId, to: NodeId) -> f64 {
     let fraction = if from < to { BREAK_FRACTION } else { 1.0 - BREAK_FRACTION };
-    lane.first_crossing(&layout.walls).unwrap_or_else(|| lane.length() * fraction)
+    layout.distance_to_wall(lane).unwrap_or_else(|| lane.length() * fraction)
 }
 
 pub fn draw_links(scene: Scene, links: &[DrawnLink]) {

@@ -7,12 +7,12 @@ use worker_api::frame::{Frame, InFlightMessage};
 
 use super::Scene;
 use super::link::stop_distance;
-use super::partition::WALL_RADIUS_PX;
 use super::traffic::is_in_stream;
 use crate::brush::{Align, Brush};
 use crate::palette::Tint;
 use crate::placement::geometry::{Area, Point, point};
 use crate::placement::layout::Layout;
+use crate::placement::partition::WALL_RADIUS_PX;
 use crate::selection::Selection;
 
 /// Further messages are only counted, in a line of text.
@@ -34,12 +34,13 @@ pub fn message_position(layout: &Layout, frame: &Frame, message: &InFlightMessag
     };
     let distance = match message.arrives_at {
         _ if message.stalled_index.is_some() => stop() * part(TIME_TO_CUT),
-        Some(arrives) if is_lane_cut(frame, from, to) => (lane.length() * part(arrives.since(sent_at))).min(stop()),
         Some(arrives) => lane.length() * part(arrives.since(sent_at)),
         // A held message waits halfway until the user delivers it.
         None => lane.length() / 2.0,
     };
-    Some(lane.locate(distance))
+    // An open lane meets a wall only while a node glides or is dragged to another side.
+    let is_blocked = is_lane_cut(frame, from, to) || layout.distance_to_wall(&lane).is_some();
+    Some(lane.locate(if is_blocked { distance.min(stop()) } else { distance }))
 }
 
 fn is_lane_cut(frame: &Frame, from: NodeId, to: NodeId) -> bool {

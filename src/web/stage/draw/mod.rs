@@ -15,7 +15,7 @@ pub(crate) mod matrix;
 pub mod message;
 pub(crate) mod node;
 pub mod operation;
-pub(crate) mod panel;
+pub mod panel;
 pub(crate) mod partition;
 mod strip;
 pub(crate) mod stroke;

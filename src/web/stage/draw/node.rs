@@ -39,7 +39,7 @@ pub fn draw_nodes(scene: Scene, transitions: &mut Transitions) {
             lock_role,
             crown: if is_leader { transitions.follow(Key::Crown(node.id), Some(0.0), 1.0) } else { 0.0 },
         };
-        match placement.sections() {
+        match placement.sections(node) {
             Some(sections) => draw_card(scene, node, placement, &sections, &style),
             None => draw_dot(scene, node, placement, &style),
         }

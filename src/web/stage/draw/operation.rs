@@ -17,8 +17,17 @@ const NOTICEABLE_WAIT: Span = Span::seconds(1);
 
 /// Returns every operation on the stage, with its row.
 pub fn operation_rows<'a>(layout: &Layout, frame: &'a Frame) -> Vec<(&'a OperationFrame, Area)> {
-    let cards = layout.placements.iter().filter_map(|placement| Some((placement.id, placement.sections()?)));
+    let cards = layout.nodes(frame).filter_map(|(node, placement)| Some((node.id, placement.sections(node)?)));
     cards.flat_map(|(id, sections)| rows(frame, id, &sections)).collect()
+}
+
+/// Whether a click on an operation's row selects it. The first click on a card always selects the node.
+pub fn takes_clicks(operation: &OperationFrame, selection: Option<Selection>) -> bool {
+    match selection {
+        Some(Selection::Node(id)) => id == operation.id.client,
+        Some(Selection::Operation(other)) => other.client == operation.id.client,
+        _ => false,
+    }
 }
 
 fn rows<'a>(frame: &'a Frame, client: NodeId, sections: &Sections) -> Vec<(&'a OperationFrame, Area)> {

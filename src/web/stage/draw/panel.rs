@@ -1,21 +1,22 @@
-//! The objects above the cluster: each lock with its holder and its queue, and the writes that were lost.
+//! The objects that belong to no node: each lock with its holder and its queue, and the writes that were lost.
 
 use describe::{Certainty, Holder, LockView, NodeId};
-use worker_api::frame::Health;
+use worker_api::frame::{Frame, Health};
 
 use super::Scene;
 use super::header::remaining_fraction;
 use super::strip::strike_out;
 use super::symbols::draw_padlock;
 use crate::brush::Align;
-use crate::placement::geometry::{Area, point};
-use crate::placement::layout::PANEL_HEIGHT_PX;
+use crate::placement::geometry::{Area, Point, point};
+use crate::placement::layout::Layout;
+use crate::placement::panels::{PANEL_HEIGHT_PX, SLIM_HEIGHT_PX};
 use crate::placement::roster::Panel;
 use crate::transitions::{Key, Transitions};
 
-pub fn draw_panels(scene: Scene, transitions: &mut Transitions) {
+pub(crate) fn draw_panels(scene: Scene, transitions: &mut Transitions) {
     for &(panel, area) in &scene.layout.panels {
-        let row = PanelRow { scene, area, scale: area.h / PANEL_HEIGHT_PX };
+        let row = PanelRow { scene, area, scale: scale_of(area) };
         match panel {
             Panel::Lock(index) => {
                 scene.frame.locks.get(index).into_iter().for_each(|lock| row.draw_lock(lock, transitions));
@@ -25,7 +26,32 @@ pub fn draw_panels(scene: Scene, transitions: &mut Transitions) {
     }
 }
 
-/// A line of captions above a line of tickets. Horizontal positions are in pixels at scale 1, from the panel's left edge.
+/// Returns the node that a click on a lock selects: the waiter under the pointer, or else the holder.
+pub fn lock_client_at(layout: &Layout, frame: &Frame, at: Point) -> Option<NodeId> {
+    let &(Panel::Lock(index), area) = layout.panels.iter().find(|(_, area)| area.distance(at) == 0.0)? else {
+        return None;
+    };
+    let lock = frame.locks.get(index)?;
+    let place = ((at.x - area.x) / scale_of(area) - QUEUE_PX) / (ticket_width(lock) + TICKET_GAP_PX);
+    let waiter = lock.waiters.get(place as usize).filter(|_| place >= 0.0);
+    waiter.map_or_else(|| lock.holders.first()?.node, |waiter| waiter.node)
+}
+
+fn is_slim(area: Area) -> bool {
+    area.h <= SLIM_HEIGHT_PX
+}
+
+fn scale_of(area: Area) -> f64 {
+    if is_slim(area) { 0.8 } else { area.h / PANEL_HEIGHT_PX }
+}
+
+fn ticket_width(lock: &LockView) -> f64 {
+    let longest = lock.waiters.iter().map(|waiter| waiter.name.chars().count()).max().unwrap_or_default();
+    (18.0 + 8.0 * longest as f64).min(76.0)
+}
+
+/// A line of tickets, with captions above it unless the panel is slim.
+/// Horizontal positions are in pixels at scale 1, from the panel's left edge.
 struct PanelRow<'a> {
     scene: Scene<'a>,
     area: Area,
@@ -45,10 +71,14 @@ impl PanelRow<'_> {
 
     fn slot(&self, x: f64, w: f64) -> Area {
         let (area, scale) = (self.area, self.scale);
-        Area { x: area.x + x * scale, y: area.y + 23.0 * scale, w: w * scale, h: 28.0 * scale }
+        let (top, h) = if is_slim(area) { (3.5, area.h - 7.0) } else { (23.0 * scale, 28.0 * scale) };
+        Area { x: area.x + x * scale, y: area.y + top, w: w * scale, h }
     }
 
     fn caption(&self, text: &str, x: f64, w: f64, colour: &str) {
+        if is_slim(self.area) {
+            return;
+        }
         let (brush, line) =
             (self.scene.brush, Area { y: self.area.y + 5.0 * self.scale, h: 16.0 * self.scale, ..self.slot(x, w) });
         brush.text_in(text, line, brush.palette.sans(500, 12.0 * self.scale), colour, Align::Left);
@@ -97,8 +127,7 @@ impl PanelRow<'_> {
                 );
             }
         }
-        let longest = lock.waiters.iter().map(|waiter| waiter.name.chars().count()).max().unwrap_or_default();
-        let w = (18.0 + 8.0 * longest as f64).min(76.0);
+        let w = ticket_width(lock);
         let shown = self.fitting(lock.waiters.len(), QUEUE_PX, w);
         for (index, waiter) in lock.waiters[..shown].iter().enumerate() {
             let x = QUEUE_PX + (w + TICKET_GAP_PX) * index as f64;
@@ -173,17 +202,28 @@ impl PanelRow<'_> {
         let (brush, palette, stats) = (self.scene.brush, self.scene.brush.palette, &self.scene.frame.stats);
         self.draw_frame(&palette.harm_fill, &palette.harm, 2.0);
         let sign = self.slot(INSET_PX, 26.0);
-        let (centre, radius) = (point(sign.centre().x, self.area.centre().y), sign.w / 2.0);
+        let (centre, radius) = (point(sign.centre().x, self.area.centre().y), sign.w.min(sign.h) / 2.0);
         brush.path(&[(0.0, -1.0), (1.1, 0.9), (-1.1, 0.9)].map(|(x, y)| centre.plus(point(x, y), radius)), true);
         brush.fill(&palette.harm);
         let font = palette.sans(800, radius * 1.3);
         brush.text("!", point(centre.x, centre.y + radius * 0.65), font, &palette.background, Align::Centre);
-        let left = INSET_PX + 42.0;
+        let mut left = INSET_PX + 42.0;
         self.caption(self.scene.words().lost_writes, left, self.width() - left, &palette.text);
+        if is_slim(self.area) {
+            let line = self.slot(left, self.width() / 2.0);
+            let taken = brush.text_in(
+                self.scene.words().lost_writes,
+                line,
+                palette.sans(500, 11.5),
+                &palette.text,
+                Align::Left,
+            );
+            left += taken / self.scale + INSET_PX;
+        }
         let lost: Vec<&str> = stats.lost_operations.iter().map(|(_, request)| request.as_str()).collect();
         let w =
             (16.0 + 8.0 * lost.iter().map(|label| label.chars().count()).max().unwrap_or_default() as f64).min(150.0);
-        let shown = self.fitting(lost.len(), left, w);
+        let shown = self.fitting(lost.len().max(stats.lost_writes as usize), left, w).min(lost.len());
         for (index, label) in lost[..shown].iter().enumerate() {
             let slot = self.slot(left + (w + TICKET_GAP_PX) * index as f64, w);
             brush.rounded_area(slot, 7.0 * self.scale);

@@ -5,29 +5,43 @@ use worker_api::status::Side;
 use super::Scene;
 use crate::brush::{Align, Brush};
 use crate::placement::geometry::{Area, Segment, point};
+use crate::placement::partition::{SideArea, Wall};
 
-/// Half the thickness of a wall at scale 1.
-pub const WALL_RADIUS_PX: f64 = 6.0;
-
-fn sides<'a>(scene: Scene<'a>) -> impl Iterator<Item = (&'a Side, Area)> {
-    scene.layout.sides.iter().filter_map(move |(index, area)| Some((scene.frame.status.sides.get(*index)?, *area)))
+fn status<'a>(scene: Scene<'a>, area: &SideArea) -> Option<&'a Side> {
+    scene.frame.status.sides.get(area.index?)
 }
 
-/// Tints the sides that cannot serve.
+/// Tints the sides that cannot serve. If some nodes are on no side, it tints the others too, to show where they end.
 pub fn draw_sides(scene: Scene) {
-    let brush = scene.brush;
-    for (_, area) in sides(scene).filter(|(side, _)| !side.can_serve) {
-        brush.rounded_area(area, 14.0 * scene.layout.scale);
-        brush.with_alpha(0.5, || brush.fill(&brush.palette.fault_fill));
+    let Scene { brush, layout, .. } = scene;
+    let has_bridges = layout.sides.iter().any(|area| area.index.is_none());
+    for area in &layout.sides {
+        let colour = match status(scene, area) {
+            Some(side) if !side.can_serve => &brush.palette.fault_fill,
+            Some(_) if has_bridges => &brush.palette.ok_fill,
+            _ => continue,
+        };
+        brush.path(&area.outline.corners, true);
+        brush.with_alpha(0.5, || brush.fill(colour));
     }
 }
 
 /// Draws the labels of the sides, and adds them to `taken`.
 pub fn draw_side_labels(scene: Scene, taken: &mut Vec<Area>) {
-    let Scene { brush, layout, .. } = scene;
-    let (palette, full_size) = (brush.palette, 14.0 * layout.scale);
-    for (side, area) in sides(scene) {
-        let header = layout.side_header(area);
+    let Scene { brush, layout, frame, .. } = scene;
+    let palette = brush.palette;
+    for area in &layout.sides {
+        let Some(header) = area.label else { continue };
+        let full_size = header.h * 0.62;
+        let Some(side) = status(scene, area) else {
+            let text = scene.words().bridge_label(frame.status.sides.len());
+            brush.rounded_area(header, header.h);
+            brush.fill(&palette.background_subtle);
+            brush.text_in(text, header, palette.sans(500, full_size * 0.9), &palette.text_secondary, Align::Centre);
+            taken.push(header);
+            continue;
+        };
+
         let fits = brush.measure(&side.label, palette.sans(650, full_size)) + full_size * 2.5 <= header.w - 4.0;
         let size = if fits { full_size } else { full_size * 0.8 };
         let font = palette.sans(650, size);
@@ -51,15 +65,17 @@ pub fn draw_side_labels(scene: Scene, taken: &mut Vec<Area>) {
 
 /// Draws each wall from its middle outwards, as `progress` rises to 1.
 pub fn draw_walls(scene: Scene, progress: f64) {
-    for wall in &scene.layout.walls {
-        let grown = Segment { a: wall.point_at(0.5 - progress / 2.0), b: wall.point_at(0.5 + progress / 2.0) };
-        draw_wall(scene.brush, grown, WALL_RADIUS_PX * scene.layout.stroke_scale());
+    for Wall { line, radius } in &scene.layout.walls {
+        let grown = Segment { a: line.point_at(0.5 - progress / 2.0), b: line.point_at(0.5 + progress / 2.0) };
+        draw_wall(scene.brush, grown, *radius);
     }
 }
 
 /// Draws a bar with slanted stripes.
 pub fn draw_wall(brush: &Brush, wall: Segment, radius: f64) {
+    brush.canvas.set_line_cap("round");
     brush.line(wall, &brush.palette.fault, 2.0 * radius);
+    brush.canvas.set_line_cap("butt");
     let (along, across) = (wall.direction(), wall.direction().right());
     let count = (wall.length() / (3.0 * radius)) as u32;
     brush.canvas.begin_path();

@@ -7,7 +7,6 @@ use crate::brush::Brush;
 use crate::placement::geometry::Segment;
 use crate::placement::layout::Layout;
 use crate::placement::polyline::Polyline;
-use crate::placement::roster::side_index;
 
 /// A common multiple of the dash patterns' lengths, so that the offset wraps without a visible jump.
 const DASH_PERIOD_PX: f64 = 84.0;
@@ -44,10 +43,11 @@ fn traffic_lines(layout: &Layout, frame: &Frame) -> Vec<TrafficLine> {
             let Some(line) = layout.link_path(node.id, stream.to) else { continue };
             if stream.is_suspicion() {
                 // Across a wall, everyone suspects everyone.
-                let is_notable = side_index(frame, node.id) == side_index(frame, stream.to);
+                let is_notable = !layout.are_divided(node.id, stream.to);
                 lines.extend(is_notable.then_some(TrafficLine { line, rate: 0, failing: 0, is_accusation: true }));
                 continue;
             }
+            let line = layout.distance_to_wall(&line).map(|distance| line.slice(0.0, distance)).unwrap_or(line);
             if let [start, corner, _, _] = *line.points() {
                 let line = Polyline::new(start, [], corner);
                 match trunks.iter_mut().find(|trunk| trunk.line.point_at(1.0).distance(corner) < 1.0) {

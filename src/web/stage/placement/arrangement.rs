@@ -1,14 +1,15 @@
-//! The user's zoom, pan and moved nodes. They last while the run is open and are not part of a link.
+//! The user's zoom, pan and sketch. They last while the run is open; only the sketch is part of a link.
 
 use describe::NodeId;
-use litemap::LiteMap;
 
 use super::geometry::{Point, point};
+use super::sketch::Sketch;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Arrangement {
-    /// The positions of moved nodes, as fractions of the unzoomed stage.
-    moved: LiteMap<NodeId, Point>,
+    pub sketch: Sketch,
+    /// The node that follows the pointer, and its position as fractions of the unzoomed stage.
+    pub dragged: Option<(NodeId, Point)>,
     zoom: f64,
     /// The unzoomed point at the top left of the viewport.
     origin: Point,
@@ -16,7 +17,7 @@ pub struct Arrangement {
 
 impl Default for Arrangement {
     fn default() -> Arrangement {
-        Arrangement { moved: LiteMap::new(), zoom: 1.0, origin: point(0.0, 0.0) }
+        Arrangement { sketch: Sketch::default(), dragged: None, zoom: 1.0, origin: point(0.0, 0.0) }
     }
 }
 
@@ -33,8 +34,8 @@ impl Arrangement {
         self.zoom
     }
 
-    pub fn moved(&self, id: NodeId) -> Option<Point> {
-        self.moved.get(&id).copied()
+    pub fn has_same_viewport(&self, other: &Arrangement) -> bool {
+        (self.zoom, self.origin) == (other.zoom, other.origin)
     }
 
     /// Converts a point on the unzoomed stage to screen coordinates.
@@ -42,20 +43,21 @@ impl Arrangement {
         point((at.x - self.origin.x) * self.zoom, (at.y - self.origin.y) * self.zoom)
     }
 
-    fn to_stage(&self, at: Point) -> Point {
+    pub fn to_stage(&self, at: Point) -> Point {
         point(at.x / self.zoom + self.origin.x, at.y / self.zoom + self.origin.y)
     }
 
-    /// Moves a node's centre to the screen point `to`, on a stage of the given size.
+    /// Drags a node's centre to the screen point `to`, on a stage of the given size.
     pub fn move_node(&mut self, id: NodeId, to: Point, (width, height): (f64, f64)) {
         let at = self.to_stage(to);
         let fraction = |value: f64, whole: f64| (value / whole.max(1.0)).clamp(EDGE_MARGIN, 1.0 - EDGE_MARGIN);
-        self.moved.insert(id, point(fraction(at.x, width), fraction(at.y, height)));
+        self.dragged = Some((id, point(fraction(at.x, width), fraction(at.y, height))));
     }
 
     /// Returns a node to its computed position.
     pub fn reset_node(&mut self, id: NodeId) {
-        self.moved.remove(&id);
+        self.sketch.homes.remove(&id);
+        self.sketch.walls.iter_mut().for_each(|wall| _ = wall.drops.remove(&id));
     }
 
     /// Zooms while keeping the screen point `about` fixed.
@@ -102,11 +104,12 @@ mod tests {
         let mut arrangement = Arrangement::default();
         arrangement.zoom_by(2.0, point(100.0, 100.0));
         arrangement.move_node(NodeId(1), point(400.0, 300.0), (1000.0, 600.0));
-        let fraction = arrangement.moved(NodeId(1)).unwrap();
+        let (id, fraction) = arrangement.dragged.take().unwrap();
         let on_screen = arrangement.to_screen(point(fraction.x * 1000.0, fraction.y * 600.0));
         assert!(on_screen.distance(point(400.0, 300.0)) < 1e-9, "{on_screen:?}");
+        arrangement.sketch.homes.insert(id, fraction);
         arrangement.reset_node(NodeId(1));
-        assert_eq!(arrangement.moved(NodeId(1)), None);
+        assert_eq!(arrangement.sketch, Sketch::default());
     }
 
     #[test]
@@ -119,7 +122,7 @@ mod tests {
         let middle = arrangement.to_screen(point(500.0, 300.0));
         assert!(middle.x.is_finite() && middle.x < 5_000.0 && middle.y > -5_000.0, "{middle:?}");
         arrangement.move_node(NodeId(0), point(-1e6, 1e6), (1000.0, 600.0));
-        let fraction = arrangement.moved(NodeId(0)).unwrap();
+        let (_, fraction) = arrangement.dragged.unwrap();
         assert!(fraction.x > 0.0 && fraction.y < 1.0);
     }
 }

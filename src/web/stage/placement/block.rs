@@ -16,9 +16,6 @@ pub enum Item {
     /// Without a card, the node is a dot.
     Node(NodeId, Option<Card>),
     Zone(u8),
-    Side(usize),
-    /// Its area has no width or no height.
-    Wall,
 }
 
 /// Items within a rectangle of `size` around the origin.
@@ -138,7 +135,7 @@ mod tests {
     use super::*;
 
     fn boxes(count: usize) -> Vec<Block> {
-        vec![Block::single(Item::Wall, point(100.0, 60.0)); count]
+        vec![Block::single(Item::Zone(0), point(100.0, 60.0)); count]
     }
 
     #[test]

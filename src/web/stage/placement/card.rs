@@ -1,7 +1,7 @@
 //! The size and the sections of a node's card. Lengths are in pixels at scale 1.
 
 use describe::NodeKind;
-use worker_api::frame::NodeFrame;
+use worker_api::stage_plan::CardPlan;
 
 use super::geometry::{Area, Point, point};
 
@@ -25,6 +25,17 @@ pub struct Metrics {
     pub thread_rows: usize,
     /// The smallest space between two cards that have a link.
     pub gap: Point,
+}
+
+impl Metrics {
+    /// The space between neighbours that have no link. It leaves room for a crown or a badge on a card's upper edge.
+    pub fn spacing(&self) -> Point {
+        point(self.gap.x * 0.6, self.gap.y * 0.7)
+    }
+
+    pub fn zone_padding(&self) -> f64 {
+        self.gap.y * 0.35
+    }
 }
 
 pub static FULL: Metrics = Metrics {
@@ -67,18 +78,14 @@ pub struct Content {
 }
 
 impl Content {
-    /// With `expects_data`, a server with a log has a row from the start, so that its first write does not change the layout.
-    pub fn of<'a>(nodes: impl Iterator<Item = &'a NodeFrame>, expects_data: bool) -> Content {
-        let mut all = Content::default();
-        for NodeFrame { kind, view, .. } in nodes {
-            all.data = all
-                .data
-                .max(view.data.len())
-                .max(usize::from(expects_data && view.log.is_some() && *kind == NodeKind::Server));
-            all.has_operations |= *kind == NodeKind::Client;
-            all.has_strip |=
-                view.log.is_some() || view.resource_log.is_some() || view.load.is_some() || *kind == NodeKind::Instance;
-            all.threads = all.threads.max(view.threads.len().min(MAX_THREADS));
+    /// A replica or a resource has a row for data even if the plan has none, because the user may write to it.
+    pub fn of(kind: NodeKind, cards: impl Iterator<Item = CardPlan>) -> Content {
+        let mut all = Content { has_operations: kind == NodeKind::Client, ..Content::default() };
+        for card in cards {
+            let stores_data = kind == NodeKind::Resource || kind == NodeKind::Server && card.has_log;
+            all.data = all.data.max(card.data).max(usize::from(stores_data));
+            all.has_strip |= card.has_log || card.has_activity || kind == NodeKind::Instance;
+            all.threads = all.threads.max(card.threads.min(MAX_THREADS));
         }
         all
     }
@@ -108,6 +115,18 @@ pub struct Sections {
 pub struct Rows {
     first: Area,
     pub count: usize,
+}
+
+impl Sections {
+    /// Gives the first of several rows for operations to a client's data, if the card has no row for that.
+    pub fn fitted_to(mut self, data_count: usize) -> Sections {
+        if data_count > 0 && self.data.count == 0 && self.operations.count > 1 {
+            let first = self.operations.first;
+            self.data = Rows { first, count: 1 };
+            self.operations = Rows { first: first.moved(point(0.0, first.h)), count: self.operations.count - 1 };
+        }
+        self
+    }
 }
 
 impl Rows {

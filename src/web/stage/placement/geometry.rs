@@ -21,6 +21,14 @@ impl Point {
         point(self.x + direction.x * by, self.y + direction.y * by)
     }
 
+    pub fn times(self, factor: f64) -> Point {
+        point(self.x * factor, self.y * factor)
+    }
+
+    pub fn dot(self, other: Point) -> f64 {
+        self.x * other.x + self.y * other.y
+    }
+
     /// Avoids `hypot`, whose overflow protection is slow and unnecessary for pixel values.
     pub fn length(self) -> f64 {
         (self.x * self.x + self.y * self.y).sqrt()
@@ -61,12 +69,21 @@ impl Segment {
         self.a.distance(self.b)
     }
 
+    pub fn map(&self, convert: impl Fn(Point) -> Point) -> Segment {
+        Segment { a: convert(self.a), b: convert(self.b) }
+    }
+
     pub fn distance(&self, from: Point) -> f64 {
+        self.nearest(from).distance(from)
+    }
+
+    /// Returns the point of the segment that is closest to `from`.
+    pub fn nearest(&self, from: Point) -> Point {
         let along = self.a.to(self.b);
         let square = along.x * along.x + along.y * along.y;
         let to = self.a.to(from);
         let fraction = if square < 1e-9 { 0.0 } else { ((to.x * along.x + to.y * along.y) / square).clamp(0.0, 1.0) };
-        self.point_at(fraction).distance(from)
+        self.point_at(fraction)
     }
 
     /// Returns the fraction of this segment at which `other` crosses it, if it does.
@@ -93,7 +110,7 @@ impl Segment {
 }
 
 /// An axis-aligned rectangle: left, top, width and height.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Area {
     pub x: f64,
     pub y: f64,
@@ -118,6 +135,17 @@ impl Area {
 
     pub fn centre(&self) -> Point {
         point(self.x + self.w / 2.0, self.y + self.h / 2.0)
+    }
+
+    /// Returns the corners clockwise, from the top left.
+    pub fn corners(&self) -> [Point; 4] {
+        let Area { x, y, w, h } = *self;
+        [point(x, y), point(x + w, y), point(x + w, y + h), point(x, y + h)]
+    }
+
+    /// Returns how far the rectangle extends from its centre along a unit vector.
+    pub fn reach(&self, direction: Point) -> f64 {
+        (self.w * direction.x.abs() + self.h * direction.y.abs()) / 2.0
     }
 
     pub fn grown(&self, by: f64) -> Area {

@@ -2,17 +2,21 @@
 
 use describe::{NodeId, NodeKind};
 use itertools::Itertools;
+use litemap::LiteMap;
 use worker_api::frame::{Frame, NodeFrame};
 
 use super::arrangement::Arrangement;
 use super::block::{Block, Item, MAX_SCALE};
 use super::card::{COMPACT, Card, FULL, Metrics, Sections};
-use super::geometry::{Area, Point, Segment, point};
+use super::geometry::{Area, Point, point};
+use super::panels::SLIM_HEIGHT_PX;
+use super::partition::{Partition, SideArea, Wall};
 pub use super::pattern::Pattern;
 use super::pattern::Style;
 use super::roster::Panel;
 pub use super::roster::Roster;
 use super::routing::RouteCache;
+use super::sketch::{Sketch, SketchedWall};
 use super::tiles::{self, HEADER_PX, zone_label_width};
 
 /// The kind of display.
@@ -40,9 +44,13 @@ pub struct Layout {
     pub pattern: Pattern,
     /// The visible nodes, in the order of their ids.
     pub placements: Vec<NodePlacement>,
-    /// The area of each side of a partition, with its index in the frame's status.
-    pub sides: Vec<(usize, Area)>,
-    pub walls: Vec<Segment>,
+    /// The area that walls divide and links may use.
+    pub field: Area,
+    pub sides: Vec<SideArea>,
+    /// The straight walls, and then four around each lone node.
+    pub walls: Vec<Wall>,
+    /// The straight walls, in the form in which a sketch keeps them in place.
+    pub straight_walls: Vec<SketchedWall>,
     /// A zone has one region on each side on which it has nodes.
     pub regions: Vec<Region>,
     pub rtt_labels: Vec<RttLabel>,
@@ -56,6 +64,8 @@ pub struct Layout {
 pub struct NodePlacement {
     pub id: NodeId,
     pub kind: NodeKind,
+    /// The index of its side in the frame's status.
+    pub side: Option<usize>,
     pub at: Point,
     /// Half the width and height.
     pub half_size: Point,
@@ -68,8 +78,8 @@ impl NodePlacement {
         Area::around(self.at, self.half_size.x, self.half_size.y)
     }
 
-    pub fn sections(&self) -> Option<Sections> {
-        Some(self.card?.sections(self.area()))
+    pub fn sections(&self, node: &NodeFrame) -> Option<Sections> {
+        Some(self.card?.sections(self.area()).fitted_to(node.view.data.len()))
     }
 }
 
@@ -78,6 +88,14 @@ pub struct Region {
     pub zone: u8,
     pub area: Area,
     pub label: Area,
+}
+
+impl Region {
+    pub(super) fn new(roster: &Roster, zone: u8, area: Area, scale: f64) -> Region {
+        let inset = 7.0 * scale;
+        let w = zone_label_width(roster.zone_name_lengths[usize::from(zone)]) * scale;
+        Region { zone, area, label: Area { x: area.x + inset, y: area.y + inset, w, h: (HEADER_PX - 9.0) * scale } }
+    }
 }
 
 /// The place for the round-trip time between two neighbouring zones.
@@ -96,50 +114,73 @@ const CARD_SIZES: [(Option<&Metrics>, f64); 3] = [(Some(&FULL), 0.85), (Some(&CO
 const MAX_STRETCH: f64 = 1.6;
 /// From this many members on, the membership matrix is shown.
 const MATRIX_MEMBERS: u16 = 13;
-pub const PANEL_HEIGHT_PX: f64 = 58.0;
-const PANEL_WIDTH_PX: f64 = 460.0;
-const PANEL_GAP_PX: f64 = 8.0;
+/// The space above the cards, for crowns.
+const TOP_MARGIN_PX: f64 = 18.0;
+const BOTTOM_MARGIN_PX: f64 = SLIM_HEIGHT_PX + 3.0;
 
 impl Layout {
     /// `width` and `height` are the stage's size before [`magnification`].
     pub fn for_roster(screen: Screen, roster: &Roster, width: f64, height: f64) -> Layout {
+        Layout::sketched(screen, roster, (width, height), &Sketch::default())
+    }
+
+    /// Like [`Layout::for_roster`], with the nodes and walls that the user has placed.
+    pub fn sketched(screen: Screen, roster: &Roster, (width, height): (f64, f64), sketch: &Sketch) -> Layout {
         let is_compact = width < COMPACT_WIDTH_PX;
         let mut layout = Layout { width, height, screen, is_compact, ..Layout::default() };
-        let margin = if is_compact { point(8.0, 14.0) } else { point(24.0, 22.0) };
-        let mut free = Area { x: margin.x, y: margin.y, w: width - 2.0 * margin.x, h: height - 2.0 * margin.y };
-        layout.place_panels(&roster.panels, &mut free);
+        let (lock_places, top) = layout.lock_rows(roster.planned_locks);
+        let margin = if is_compact { 10.0 } else { 24.0 };
+        let y = top + TOP_MARGIN_PX;
+        let mut free = Area { x: margin, y, w: width - 2.0 * margin, h: height - y - BOTTOM_MARGIN_PX };
         if roster.members >= MATRIX_MEMBERS {
             layout.place_matrix(&mut free);
         }
+        let border = point(margin * 0.7, TOP_MARGIN_PX - 2.0);
+        layout.field = Area::around(free.centre(), free.w / 2.0 + border.x, free.h / 2.0 + border.y);
+
+        layout.place_homes(roster, free);
+        layout.move_nodes(&sketch.homes);
+        let mut layout = Partition::apply(layout, roster, free, &sketch.walls);
+
+        layout.rtt_labels =
+            layout.regions.iter().tuple_combinations().filter_map(|pair| layout.rtt_label(pair)).collect();
+        layout.place_panels(&roster.panels, &lock_places);
+        layout.drop_covered_labels();
+        layout
+    }
+
+    /// Uses the largest size of card that fits into `free`.
+    fn place_homes(&mut self, roster: &Roster, free: Area) {
         let space = point(free.w.max(1.0), free.h.max(1.0));
         for (metrics, min_scale) in CARD_SIZES {
             let style = Style { roster, metrics };
             let block = tiles::arrange(&style, space);
             if block.scale_in(space) >= min_scale {
-                (layout.pattern, layout.centre) = (style.pattern(), free.centre());
-                layout.place_cluster(roster, &block, space);
-                break;
+                (self.pattern, self.centre) = (style.pattern(), free.centre());
+                return self.place_cluster(roster, &block, space);
             }
         }
-        layout
     }
 
-    /// Puts the panels in rows at the top of `free`, and takes that space from it.
-    fn place_panels(&mut self, panels: &[Panel], free: &mut Area) {
-        let scale = (self.height / 560.0).min(free.w / 400.0).clamp(0.78, 1.15);
-        let (gap, h) = (PANEL_GAP_PX * scale, PANEL_HEIGHT_PX * scale);
-        let per_row = ((free.w / (340.0 * scale)) as usize).max(1);
-        for row in panels.chunks(per_row) {
-            let count = row.len() as f64;
-            let w = ((free.w + gap) / count - gap).min(PANEL_WIDTH_PX * scale);
-            let left = free.centre().x - ((w + gap) * count - gap) / 2.0;
-            let area = |index: usize| Area { x: left + (w + gap) * index as f64, y: free.y - gap, w, h };
-            self.panels.extend(row.iter().enumerate().map(|(index, panel)| (*panel, area(index))));
-            (free.y, free.h) = (free.y + h + gap, free.h - h - gap);
+    /// Puts nodes at fractions of the stage. A node cannot leave its zone.
+    pub(super) fn move_nodes(&mut self, places: &LiteMap<NodeId, Point>) {
+        for (id, place) in places.iter() {
+            let to = self.to_pixels(*place);
+            let Some(node) = self.placements.iter_mut().find(|node| node.id == *id) else { continue };
+            let zone = self.regions.iter().map(|region| region.area).find(|area| area.distance(node.at) == 0.0);
+            let area = zone.unwrap_or(self.field);
+            let range = Area::around(area.centre(), area.w / 2.0 - node.half_size.x, area.h / 2.0 - node.half_size.y);
+            node.at = range.nearest(to);
         }
-        if !panels.is_empty() {
-            (free.y, free.h) = (free.y + gap, free.h - gap);
-        }
+    }
+
+    /// Converts fractions of the stage to unzoomed pixels.
+    pub fn to_pixels(&self, at: Point) -> Point {
+        point(at.x * self.width, at.y * self.height)
+    }
+
+    pub fn to_fraction(&self, at: Point) -> Point {
+        point(at.x / self.width, at.y / self.height)
     }
 
     /// Puts the matrix at the right or the bottom of `free`, and takes that space from it.
@@ -169,25 +210,15 @@ impl Layout {
                 Area { x: x * stretch.x, y: y * stretch.y, w: w * stretch.x, h: h * stretch.y }.moved(self.centre);
             match item {
                 Item::Node(id, card) => {
-                    let kind =
-                        roster.nodes.iter().find(|node| node.id == id).map_or(NodeKind::Server, |node| node.kind);
+                    let Some(node) = roster.nodes.iter().find(|node| node.id == id) else { continue };
                     let half_size = point(w * scale / 2.0, h * scale / 2.0);
-                    self.placements.push(NodePlacement { id, kind, at: area.centre(), half_size, card });
+                    let at = area.centre();
+                    self.placements.push(NodePlacement { id, kind: node.kind, side: node.side, at, half_size, card });
                 }
-                Item::Zone(zone) => {
-                    let (inset, w) =
-                        (7.0 * scale, zone_label_width(roster.zone_name_lengths[usize::from(zone)]) * scale);
-                    let label = Area { x: area.x + inset, y: area.y + inset, w, h: (HEADER_PX - 9.0) * scale };
-                    self.regions.push(Region { zone, area, label });
-                }
-                Item::Side(side) => self.sides.push((side, area)),
-                Item::Wall => {
-                    self.walls.push(Segment { a: point(area.x, area.y), b: point(area.x + area.w, area.y + area.h) })
-                }
+                Item::Zone(zone) => self.regions.push(Region::new(roster, zone, area, scale)),
             }
         }
         self.placements.sort_by_key(|placement| placement.id);
-        self.rtt_labels = self.regions.iter().tuple_combinations().filter_map(|pair| self.rtt_label(pair)).collect();
     }
 
     /// Returns a label in the gap between two regions, if they face each other with nothing in between.
@@ -199,40 +230,40 @@ impl Layout {
         let are_facing = (from.x < to.x) != (from.y < to.y);
         let mut others =
             self.regions.iter().map(|region| region.area).chain(self.placements.iter().map(NodePlacement::area));
-        let is_clear =
-            others.all(|area| area.overlap(&gap) < 1.0) && self.walls.iter().all(|wall| gap.length_within(wall) == 0.0);
+        let is_clear = others.all(|area| area.overlap(&gap) < 1.0)
+            && self.walls.iter().all(|wall| gap.length_within(&wall.line) == 0.0);
         let half_width = if from.x < to.x { 44.0 * self.scale } else { (gap.w / 2.0).min(44.0 * self.scale) };
         let area = Area::around(gap.centre(), half_width, 9.0 * self.scale);
-        (are_facing && is_clear).then_some(RttLabel { zones: (one.zone, other.zone), area })
+        let has_space = gap.w >= 40.0 * self.scale && gap.h >= area.h;
+        (are_facing && is_clear && has_space).then_some(RttLabel { zones: (one.zone, other.zone), area })
     }
 
-    /// Applies the user's moved nodes, zoom and pan. The panels and the matrix stay where they are.
+    /// Applies the drag in progress, the zoom and the pan. The panels and the matrix stay where they are.
     pub fn arranged(mut self, arrangement: &Arrangement) -> Layout {
         if arrangement.is_default() {
             return self;
         }
         self.routes = RouteCache::default();
         let zoom = arrangement.zoom();
+        let dragged = arrangement.dragged.map(|(id, at)| (id, self.to_pixels(at)));
         for placement in &mut self.placements {
-            if let Some(fraction) = arrangement.moved(placement.id) {
-                // A node cannot be dragged out of its zone or side.
-                let mut areas =
-                    self.regions.iter().map(|region| region.area).chain(self.sides.iter().map(|side| side.1));
-                let own = areas.find(|area| area.distance(placement.at) == 0.0);
-                let (half, to) = (placement.half_size, point(fraction.x * self.width, fraction.y * self.height));
-                let within = |area: Area| Area::around(area.centre(), area.w / 2.0 - half.x, area.h / 2.0 - half.y);
-                placement.at = own.map_or(to, |area| within(area).nearest(to));
+            if let Some((_, at)) = dragged.filter(|(id, _)| *id == placement.id) {
+                placement.at = at;
             }
             placement.at = arrangement.to_screen(placement.at);
             placement.half_size = Point::default().plus(placement.half_size, zoom);
         }
         let regions = self.regions.iter_mut().flat_map(|region| [&mut region.area, &mut region.label]);
         let labels = self.rtt_labels.iter_mut().map(|label| &mut label.area);
-        for area in regions.chain(labels).chain(self.sides.iter_mut().map(|side| &mut side.1)) {
+        let side_labels = self.sides.iter_mut().filter_map(|side| side.label.as_mut());
+        for area in regions.chain(labels).chain(side_labels).chain([&mut self.field]) {
             *area = Area::around(arrangement.to_screen(area.centre()), area.w * zoom / 2.0, area.h * zoom / 2.0);
         }
         for wall in &mut self.walls {
-            *wall = Segment { a: arrangement.to_screen(wall.a), b: arrangement.to_screen(wall.b) };
+            *wall = Wall { line: wall.line.map(|at| arrangement.to_screen(at)), radius: wall.radius * zoom };
+        }
+        for corner in self.sides.iter_mut().flat_map(|side| &mut side.outline.corners) {
+            *corner = arrangement.to_screen(*corner);
         }
         self.scale *= zoom;
         self.centre = arrangement.to_screen(self.centre);
@@ -254,11 +285,6 @@ impl Layout {
     pub fn nodes<'a>(&'a self, frame: &'a Frame) -> impl Iterator<Item = (&'a NodeFrame, &'a NodePlacement)> {
         self.placements.iter().filter_map(|placement| Some((frame.nodes.get(usize::from(placement.id.0))?, placement)))
     }
-
-    /// Returns the place of the label at the top of a side.
-    pub fn side_header(&self, side: Area) -> Area {
-        Area { y: side.y + 5.0 * self.scale, h: (HEADER_PX - 8.0) * self.scale, ..side }
-    }
 }
 
 /// Returns the factor by which a stage of this width is drawn larger than it is laid out.
@@ -277,6 +303,7 @@ pub mod tests {
     use worker_api::status::Side;
 
     use super::*;
+    use crate::placement::geometry::Segment;
 
     const SIZES: [(f64, f64); 5] = [(1_440.0, 660.0), (1_020.0, 580.0), (390.0, 470.0), (700.0, 380.0), (390.0, 320.0)];
 
@@ -322,23 +349,26 @@ pub mod tests {
         let [wall] = layout.walls[..] else { panic!("{:?}", layout.walls) };
         for (one, other) in layout.placements.iter().tuple_combinations() {
             let is_minority = |placement: &NodePlacement| [1, 3, 5].contains(&placement.id.0);
-            let is_divided = wall.crossing(&Segment { a: one.at, b: other.at }).is_some();
+            let is_divided = wall.line.crossing(&Segment { a: one.at, b: other.at }).is_some();
             assert_eq!(is_divided, is_minority(one) != is_minority(other), "{:?} and {:?}", one.id, other.id);
         }
     }
 
     #[test]
-    fn a_client_is_level_with_its_server_and_moves_without_moving_the_servers() {
+    fn a_client_keeps_its_place_whichever_server_it_uses() {
         let mut frame = five_servers();
-        let servers = layout_of(&frame).placements[..5].to_vec();
-        for server in &servers {
-            frame.nodes[5].view.endpoint = Some(server.id);
-            let layout = layout_of(&frame);
-            assert_eq!(layout.placements[..5], servers);
-            let client = layout.placements[5].area();
-            assert!((client.centre().y - server.at.y).abs() < server.half_size.y, "level with {:?}", server.id);
-            let line = Segment { a: client.centre(), b: server.at };
-            assert!(servers.iter().all(|other| other == server || other.area().length_within(&line) == 0.0));
+        let homes = layout_of(&frame);
+        for server in 0..5 {
+            frame.nodes[5].view.endpoint = Some(NodeId(server));
+            assert_eq!(layout_of(&frame), homes);
+        }
+    }
+
+    #[test]
+    fn isolating_a_node_moves_nothing() {
+        let areas = |frame: &Frame| layout_of(frame).placements.iter().map(NodePlacement::area).collect_vec();
+        for id in 0..6 {
+            assert_eq!(areas(&partitioned(five_servers(), &[id])), areas(&five_servers()));
         }
     }
 

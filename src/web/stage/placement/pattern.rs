@@ -1,4 +1,4 @@
-//! Arranges the nodes of one side or zone, in a pattern that follows from the kinds of nodes in the cluster.
+//! Arranges the nodes of the cluster or of one zone, in a pattern that follows from the kinds of nodes in the cluster.
 
 use describe::NodeKind;
 use itertools::iproduct;
@@ -21,7 +21,7 @@ const LINE_LENGTHS: [(usize, f64); 3] = [(8, 1.2), (4, 1.05), (3, 1.0)];
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Pattern {
-    /// Servers on a ring, each client beside its server.
+    /// Servers on a ring, with the clients around it.
     #[default]
     Ring,
     /// Clients, then a broker or coordinator, then the servers behind it.
@@ -49,8 +49,13 @@ impl Style<'_> {
         }
     }
 
-    pub fn gap(&self) -> Point {
-        self.metrics.unwrap_or(&COMPACT).gap
+    /// The metrics that set the distances, also between dots.
+    pub fn distances(&self) -> &'static Metrics {
+        self.metrics.unwrap_or(&COMPACT)
+    }
+
+    fn gap(&self) -> Point {
+        self.distances().gap
     }
 
     /// Returns the arrangement of `nodes` that can be drawn largest in `space`.
@@ -134,25 +139,19 @@ impl Group<'_> {
     fn line(&self, kinds: &[NodeKind]) -> Block {
         let blocks: Vec<Block> = kinds.iter().flat_map(|kind| self.blocks(*kind)).collect();
         if self.style.metrics_for(kinds[0]).is_some() {
-            return Block::lines(self.axis.other(), self.spacing(), self.per_line, &blocks);
+            return Block::lines(self.axis.other(), self.style.distances().spacing(), self.per_line, &blocks);
         }
         let (gap, per_line) = (self.style.dot_size(kinds[0]) * 0.5, self.per_line.max(blocks.len().isqrt() + 1));
         Block::lines(self.axis.other(), point(gap, gap), per_line, &blocks)
     }
 
-    /// The space between neighbours that have no link. It leaves room for a crown or a badge on a card's upper edge.
-    fn spacing(&self) -> Point {
-        point(self.style.gap().x * 0.6, self.style.gap().y * 0.7)
-    }
-
-    /// Adds the clients and resources before and after a ring, each as close to its server as it can be.
+    /// Adds the clients and resources before and after a ring, each as close to its place as it can be.
     fn with_satellites(&self, mut ring: Block) -> Block {
         let axis = self.axis;
         let orient = |area: &Area| (axis.orient(area.centre()), axis.orient(point(area.w / 2.0, area.h / 2.0)));
         let servers: Vec<(Point, Point)> = ring.items.iter().map(|(_, area)| orient(area)).collect();
-        let (gap, spacing) = (axis.orient(self.style.gap()).x, axis.orient(self.spacing()).y);
+        let (gap, spacing) = (axis.orient(self.style.gap()).x, axis.orient(self.style.distances().spacing()).y);
         let size = axis.orient(ring.size);
-        let mut depth: f64 = 0.0;
         for (mut band, sign) in self.bands(&servers).into_iter().zip([-1.0, 1.0]) {
             band.sort_by(|one, other| one.0.y.total_cmp(&other.0.y));
             let wishes: Vec<(f64, f64)> = band.iter().map(|(at, block)| (at.y, axis.orient(block.size).y)).collect();
@@ -163,27 +162,17 @@ impl Group<'_> {
                 };
                 let edges = servers.iter().filter(is_in_the_way).map(|(at, half)| at.x * sign + half.x);
                 let along = edges.fold(0.0, f64::max) + gap + own.x / 2.0;
-                depth = depth.max(gap + own.x);
                 ring.insert(block, axis.orient(point(along * sign, across)));
             }
         }
-        let is_whole_cluster = self.nodes.len() == self.style.roster.nodes.len() && servers.len() > 1;
-        // An upright stage has no height to spare.
-        if !is_whole_cluster || axis == Axis::Vertical {
-            return ring.trimmed();
-        }
-        // Both bands are reserved, so that the servers stay where they are when a client moves to another one.
-        let reach = ring.items.iter().map(|(_, area)| orient(area)).map(|(at, half)| at.y.abs() + half.y);
-        ring.size = axis.orient(point(size.x + 2.0 * depth, 2.0 * reach.fold(0.0, f64::max)));
-        ring
+        ring.trimmed()
     }
 
-    /// Assigns each client and resource to the band before or after the ring, with the position of its server.
+    /// Assigns each client and resource to the band before or after the ring, with the position of a server to stand beside.
+    /// The clients take the servers in turn, whichever they use, so that a reconnection moves nothing.
     fn bands(&self, servers: &[(Point, Point)]) -> [Vec<(Point, Block)>; 2] {
         let mut bands = [Vec::new(), Vec::new()];
-        for (turn, (node, block)) in self.of_kind(NodeKind::Client).zip(self.blocks(NodeKind::Client)).enumerate() {
-            let index = self.of_kind(NodeKind::Server).position(|server| Some(server.id) == node.endpoint);
-            let (server, _) = servers[index.unwrap_or(turn % servers.len())];
+        for (block, &(server, _)) in self.blocks(NodeKind::Client).into_iter().zip(servers.iter().cycle()) {
             let is_in_the_middle = server.x.abs() < 1.0;
             let is_after = if is_in_the_middle { bands[1].len() < bands[0].len() } else { server.x > 0.0 };
             bands[usize::from(is_after)].push((server, block));

@@ -1,7 +1,9 @@
 //! The parts of a frame that determine its layout.
 
 use describe::{NodeId, NodeKind};
-use worker_api::frame::{Frame, Health, NodeFrame};
+use itertools::Itertools;
+use worker_api::frame::{Frame, NodeFrame};
+use worker_api::stage_plan::StagePlan;
 
 use super::card::Content;
 
@@ -15,7 +17,8 @@ pub struct Roster {
     pub(super) nodes: Vec<RosterNode>,
     /// The size of the membership matrix.
     pub(super) members: u16,
-    pub(super) sides: usize,
+    /// The number of locks that have a place above the cluster for the whole run.
+    pub(super) planned_locks: usize,
     pub(super) zone_name_lengths: Vec<usize>,
     pub(super) panels: Vec<Panel>,
 }
@@ -24,15 +27,13 @@ pub struct Roster {
 pub(super) struct RosterNode {
     pub id: NodeId,
     pub kind: NodeKind,
-    /// The node that it sends its requests to.
-    pub endpoint: Option<NodeId>,
-    pub side: usize,
+    pub side: Option<usize>,
     pub zone: Option<u8>,
     /// The same for all nodes of a kind.
     pub content: Content,
 }
 
-/// An object above the cluster that belongs to no single node.
+/// An object that belongs to no single node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Panel {
     /// An index into the frame's locks.
@@ -41,32 +42,45 @@ pub enum Panel {
 }
 
 impl Roster {
-    /// Hides the nodes that take no part in the run, unless they are down or paused.
     pub fn of(frame: &Frame) -> Roster {
-        let members = frame.membership.members;
-        let is_visible = |node: &&NodeFrame| {
-            !node.view.is_idle || node.health != Health::Up || node.id.0 < members && !node.is_absent
-        };
-        let visible = || frame.nodes.iter().filter(is_visible);
-        let contents =
-            NodeKind::ALL.map(|kind| Content::of(visible().filter(|node| node.kind == kind), frame.locks.is_empty()));
-        let sides = &frame.status.sides;
+        let mut own_plan = StagePlan::default();
+        let plan = frame.plan.as_ref().unwrap_or_else(|| {
+            own_plan.include(frame);
+            &own_plan
+        });
+        let visible = || frame.nodes.iter().filter(|node| frame.shows(node));
+        let contents = NodeKind::ALL.map(|kind| {
+            let cards =
+                visible().filter(|node| node.kind == kind).filter_map(|node| plan.cards.get(usize::from(node.id.0)));
+            Content::of(kind, cards.copied())
+        });
+
         let node = |node: &NodeFrame| RosterNode {
             id: node.id,
             kind: node.kind,
-            endpoint: node.view.endpoint,
-            side: side_index(frame, node.id).unwrap_or_default(),
+            side: side_index(frame, node.id),
             zone: frame.zones.iter().position(|zone| zone.members.contains(&node.id)).map(|index| index as u8),
             content: contents[node.kind as usize],
         };
         let lost_writes = (frame.stats.lost_writes > 0).then_some(Panel::LostWrites);
         Roster {
             nodes: visible().map(node).collect(),
-            members,
-            sides: sides.len(),
+            members: frame.membership.members,
+            planned_locks: plan.locks.min(MAX_LOCKS),
             zone_name_lengths: frame.zones.iter().map(|zone| zone.name.len()).collect(),
             panels: (0..frame.locks.len().min(MAX_LOCKS)).map(Panel::Lock).chain(lost_writes).collect(),
         }
+    }
+
+    /// Returns the visible members of each side that has some.
+    pub(super) fn sides(&self) -> Vec<Vec<NodeId>> {
+        let members = |side| self.nodes.iter().filter(|node| node.side == Some(side)).map(|node| node.id).collect();
+        self.nodes.iter().filter_map(|node| node.side).sorted().dedup().map(members).collect()
+    }
+
+    /// Whether a node of a partitioned cluster reaches several sides.
+    pub(super) fn has_bridges(&self) -> bool {
+        self.nodes.iter().any(|node| node.side.is_none())
     }
 
     pub(super) fn count(&self, kind: NodeKind) -> usize {
@@ -74,7 +88,7 @@ impl Roster {
     }
 }
 
-/// Returns the index of a node's side, or `None` without a partition.
+/// Returns the index of a node's side, or `None` without a partition or if it reaches several sides.
 pub fn side_index(frame: &Frame, id: NodeId) -> Option<usize> {
     frame.status.sides.iter().position(|side| side.members.binary_search(&id).is_ok())
 }

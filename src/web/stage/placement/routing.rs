@@ -1,4 +1,4 @@
-//! Routes links around the nodes that they do not end at.
+//! Routes links around panels and the nodes that they do not end at, and around the walls that do not cut them.
 //!
 //! A link is straight if that is clear, and otherwise the flattest arc that is. In a grid of instances it follows the gap
 //! above its instance's row. The last resort is the shortest path around the corners of the nodes in its way.
@@ -11,6 +11,7 @@ use rustc_hash::FxHashMap;
 
 use super::geometry::{Area, Point, Segment, point};
 use super::layout::{Layout, NodePlacement, Pattern};
+use super::partition::Wall;
 use super::polyline::Polyline;
 
 /// The distances that a route tries to keep from other nodes, best first, in pixels at scale 1.
@@ -90,6 +91,11 @@ impl Layout {
         segments
     }
 
+    /// Returns the distance along a path at which it first meets a wall.
+    pub fn distance_to_wall(&self, path: &Polyline) -> Option<f64> {
+        self.walls.iter().filter_map(|wall| path.first_crossing(&[wall.line])).min_by(f64::total_cmp)
+    }
+
     /// Returns the direction in which the link to `to` leaves `from`.
     fn departure(&self, from: NodeId, to: NodeId) -> Option<Point> {
         let route = self.route(from, to)?;
@@ -115,7 +121,10 @@ impl Layout {
         let is_routed =
             !self.routes.is_straight && (self.placements.len() <= MAX_ROUTED_NODES || self.pattern == Pattern::Service);
         let others = self.placements.iter().filter(|other| is_routed && other.id != a && other.id != b).collect();
-        let router = Router { layout: self, from: self.placement(a)?, to: self.placement(b)?, others };
+        let is_divided = self.are_divided(a, b);
+        let walls = if is_divided || self.routes.is_straight { &[][..] } else { &self.walls };
+        let router =
+            Router { layout: self, from: self.placement(a)?, to: self.placement(b)?, others, walls, is_divided };
         let route = Rc::new(router.route());
         self.routes.routes.borrow_mut().insert((a, b), route.clone());
         Some(route)
@@ -143,36 +152,82 @@ impl NodePlacement {
     }
 }
 
+#[derive(Clone, Copy)]
+enum Obstacle<'a> {
+    Node(&'a NodePlacement),
+    Panel(Area),
+    Wall(Wall),
+}
+
+impl Obstacle<'_> {
+    fn blocks(self, segment: &Segment, margin: f64) -> bool {
+        match self {
+            Obstacle::Node(node) => node.blocks(segment, margin),
+            Obstacle::Panel(area) => area.grown(margin).length_within(segment) > 0.0,
+            Obstacle::Wall(Wall { line, radius }) => {
+                let is_near =
+                    |one: &Segment, other: &Segment| one.distance(other.a).min(one.distance(other.b)) < radius + margin;
+                line.crossing(segment).is_some() || is_near(&line, segment) || is_near(segment, &line)
+            }
+        }
+    }
+
+    /// Returns the points at which a path may turn around it.
+    fn corners(self, margin: f64) -> [Point; 4] {
+        match self {
+            Obstacle::Node(node) => node.area().grown(margin).corners(),
+            Obstacle::Panel(area) => area.grown(margin).corners(),
+            Obstacle::Wall(Wall { line, radius }) => {
+                let along = line.direction().times(radius + margin);
+                let (start, end) = (line.a.plus(along, -1.0), line.b.plus(along, 1.0));
+                [(start, -1.0), (start, 1.0), (end, -1.0), (end, 1.0)].map(|(at, sign)| at.plus(along.right(), sign))
+            }
+        }
+    }
+}
+
 struct Router<'a> {
     layout: &'a Layout,
     from: &'a NodePlacement,
     to: &'a NodePlacement,
     others: Vec<&'a NodePlacement>,
+    /// The walls to avoid.
+    walls: &'a [Wall],
+    /// Whether the link is cut by a wall, which it must not seem to pass around.
+    is_divided: bool,
 }
 
 impl Router<'_> {
-    /// Falls back to a straight line if an end is enclosed, as when the user drags one node onto another.
+    /// If no way is clear, as when the user drags one node onto another, it passes behind nodes rather than through walls.
     fn route(&self) -> Route {
         let straight = Polyline::new(self.from.at, [], self.to.at);
         let margins = MARGINS.map(|margin| margin * self.layout.scale);
         let simple = |margin: f64| {
             let mut candidates = [straight.clone()].into_iter().chain(self.along_row()).chain(self.arcs());
-            Some(Route { path: candidates.find(|path| self.blocker(path, margin).is_none())?, margin })
+            let meets_its_wall = |path: &Polyline| !self.is_divided || self.layout.distance_to_wall(path).is_some();
+            Some(Route {
+                path: candidates.find(|path| self.blocker(path, margin).is_none() && meets_its_wall(path))?,
+                margin,
+            })
         };
         let detour = |margin: f64| Some(Route { path: self.detour(margin)?, margin });
         let found = margins.into_iter().find_map(simple).or_else(|| margins[1..].iter().copied().find_map(detour));
-        found.unwrap_or(Route { path: straight, margin: margins[0] })
+        let behind_nodes = || (!self.others.is_empty()).then(|| Router { others: Vec::new(), ..*self }.route());
+        found.or_else(behind_nodes).unwrap_or(Route { path: straight, margin: margins[0] })
     }
 
-    /// Returns the first node that a path comes too close to.
-    fn blocker(&self, path: &Polyline, margin: f64) -> Option<&NodePlacement> {
-        path.segments().find_map(|segment| self.others.iter().copied().find(|other| other.blocks(&segment, margin)))
+    /// Returns the first obstacle that a path comes too close to.
+    fn blocker(&self, path: &Polyline, margin: f64) -> Option<Obstacle<'_>> {
+        let nodes = self.others.iter().map(|node| Obstacle::Node(node));
+        let panels =
+            self.layout.panels.iter().filter(|_| !self.others.is_empty()).map(|(_, area)| Obstacle::Panel(*area));
+        let obstacles = nodes.chain(panels).chain(self.walls.iter().copied().map(Obstacle::Wall));
+        path.segments().find_map(|segment| obstacles.clone().find(|obstacle| obstacle.blocks(&segment, margin)))
     }
 
-    /// Whether a route may pass through a point: it must stay on the stage unless one of its ends is off it.
+    /// Whether a route may pass through a point: it must stay in the field unless one of its ends is outside.
     fn is_allowed(&self, at: Point) -> bool {
-        let stage = Area { x: 0.0, y: 0.0, w: self.layout.width, h: self.layout.height };
-        let is_visible = |at: Point| stage.distance(at) == 0.0;
+        let is_visible = |at: Point| self.layout.field.distance(at) == 0.0;
         is_visible(at) || !is_visible(self.from.at) || !is_visible(self.to.at)
     }
 
@@ -211,7 +266,7 @@ impl Router<'_> {
         (reach > 0.0).then(|| if is_instance(self.to) { path } else { path.reversed() })
     }
 
-    /// Returns the shortest path around all nodes. It considers only the nodes that earlier attempts ran into.
+    /// Returns the shortest path around all obstacles. It considers only those that earlier attempts ran into.
     fn detour(&self, margin: f64) -> Option<Polyline> {
         let mut obstacles = Vec::new();
         loop {
@@ -224,11 +279,8 @@ impl Router<'_> {
     }
 
     /// Runs Dijkstra's algorithm on the visibility graph of the obstacles' corners.
-    fn shortest_path(&self, obstacles: &[&NodePlacement], margin: f64) -> Option<Polyline> {
-        let corners = obstacles.iter().flat_map(|obstacle| {
-            let Area { x, y, w, h } = obstacle.area().grown(margin * 1.05);
-            [point(x, y), point(x + w, y), point(x + w, y + h), point(x, y + h)]
-        });
+    fn shortest_path(&self, obstacles: &[Obstacle], margin: f64) -> Option<Polyline> {
+        let corners = obstacles.iter().flat_map(|obstacle| obstacle.corners(margin * 1.05));
         // Searches from `to` (index 0) to `from` (index 1), so that the predecessors are in the path's order.
         let points: Vec<Point> =
             [self.to.at, self.from.at].into_iter().chain(corners.filter(|at| self.is_allowed(*at))).collect();

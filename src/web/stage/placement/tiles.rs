@@ -1,4 +1,4 @@
-//! Divides the stage into the sides of a partition, with walls between them, and each side into zones.
+//! Divides the stage into zones.
 
 use itertools::Itertools;
 
@@ -7,10 +7,8 @@ use super::geometry::{Area, Point, point};
 use super::pattern::Style;
 use super::roster::RosterNode;
 
-/// The space for the label at the top of a side or a zone.
+/// The space for the label at the top of a zone.
 pub const HEADER_PX: f64 = 30.0;
-const MIN_SIDE_WIDTH_PX: f64 = 136.0;
-const WALL_GAP_PX: f64 = 26.0;
 /// Leaves space for a round-trip time.
 const ZONE_GAP: Point = point(54.0, 26.0);
 const MAX_TILES_PER_ROW: usize = 6;
@@ -25,20 +23,6 @@ pub fn zone_label_width(length: usize) -> f64 {
 /// Arranges the whole cluster for `space`.
 pub fn arrange(style: &Style, space: Point) -> Block {
     let nodes = &style.roster.nodes;
-    if style.roster.sides < 2 {
-        return arrange_zones(style, nodes, space);
-    }
-    let tile = |side: usize| Tile {
-        item: Some(Item::Side(side)),
-        min_width: MIN_SIDE_WIDTH_PX,
-        nodes: nodes.iter().filter(|node| node.side == side).copied().collect(),
-    };
-    let tiles = (0..style.roster.sides).map(tile).filter(|tile| !tile.nodes.is_empty()).collect();
-    let tiling = Tiling { tiles, gap: point(WALL_GAP_PX, WALL_GAP_PX), has_walls: true, padding: padding(style) };
-    tiling.best(space, &|nodes, space| arrange_zones(style, nodes, space))
-}
-
-fn arrange_zones(style: &Style, nodes: &[RosterNode], space: Point) -> Block {
     let lengths = &style.roster.zone_name_lengths;
     if lengths.is_empty() {
         return style.arrange(nodes, space);
@@ -48,19 +32,14 @@ fn arrange_zones(style: &Style, nodes: &[RosterNode], space: Point) -> Block {
         min_width: zone.map_or(0.0, |zone| zone_label_width(lengths[usize::from(zone)]) + 16.0),
         nodes: nodes.iter().filter(|node| node.zone == zone).copied().collect(),
     };
-    // An empty zone is shown too, but not on every side.
-    let is_shown = |tile: &Tile| !tile.nodes.is_empty() || tile.item.is_some() && style.roster.sides < 2;
+    // An empty zone is shown too.
+    let is_shown = |tile: &Tile| !tile.nodes.is_empty() || tile.item.is_some();
     let tiles = (0..lengths.len() as u8).map(Some).chain([None]).map(tile).filter(is_shown).collect();
-    let tiling = Tiling { tiles, gap: ZONE_GAP, has_walls: false, padding: padding(style) };
-    tiling.best(space, &|nodes, space| style.arrange(nodes, space))
-}
-
-fn padding(style: &Style) -> f64 {
-    style.gap().y * 0.35
+    Tiling { tiles, style }.best(space)
 }
 
 struct Tile {
-    /// The side or zone of the tile; `None` for the nodes without a zone.
+    /// The zone of the tile; `None` for the nodes without a zone.
     item: Option<Item>,
     min_width: f64,
     nodes: Vec<RosterNode>,
@@ -73,33 +52,30 @@ impl Tile {
 }
 
 /// Tiles in rows that fill a rectangle.
-struct Tiling {
+struct Tiling<'a> {
     tiles: Vec<Tile>,
-    gap: Point,
-    has_walls: bool,
-    padding: f64,
+    style: &'a Style<'a>,
 }
 
-type Arrange<'a> = &'a dyn Fn(&[RosterNode], Point) -> Block;
-
-impl Tiling {
-    fn best(&self, space: Point, arrange: Arrange) -> Block {
+impl Tiling<'_> {
+    fn best(&self, space: Point) -> Block {
         let candidates = (1..=self.tiles.len().min(MAX_TILES_PER_ROW)).rev().map(|per_row| {
             // In rows of two, each of three zones is next to both others, so that all round-trip times have a place.
-            let preference = if !self.has_walls && self.tiles.len() == 3 && per_row == 2 { 1.2 } else { 1.0 };
-            (self.in_rows(per_row, space, arrange), preference)
+            let preference = if self.tiles.len() == 3 && per_row == 2 { 1.2 } else { 1.0 };
+            (self.in_rows(per_row, space), preference)
         });
         Block::best(space, candidates)
     }
 
-    fn in_rows(&self, per_row: usize, space: Point, arrange: Arrange) -> Block {
+    fn in_rows(&self, per_row: usize, space: Point) -> Block {
         let weight = |tiles: &[Tile]| tiles.iter().map(Tile::weight).sum::<f64>();
-        let margin = point(2.0 * self.padding, HEADER_PX + 2.0 * self.padding);
+        let padding = self.style.distances().zone_padding();
+        let margin = point(2.0 * padding, HEADER_PX + 2.0 * padding);
         let fill_row = |row: &'_ [Tile]| {
             let fill = |tile: &Tile| {
                 let share = point(space.x * tile.weight() / weight(row), space.y * weight(row) / weight(&self.tiles));
                 let inner = point((share.x - margin.x).max(1.0), (share.y - margin.y).max(1.0));
-                let block = arrange(&tile.nodes, inner);
+                let block = self.style.arrange(&tile.nodes, inner);
                 let size = point((block.size.x + margin.x).max(tile.min_width), block.size.y + margin.y);
                 (tile.item, Block { size, ..block })
             };
@@ -107,7 +83,7 @@ impl Tiling {
         };
         let rows = self.tiles.chunks(per_row).map(fill_row).collect_vec();
         let row_size = |row: &[(Option<Item>, Block)]| {
-            let width = row.iter().map(|(_, block)| block.size.x + self.gap.x).sum::<f64>() - self.gap.x;
+            let width = row.iter().map(|(_, block)| block.size.x + ZONE_GAP.x).sum::<f64>() - ZONE_GAP.x;
             point(width, row.iter().map(|(_, block)| block.size.y).fold(0.0, f64::max))
         };
         let width = rows.iter().map(|row| row_size(row).x).fold(0.0, f64::max);
@@ -115,19 +91,13 @@ impl Tiling {
         for row in rows {
             let size = row_size(&row);
             let (extra, mut x) = ((width - size.x) / row.len() as f64, 0.0);
-            if self.has_walls && y > 0.0 {
-                whole.items.push((Item::Wall, Area { x, y: y - self.gap.y / 2.0, w: width, h: 0.0 }));
-            }
             for (item, block) in row {
-                if self.has_walls && x > 0.0 {
-                    whole.items.push((Item::Wall, Area { x: x - self.gap.x / 2.0, y, w: 0.0, h: size.y }));
-                }
                 let area = Area { x, y, w: block.size.x + extra, h: size.y };
                 whole.items.extend(item.map(|item| (item, area)));
                 whole.insert(block, area.centre().plus(point(0.0, HEADER_PX), 0.5));
-                x += area.w + self.gap.x;
+                x += area.w + ZONE_GAP.x;
             }
-            y += size.y + self.gap.y;
+            y += size.y + ZONE_GAP.y;
         }
         whole.trimmed()
     }

@@ -17,7 +17,7 @@ use super::strings::ExportStrings;
 use crate::model::axis::{TimeAxis, TimeScale};
 use crate::model::playback::PlaybackSpeed;
 use crate::model::shared_view::SharedView;
-use crate::runtime::driver::{Driver, reveal_used_resources};
+use crate::runtime::driver::Driver;
 use crate::runtime::services::AppServices;
 use crate::runtime::workers::WorkerClient;
 
@@ -111,10 +111,7 @@ impl Run {
         let mut reply = self.worker.request(&request).await.map_err(|_| self.strings.simulator_unavailable)?;
         self.services.translator.translate_reply(&mut reply);
         match reply {
-            Reply::View(mut view) => {
-                reveal_used_resources(&mut view);
-                Ok(SharedView(view.into()))
-            }
+            Reply::View(view) => Ok(SharedView(view.into())),
             Reply::Error(error) => Err(diagnostic_text(&error, self.strings)),
             _ => Err(self.strings.simulator_unavailable.to_owned()),
         }

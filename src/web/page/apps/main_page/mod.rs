@@ -5,6 +5,7 @@ mod input;
 
 use std::rc::Rc;
 
+use stage::placement::sketch::Sketch;
 use ui_strings::glossary::Glossary;
 use worker_api::presentation::Presentation;
 use yew::{
@@ -149,7 +150,9 @@ fn initial_state() -> AppState {
     // The keys that a real client writes are on the board.
     let shows_details =
         storage::shows_details().unwrap_or_else(|| cluster::is_requested() || fragment::is_run_with_details());
-    AppState { tour, shows_details, presentation: Rc::new(presentation), ..AppState::new(theme::preferred_strings()) }
+    let mut state = AppState::new(theme::preferred_strings());
+    state.arrangement.sketch = fragment::shared_sketch().and_then(|text| Sketch::parse(&text)).unwrap_or_default();
+    AppState { tour, shows_details, presentation: Rc::new(presentation), ..state }
 }
 
 /// Returns the current view. On a projector it hides future events, and makes the driver's trace do the same.

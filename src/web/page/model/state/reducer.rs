@@ -188,6 +188,10 @@ impl AppState {
                 // The tour applies only to the opening scenario.
                 self.tour = TourStep::Inactive;
             }
+            if old.frame.nodes.len() != view.frame.nodes.len() && view.live.is_none() {
+                // Its node ids have shifted.
+                self.arrangement.sketch = Default::default();
+            }
             self.cursors = self.cursors.map(|cursors| cursors.follow_playhead(old.frame.at.time, view.frame.at.time));
             if old.timeline.revision != view.timeline.revision {
                 self.field_error = None;

@@ -44,7 +44,7 @@ use self::live::LiveConnection;
 use self::navigation::Navigation;
 use self::queries::Queries;
 use self::renderer::Renderer;
-pub use self::replies::{count_violations, reveal_used_resources};
+pub use self::replies::count_violations;
 use self::screenshots::ScreenshotQueue;
 use crate::model::incident_report::Screenshot;
 use crate::model::live::LiveState;

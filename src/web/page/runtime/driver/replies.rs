@@ -12,7 +12,7 @@ use crate::platform::animation::performance_now;
 impl Driver {
     pub(super) fn decode_reply(&self, request: &Request, bytes: &[u8]) -> Option<Reply> {
         let mut decoder = self.connection.decoder.borrow_mut();
-        // Translation and `reveal_used_resources` change a view. Only the latter stays true, and only while playing.
+        // Translation changes a view, so its fields cannot be reused.
         if !matches!(request, Request::Advance { .. }) || self.services.translator.is_translating() {
             *decoder = ViewDecoder::default();
             return worker_api::decode(bytes);
@@ -97,11 +97,7 @@ impl Driver {
         }
     }
 
-    fn show_view(&self, request: &Request, mut view: View) {
-        reveal_used_resources(&mut view);
-        if let Some(before) = self.view().filter(|_| !matches!(request, Request::Open { .. })) {
-            keep_places_of_crashed_clients(&mut view, &before);
-        }
+    fn show_view(&self, request: &Request, view: View) {
         let view = Rc::new(view);
         self.connection.decoder.borrow_mut().keep(&view);
         let before = self.current_view.replace(Some(view.clone()));
@@ -177,22 +173,6 @@ impl Driver {
             }
         } else if notice.is_some() {
             self.publish(notice);
-        }
-    }
-}
-
-/// Shows a resource from the start if the run is known to write to it later, so that the layout does not change midway.
-pub fn reveal_used_resources(view: &mut View) {
-    for node in view.frame.nodes.iter_mut().filter(|node| node.view.is_idle) {
-        node.view.is_idle = view.timeline.arrivals.iter().all(|arrival| arrival.node != node.id);
-    }
-}
-
-/// Leaves a client that has crashed beside the server that it used, although it no longer has one.
-fn keep_places_of_crashed_clients(view: &mut View, before: &View) {
-    for (node, earlier) in view.frame.nodes.iter_mut().zip(&before.frame.nodes) {
-        if node.health.is_down() && node.name == earlier.name {
-            node.view.endpoint = node.view.endpoint.or(earlier.view.endpoint);
         }
     }
 }

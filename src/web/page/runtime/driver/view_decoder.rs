@@ -84,6 +84,7 @@ impl Reader<'_> {
         self.update(&mut frame.membership)?;
         self.update(&mut frame.board)?;
         self.update(&mut frame.locks)?;
+        self.update(&mut frame.plan)?;
         self.update(&mut frame.status)?;
         self.update(&mut view.run)?;
         self.update(&mut view.timeline)?;

@@ -17,7 +17,7 @@ impl Handler<'_> {
     pub(super) fn request_link(&self) {
         let selection = self.state.selection.zip(self.state.view.as_ref());
         let selection = selection.map(|(selection, view)| selection.to_text(&view.frame));
-        fragment::set_level(self.state.shows_details);
+        fragment::set_look(self.state.shows_details, &self.state.arrangement.sketch.to_text());
         self.pause_and_send(Request::Link { at: self.driver.position(), selection });
     }
 

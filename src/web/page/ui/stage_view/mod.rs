@@ -90,10 +90,11 @@ pub fn Stage(props: &StageProps) -> Html {
     let zoom = magnification(screen, size.0);
     // Memoized, since a layout caches its routes, and messages do not affect it.
     let roster = view.as_ref().map(|view| Roster::of(&view.frame)).unwrap_or_default();
-    let layout =
-        use_memo((roster, size, screen, arrangement.clone()), |(roster, (width, height), screen, arrangement)| {
-            Layout::for_roster(*screen, roster, width / zoom, height / zoom).arranged(arrangement)
+    let plain =
+        use_memo((roster, size, screen, arrangement.sketch.clone()), |(roster, (width, height), screen, sketch)| {
+            Layout::sketched(*screen, roster, (width / zoom, height / zoom), sketch)
         });
+    let layout = use_memo((plain, arrangement.clone()), |(plain, arrangement)| (**plain).clone().arranged(arrangement));
     let layout = (*layout).clone();
     let links = view.as_ref().map(|view| drawn_links(&view.frame, &layout, *selection)).unwrap_or_default();
     let handles = {

@@ -5,7 +5,7 @@ use describe::NodeId;
 use stage::cut_gesture::heal_partition_command;
 use stage::descriptions::{link_description, node_description, operation_description};
 use stage::draw::message::{message_position, visible_messages};
-use stage::draw::operation::operation_rows;
+use stage::draw::operation::{operation_rows, takes_clicks};
 use stage::links::{DrawnLink, link_between};
 use stage::placement::geometry::Point;
 use stage::placement::hit_test::{HANDLE_RADIUS_PX, Hit};
@@ -97,8 +97,9 @@ impl HitTargets<'_> {
         });
         let operations = operation_rows(layout, frame).into_iter().map(|(operation, area)| {
             let here = Selection::Operation(operation.id);
+            let class = if takes_clicks(operation, selection) { "hit-target" } else { "hit-target keyboard-only" };
             html! {
-                <button key={here.to_text(frame)} class="hit-target" style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
+                <button key={here.to_text(frame)} {class} style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
                     aria-label={operation_description(frame, operation, strings)} aria-pressed={aria_pressed(selection == Some(here))}
                     onclick={Intent::Select(Some(here)).on_click(on_intent)} />
             }
@@ -146,10 +147,10 @@ impl HitTargets<'_> {
         buttons
     }
 
-    /// Renders the button at the start of a partition's wall, which heals it.
+    /// Renders the button on a partition's wall, which heals it.
     fn heal_button(&self) -> Option<Html> {
-        let wall = self.layout.walls.first()?;
-        let (at, label) = (wall.a.plus(wall.direction(), 16.0), StageStrings::of(self.strings).heal_partition);
+        let at = self.layout.heal_button()?;
+        let label = StageStrings::of(self.strings).heal_partition;
         let heal = Intent::RunCommand(heal_partition_command(&self.view.frame));
         Some(html! {
             <button class="cut-button heal-partition" style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} aria-label={label}
@@ -214,5 +215,10 @@ fn aria_pressed(is_pressed: bool) -> &'static str {
 fn accessible_name(frame: &Frame, node: &NodeFrame, strings: &Strings) -> String {
     let name = node_description(node, strings);
     let side = side_index(frame, node.id).map(|index| &frame.status.sides[index]);
-    side.map_or_else(|| name.clone(), |side| format!("{name}{}{}", strings.comma, side.label))
+    let place = match side {
+        Some(side) => side.label.as_str(),
+        None if frame.status.sides.is_empty() => return name,
+        None => StageStrings::of(strings).bridge_label(frame.status.sides.len()),
+    };
+    format!("{name}{}{place}", strings.comma)
 }

@@ -11,9 +11,11 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Timeout;
-use stage::cut_gesture;
+use stage::cut_gesture::{cut_along, enclosed_nodes};
+use stage::drag_gesture::drop_node;
 use stage::draw::message::{message_position, visible_messages};
-use stage::draw::operation::operation_rows;
+use stage::draw::operation::{operation_rows, takes_clicks};
+use stage::draw::panel::lock_client_at;
 use stage::gesture::{DragAction, Gesture, GestureOutcome, Pointer, Tool};
 use stage::links::drawn_links;
 use stage::placement::geometry::{Point, point};
@@ -96,7 +98,7 @@ fn listen(stage: &HtmlElement, input: &Rc<RefCell<PointerInput>>) -> Vec<EventLi
         pointer("pointercancel", |input, _| {
             let mut this = input.borrow_mut();
             this.cancel();
-            // Commit the moves so far, so that the hit targets match the canvas.
+            // Commit the zoom and pan so far, so that the hit targets match the canvas.
             let (on_intent, arrangement) = (this.props.on_intent.clone(), this.props.driver.arrangement());
             drop(this);
             on_intent.emit(Intent::SetArrangement(arrangement));
@@ -192,7 +194,9 @@ fn on_up(input: &Rc<RefCell<PointerInput>>, event: &PointerEvent) {
     let Some((pointer, layout)) = this.pointer(event) else { return };
     let outcome = this.gesture.release(pointer);
     let InputProps { driver, on_intent, .. } = this.props.clone();
-    let view = driver.view();
+    let Some(view) = driver.view() else { return };
+    let words = StageStrings::of(driver.renderer.options.borrow().strings);
+    let mut arrangement = driver.arrangement();
     let intent = match outcome {
         GestureOutcome::Nothing => return,
         GestureOutcome::Click(at) => {
@@ -203,22 +207,28 @@ fn on_up(input: &Rc<RefCell<PointerInput>>, event: &PointerEvent) {
             if is_hit_target(event) && !is_tapped_link {
                 return;
             }
-            Intent::Select(picked)
+            Some(Intent::Select(picked))
         }
-        GestureOutcome::Arranged => Intent::SetArrangement(driver.arrangement()),
-        GestureOutcome::Lassoed(line) => {
-            Intent::Select(Selection::from_nodes(cut_gesture::enclosed_nodes(&layout, &line)))
-        }
+        GestureOutcome::Arranged => drop_node(&view.frame, &layout, &mut arrangement).map(Intent::RunCommand),
+        GestureOutcome::Lassoed(line) => Some(match Selection::from_nodes(enclosed_nodes(&layout, &line)) {
+            None if cut_along(&view.frame, &layout, &line).is_some() => {
+                Intent::ShowNotice(words.use_cut_tool.to_owned())
+            }
+            selection => Intent::Select(selection),
+        }),
         GestureOutcome::Cut(line) => {
             driver.services.cut_key.used();
-            let lines = view.and_then(|view| cut_gesture::cut_commands(&view.frame, &layout, &line));
-            let reason = StageStrings::of(driver.renderer.options.borrow().strings).nothing_to_cut;
-            lines.map_or(Intent::ShowNotice(reason.to_owned()), Intent::RunCommand)
+            let cut = cut_along(&view.frame, &layout, &line).inspect(|cut| cut.sketch(&layout, &mut arrangement));
+            Some(
+                cut.map_or(Intent::ShowNotice(words.nothing_to_cut.to_owned()), |cut| Intent::RunCommand(cut.commands)),
+            )
         }
     };
-    driver.update_options(|options| options.stroke = None);
+
+    driver.update_options(|options| (options.stroke, options.arrangement) = (None, arrangement.clone()));
     drop(this);
-    on_intent.emit(intent);
+    on_intent.emit(Intent::SetArrangement(arrangement));
+    intent.into_iter().for_each(|intent| on_intent.emit(intent));
 }
 
 /// Zooms on Ctrl+wheel, which is also how browsers report a trackpad pinch. A plain wheel scrolls the page.
@@ -269,7 +279,7 @@ impl PointerInput {
     fn cancel(&mut self) {
         self.gesture.cancel();
         self.long_press = None;
-        self.props.driver.update_options(|options| options.stroke = None);
+        self.props.driver.update_options(|options| (options.stroke, options.arrangement.dragged) = (None, None));
     }
 
     fn locate(&self, event: &MouseEvent) -> Option<(Point, Layout)> {
@@ -291,8 +301,8 @@ impl PointerInput {
             DragAction::Pan
         } else if self.props.tool == Tool::Cut || driver.services.cut_key.is_held() {
             DragAction::Cut
-        } else if let Some(id) = layout.node_at(pointer.at) {
-            DragAction::Move(id)
+        } else if let Some(node) = layout.node_at(pointer.at).and_then(|id| layout.placement(id)) {
+            DragAction::Move(node.id, pointer.at.to(node.at))
         } else if layout.screen != Screen::Phone {
             DragAction::Lasso
         } else if zoomed {
@@ -302,16 +312,20 @@ impl PointerInput {
         }
     }
 
-    /// Returns the object at a point, preferring operations, then nodes, zone labels, messages and links.
+    /// Returns the object at a point, preferring a selected client's operations, then nodes, locks, zone labels,
+    /// messages and links.
     fn pick(&self, at: Point, is_touch: bool) -> Option<Selection> {
         let driver = &self.props.driver;
         let (view, layout) = (driver.view()?, driver.layout()?);
+        let selection = driver.renderer.options.borrow().selection;
         // An operation's row is too low for a finger.
         let mut rows = operation_rows(&layout, &view.frame).into_iter().filter(|_| !is_touch);
-        if let Some((operation, _)) = rows.find(|(_, area)| area.distance(at) == 0.0) {
+        if let Some((operation, _)) =
+            rows.find(|(operation, area)| area.distance(at) == 0.0 && takes_clicks(operation, selection))
+        {
             return Some(Selection::Operation(operation.id));
         }
-        if let Some(id) = layout.node_at(at) {
+        if let Some(id) = layout.node_at(at).or_else(|| lock_client_at(&layout, &view.frame, at)) {
             return Some(Selection::Node(id));
         }
         if let Some(index) = layout.zone_at(at) {

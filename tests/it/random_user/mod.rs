@@ -1,6 +1,8 @@
 //! A seeded, random user breaks each system through the page's requests. After each action, the status is compared with
 //! a separate replay of the run. `NETSPLIT_SYSTEM=NAME` tests only one system.
 
+mod motion;
+
 use catalogue::SYSTEMS;
 use describe::{Certainty, RoleStyle, TrackKind};
 use engine::Engine;
@@ -12,8 +14,8 @@ use lab::session::Session;
 use lab::timeline::Timeline;
 use sim::rng::Rng;
 use sim::{NodeId, NodeKind, Span};
-use stage::cut_gesture::cut_commands;
-use stage::links::drawn_links;
+use stage::cut_gesture::cut_along;
+use stage::links::{self, drawn_links, link_between};
 use stage::placement::layout::{Layout, Roster, Screen};
 use worker_api::frame::{Frame, Health, NodeFrame, Outcome, Position, PropertyKind};
 use worker_api::status::StatusLevel;
@@ -49,7 +51,7 @@ fn stroke_across(frame: &Frame, a: NodeId, b: NodeId) -> Option<String> {
     let layout = layout(frame);
     let path = layout.link_path(a, b)?;
     let (at, direction) = path.locate(path.length() * 0.47);
-    cut_commands(frame, &layout, &[-3.0, 3.0].map(|by| at.plus(direction.right(), by)))
+    Some(cut_along(frame, &layout, &[-3.0, 3.0].map(|by| at.plus(direction.right(), by)))?.commands)
 }
 
 fn node(frame: &Frame, id: NodeId) -> &NodeFrame {
@@ -269,9 +271,14 @@ fn check_sides(frame: &Frame) -> Check {
     let servers: Vec<&NodeFrame> = frame.nodes.iter().filter(|node| node.kind == NodeKind::Server).collect();
     for node in visible(frame) {
         let count = sides.iter().filter(|side| side.members.contains(&node.id)).count();
-        ensure(count == usize::from(!sides.is_empty()), "a node is not on exactly one side")?;
-        let is_isolated = frame.nodes.len() > 1
-            && frame.nodes.iter().all(|other| other.id == node.id || is_cut(frame, node.id, other.id));
+        let reaches = |other: &NodeId| !links::is_cut(&link_between(frame, node.id, *other));
+        let reached = sides.iter().filter(|side| side.members.iter().any(reaches)).count();
+        ensure(
+            count == 1 || count == 0 && (sides.is_empty() || reached > 1),
+            "a node is neither on one side nor a bridge",
+        )?;
+        let is_isolated =
+            frame.nodes.len() > 1 && frame.nodes.iter().all(|other| other.id == node.id || !reaches(&other.id));
         ensure(!is_isolated || sides.iter().any(|side| side.members == [node.id]), "an isolated node is no side")?;
     }
     for (a, b) in servers.iter().flat_map(|a| servers.iter().map(move |b| (a.id, b.id))) {
@@ -459,8 +466,8 @@ fn failures(system: &'static str) -> Vec<String> {
     failures
 }
 
-#[test]
-fn the_status_is_true_whatever_a_user_does() {
+/// Plays all systems at once.
+fn assert_no_failures(failures: fn(&'static str) -> Vec<String>) {
     let only = std::env::var("NETSPLIT_SYSTEM").ok();
     let systems =
         SYSTEMS.iter().map(|system| system.name()).filter(|name| only.as_deref().is_none_or(|only| only == *name));
@@ -469,4 +476,9 @@ fn the_status_is_true_whatever_a_user_does() {
         users.into_iter().flat_map(|user| user.join().expect("the session does not panic")).collect()
     });
     assert!(failures.is_empty(), "{}", failures.join("\n\n"));
+}
+
+#[test]
+fn the_status_is_true_whatever_a_user_does() {
+    assert_no_failures(failures);
 }
