@@ -37,13 +37,31 @@ fn canvas_share(page: &Page) -> f64 {
 
 #[track_caller]
 pub fn assert_canvas_is_uncovered(page: &Page) {
-    let [x, y, width, height] = canvas_bounds(page);
+    let canvas = page.select("[role=main] canvas");
     let around =
         ".cluster-status, .clock, .stage-caption, .hint, .stage-card, .stage-toolbar, .legend, .toast, .side-panel";
     for element in page.select_all(around) {
-        let [left, top, w, h] = element.bounds();
-        let overlap = ((left + w).min(x + width) - left.max(x)).min((top + h).min(y + height) - top.max(y));
-        assert!(overlap < 1.0, "{:?} covers the canvas", element.attribute("class"));
+        assert!(!element.overlaps(&canvas), "{:?} covers the canvas", element.attribute("class"));
+    }
+}
+
+/// Shows a description, a toast, a conclusion, a selection and an answer, at both levels and in a presentation.
+pub async fn check_canvas_stays() {
+    for level_key in ["Escape", "d", "p"] {
+        let page = Page::open_run("#replication/two_primaries").await;
+        page.pause().await;
+        page.press(level_key).await;
+        let before = canvas_bounds(&page);
+
+        for key in ["z", "End", "Enter", "k", "w"] {
+            if key == "Enter" {
+                page.get("button", "n3, …").focus().await;
+            }
+            page.press(key).await;
+            page.wait_for_replies().await;
+            assert_eq!(canvas_bounds(&page), before, "after {level_key} and {key}");
+            assert_canvas_is_uncovered(&page);
+        }
     }
 }
 

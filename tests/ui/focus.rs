@@ -26,7 +26,11 @@ async fn an_action_keeps_the_focus() {
     wait_for_focus(&page, "More").await;
     page.find("button", "Clock drift +10%").await.focus().await;
     page.press("Enter").await;
-    wait_for_focus(&page, "Stop clock drift").await;
+    // A choice closes the list.
+    wait_for_focus(&page, "More").await;
+    page.wait_for_replies().await;
+    page.press("Enter").await;
+    page.find("button", "Stop clock drift").await;
     page.press("Escape").await;
     wait_for_focus(&page, "n2,").await;
 }

@@ -97,7 +97,7 @@ mod extended {
         assert!(!page.has("image", "Harmed") && !page.text().contains("expects"), "{}", page.text());
         page.click("button", "Play").await;
         page.find("image", "Harmed").await;
-        page.find("button", "Play").await;
+        page.find("button", "Continue").await;
         page.press("4").await;
         page.wait_for_text("invariants violated").await;
     }

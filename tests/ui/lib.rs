@@ -2,9 +2,8 @@
 //! On a native target this crate is empty.
 //!
 //! The test runner serves this folder, into which `cargo xtask` copies the built site as `site`. The tests in `phone`
-//! need the window of `webdriver-phone.json`, and all others that of `webdriver.json`. What needs a whole browser is
-//! tested in `tests/e2e`.
-#![cfg(all(test, target_family = "wasm"))]
+//! and `laptop` need the windows of `webdriver-phone.json` and `webdriver-laptop.json`, and all others that of
+//! `webdriver.json`. What needs a whole browser is tested in `tests/e2e`.
 
 mod assess;
 mod board;
@@ -28,11 +27,14 @@ mod hints;
 mod history;
 mod import;
 mod language;
+mod laptop;
 mod locks_and_transactions;
+mod menus;
 mod navigation;
 mod operations;
 mod options;
 mod phone;
+mod playback;
 mod presentation;
 mod recordings;
 mod side_by_side;

@@ -2,7 +2,7 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::default_level::{assert_canvas_is_uncovered, canvas_bounds};
+use crate::default_level::{assert_canvas_is_uncovered, canvas_bounds, check_canvas_stays};
 use crate::drawer::check_every_view;
 use crate::fuzz::start_fuzzing;
 use crate::harness::{Page, link};
@@ -13,7 +13,7 @@ use crate::recordings::{self, check_recording_replaces_run};
 use crate::side_by_side::{LOCKS, open_paused_at_end};
 use crate::timeline::open_partitioned_run;
 use crate::why::{self, check_outage_is_healed};
-use crate::{assess, board, zones};
+use crate::{assess, board, menus, zones};
 
 const MIN_TARGET_PX: f64 = 44.0;
 
@@ -274,6 +274,24 @@ async fn the_import_dialog_fits() {
 #[wasm_bindgen_test]
 async fn two_runs_fit() {
     let page = open_paused_at_end(LOCKS).await;
+    page.wait_for_text("First difference").await;
+    page.assert_fits_phone();
+    page.show_details().await;
     page.wait_for_text("Up to ").await;
     page.assert_fits_phone();
+}
+
+#[wasm_bindgen_test]
+async fn an_inverse_takes_the_place_of_its_action() {
+    menus::check_inverses().await;
+}
+
+#[wasm_bindgen_test]
+async fn a_links_latency_and_loss_are_set_by_sliders() {
+    menus::check_link_sliders().await;
+}
+
+#[wasm_bindgen_test]
+async fn no_card_moves_the_canvas() {
+    check_canvas_stays().await;
 }

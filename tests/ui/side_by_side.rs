@@ -2,7 +2,7 @@
 
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::harness::Page;
+use crate::harness::{Element, Page};
 const PRE_VOTE: &str = "#both=etcd/deposed_by_a_guest~etcd/guest_asks_first";
 pub const LOCKS: &str = "#both=etcd/long_pause~consul/paused_holder";
 
@@ -25,6 +25,7 @@ fn down_count(page: &Page) -> usize {
 #[wasm_bindgen_test]
 async fn differing_options_and_events_are_shown() {
     let page = open_paused_at_end(PRE_VOTE).await;
+    page.show_details().await;
     page.find("region", "left run: etcd").await;
     page.find("region", "right run: etcd").await;
     page.wait_for_text("n3: campaigns").await;
@@ -75,8 +76,28 @@ async fn two_runs_are_shown_in_chinese() {
 #[wasm_bindgen_test]
 async fn the_difference_is_updated_while_playing() {
     let page = Page::open_at(LOCKS).await;
-    page.wait_for_text("Up to ").await;
+    page.wait_for_text("So far clients got the same responses").await;
     page.press("End").await;
     page.wait_for_text("First difference: c2 lock printer").await;
     assert!(page.has("button", "Pause"));
+}
+
+#[wasm_bindgen_test]
+async fn two_runs_start_at_their_subject_with_few_controls_and_keep_their_canvases() {
+    let page = Page::open_run("#both=zookeeper/third_cut_off~nacos/third_cut_off").await;
+    let canvases = || page.select_all(".stage canvas").iter().map(Element::bounds).collect::<Vec<_>>();
+    page.pause().await;
+    page.wait_until("the start-up is skipped", |page| page.clock() > 15.0).await;
+    assert!(!page.has("button", "Linear") && page.all("table").is_empty());
+    assert_eq!(page.count(".subject-lane"), 2);
+
+    for _level in 0..2 {
+        let before = canvases();
+        for key in ["End", "z", "Home"] {
+            page.press(key).await;
+            page.pause().await;
+            assert_eq!(canvases(), before, "after {key}");
+        }
+        page.press("d").await;
+    }
 }

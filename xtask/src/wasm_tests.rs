@@ -18,8 +18,8 @@ use crate::{
     tools::{self, Tools, WASM_TARGET},
 };
 
-/// The prefix of the UI tests that need a phone's window.
-const PHONE: &str = "phone::";
+/// The modules of UI tests that need a window of their own, which `tests/ui/webdriver-NAME.json` sets.
+const DEVICES: [&str; 2] = ["phone", "laptop"];
 
 pub struct WasmTests<'a> {
     tools: &'a Tools,
@@ -66,11 +66,14 @@ impl<'a> WasmTests<'a> {
             }
             run(rustc_wrapper::install(&mut tests))
         };
-        if !filter.starts_with("phone") {
-            run_in("tests/ui/webdriver.json", &[filter, "--skip", PHONE])?;
+        if let Some(device) = DEVICES.iter().find(|device| filter.starts_with(*device)) {
+            return run_in(&format!("tests/ui/webdriver-{device}.json"), &[filter]);
         }
-        if filter.is_empty() || filter.starts_with("phone") {
-            run_in("tests/ui/webdriver-phone.json", &[if filter.is_empty() { PHONE } else { filter }])?;
+
+        let modules = DEVICES.map(|device| format!("{device}::"));
+        run_in("tests/ui/webdriver.json", &[filter, "--skip", &modules[0], "--skip", &modules[1]])?;
+        for (device, module) in DEVICES.iter().zip(&modules).filter(|_| filter.is_empty()) {
+            run_in(&format!("tests/ui/webdriver-{device}.json"), &[module])?;
         }
         Ok(())
     }

@@ -146,10 +146,9 @@ impl Picture<'_> {
         Some(format!("{} is in the wrong zone or on the wrong side", self.name(node)))
     }
 
-    /// The menus of the first and the last node, of a link and of the zones stay on the stage.
+    /// The menus of the first and the last node, of a link and of the zones stay on the stage. Their lists keep
+    /// clear of the selection.
     pub fn clipped_menu(&self) -> Option<String> {
-        const ROWS: usize = 5;
-        const WIDEST_BUTTON_PX: f64 = 260.0;
         let Picture { frame, layout, .. } = self;
         let nodes = [layout.placements.first(), layout.placements.last()].into_iter().flatten();
         let links = drawn_links(frame, layout, None).into_iter().take(1);
@@ -157,10 +156,11 @@ impl Picture<'_> {
         let selections = selections.chain(links.map(|drawn| Selection::Link(drawn.link.a, drawn.link.b)));
         let selections = selections.chain(layout.regions.iter().map(|region| Selection::Zone(region.zone)));
         selections.zip([ROW_PITCH_PX, TOUCH_ROW_PITCH_PX].into_iter().cycle()).find_map(|(selection, pitch)| {
-            let menu = MenuLayout::of(layout, frame, selection, ROWS, pitch).expect("it has a menu");
-            let buttons = (0..ROWS).map(|row| menu.button_area(layout, row, WIDEST_BUTTON_PX));
-            let mut areas = buttons.chain([1, 12, 40].map(|count| menu.list_area(layout, count)));
-            Some(format!("the menu of {selection:?} has {:?}", areas.find(|area| !self.stage().contains(area))?))
+            let menu = MenuLayout::of(layout, frame, selection, (200.0, 6.0 * pitch)).expect("it has a menu");
+            let lists = [1, 12, 40].map(|count| menu.list_area(menu.target, count, pitch));
+            let clipped = lists.iter().chain([&menu.area]).find(|area| !self.stage().contains(area));
+            let covering = lists.iter().find(|list| **list != menu.area && list.overlap(&menu.target) > 0.0);
+            Some(format!("the menu of {selection:?} has {:?}", clipped.or(covering)?))
         })
     }
 

@@ -58,6 +58,13 @@ impl Element {
         ((left + width / 2.0) as i32, (top + height / 2.0) as i32)
     }
 
+    /// Whether it shares more than an edge with `other`.
+    pub fn overlaps(&self, other: &Element) -> bool {
+        let [x, y, width, height] = self.bounds();
+        let [left, top, w, h] = other.bounds();
+        ((left + w).min(x + width) - left.max(x)).min((top + h).min(y + height) - top.max(y)) >= 1.0
+    }
+
     /// Whether nothing covers its centre.
     pub fn is_topmost(&self) -> bool {
         let (x, y) = self.centre();

@@ -117,7 +117,7 @@ impl Page {
         if self.has("button", "Pause") {
             self.click("button", "Pause").await;
         }
-        self.find("button", "Play").await;
+        self.wait_until("the run is paused", |page| page.has("button", "Play") || page.has("button", "Continue")).await;
         self.wait_for_replies().await;
     }
 

@@ -1,15 +1,23 @@
 //! The actions that apply to a selection. An action's shortcut and icon are derived from its script command.
 
+use itertools::iproduct;
 use stage::cut_gesture;
 use stage::links::link_between;
 use stage::node_set::NodeSet;
 use stage::selection::{Selection, node_name};
+use stage::strings::StageStrings;
 use text::Text;
-use ui_strings::{Strings, fill};
+use ui_strings::{Strings, fill, string_table};
 use worker_api::View;
 use worker_api::frame::{Frame, Health, InFlightMessage, LinkFrame, NodeAction};
 
 use crate::model::live::LiveStrings;
+
+string_table! {
+    struct ActionStrings {
+        not_held: "the message is not held", "该消息未被拦截";
+    }
+}
 
 /// Returns the actions for a selection in `view`, including disabled ones.
 pub fn for_selection(view: &View, selection: Selection, strings: &Strings) -> Vec<NodeAction> {
@@ -56,9 +64,9 @@ pub fn for_link(frame: &Frame, link: &LinkFrame, strings: &Strings) -> Vec<NodeA
         for_direction(a, b, out.is_cut, strings),
         for_direction(b, a, back.is_cut, strings),
         if out.extra_delay.0 > 0 {
-            both((strings.remove_latency, "slow"), " 0s", true)
+            both((strings.remove_latency, "slow"), " 0s", false)
         } else {
-            both((strings.add_latency, "slow"), " 20ms", true)
+            both((strings.add_latency, "slow"), " 20ms", false)
         },
         both(if out.is_held { (strings.release, "release") } else { (strings.hold, "hold") }, "", false),
         both((strings.reset_connection, "reset"), "", false),
@@ -81,12 +89,23 @@ fn for_message(frame: &Frame, message: &InFlightMessage, strings: &Strings) -> V
     let direction = format!("{} -> {}", node_name(frame, message.from), node_name(frame, message.to));
     let on_message = |label, command| action(label, format!("{command} {direction} {}", message.script_name), true);
     let link = |label, command| action(label, format!("{command} {direction}"), true);
-    let first = if message.is_held {
-        vec![on_message(strings.deliver, "deliver"), link(strings.release_link, "release")]
-    } else {
-        vec![link(strings.hold, "hold")]
+    let not_held = (!message.is_held).then(|| Text::verbatim(ActionStrings::of(strings).not_held));
+    vec![
+        if message.is_held { link(strings.release_link, "release") } else { link(strings.hold, "hold") },
+        NodeAction { disabled_reason: not_held, ..on_message(strings.deliver, "deliver") },
+        on_message(strings.drop, "drop"),
+        on_message(strings.duplicate, "duplicate"),
+    ]
+}
+
+/// Whether all links between the two sides of a `partition` command are cut already.
+fn is_in_effect(frame: &Frame, partition: &str) -> bool {
+    let Some((one, other)) = partition.split_once('|') else { return false };
+    let members = |side: &str| -> Vec<_> {
+        frame.nodes.iter().filter(|node| side.split(' ').any(|name| name == node.name)).map(|node| node.id).collect()
     };
-    [first, vec![on_message(strings.drop, "drop"), on_message(strings.duplicate, "duplicate")]].concat()
+    let mut links = iproduct!(members(one), members(other)).map(|(a, b)| link_between(frame, a.min(b), a.max(b)));
+    links.all(|link| link.a_to_b.is_cut && link.b_to_a.is_cut)
 }
 
 fn for_group(frame: &Frame, group: NodeSet, strings: &Strings) -> Vec<NodeAction> {
@@ -103,11 +122,12 @@ fn for_group(frame: &Frame, group: NodeSet, strings: &Strings) -> Vec<NodeAction
     let all = |applies: fn(Health) -> bool| {
         group.iter().all(|id| frame.nodes.get(usize::from(id.0)).is_some_and(|node| applies(node.health)))
     };
-    let mut actions = vec![action(
-        strings.partition_from_rest,
-        cut_gesture::partition_command(frame, group).unwrap_or_default(),
-        strings.no_other_nodes,
-    )];
+    let partition = cut_gesture::partition_command(frame, group).unwrap_or_default();
+    let mut actions = vec![if frame.status.sides.len() > 1 && is_in_effect(frame, &partition) {
+        action(StageStrings::of(strings).heal_partition, cut_gesture::heal_partition_command(frame), "")
+    } else {
+        action(strings.partition_from_rest, partition, strings.no_other_nodes)
+    }];
     actions.push(if all(is_down) {
         action(strings.restart_all, each("restart", is_down), "")
     } else {
@@ -171,18 +191,6 @@ pub fn by_key<'a>(actions: &'a [NodeAction], pressed: &str) -> Option<&'a NodeAc
     matching().find(|action| action.disabled_reason.is_none()).or_else(|| matching().next())
 }
 
-/// Splits actions into at most four primary ones and the rest, which appear under "more".
-pub fn split_primary(actions: &[NodeAction]) -> (Vec<NodeAction>, Vec<NodeAction>) {
-    let (mut first, mut rest): (Vec<NodeAction>, Vec<NodeAction>) =
-        actions.iter().cloned().partition(|action| action.is_primary);
-    if first.len() > 4 {
-        // Disabled actions are demoted first.
-        first.sort_by_key(|action| action.disabled_reason.is_some());
-        rest.splice(0..0, first.split_off(4));
-    }
-    (first, rest)
-}
-
 #[cfg(test)]
 mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;
@@ -207,13 +215,5 @@ mod tests {
         assert!(by_key(&[action("cut n1 -> n3", false)], "x").is_none());
         assert!(by_key(&[action("crash n1 power", false)], "k").is_none());
         assert!(by_key(&[action("restart n1 --force-new-cluster", false)], "k").is_none());
-    }
-
-    #[wasm_bindgen_test]
-    fn at_most_four_actions_are_primary() {
-        let actions: Vec<NodeAction> = (0..6).map(|i| action(&format!("v{i}"), false)).collect();
-        let (first, rest) = split_primary(&actions);
-        assert_eq!((first.len(), rest.len()), (4, 2));
-        assert_eq!(rest[0].command, "v4");
     }
 }

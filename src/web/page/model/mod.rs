@@ -16,6 +16,7 @@ pub mod intent;
 pub mod keyboard;
 pub mod live;
 pub mod loop_range;
+pub mod open_menu;
 pub mod panel;
 pub mod playback;
 pub mod shared_view;

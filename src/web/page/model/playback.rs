@@ -123,6 +123,15 @@ impl TimeAccumulator {
     }
 }
 
+/// Why playback stopped although the user did not pause it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StopReason {
+    Violation,
+    ScenarioEnd,
+    /// Something else needed a paused run, such as a question or a link.
+    Interruption,
+}
+
 #[cfg(test)]
 mod tests {
     use wasm_bindgen_test::wasm_bindgen_test;

@@ -58,6 +58,7 @@ pub fn handle_event(driver: &Driver, dispatch: &Dispatch, strings: &'static Stri
         DriverEvent::Transcript(text) => download::download_text("transcript.txt", &text),
         DriverEvent::EventLocated(entry) => dispatch.dispatch(StateAction::SelectEvent(Some(entry))),
         DriverEvent::Playing(playing) => dispatch.dispatch(StateAction::SetPlaying(playing)),
+        DriverEvent::StopReason(reason) => dispatch.dispatch(StateAction::SetStopReason(reason)),
         DriverEvent::Live(live) => dispatch.dispatch(StateAction::SetLive(live)),
         DriverEvent::LiveUnreachable => {
             notify(Notice { is_sticky: true, ..Notice::transient(LiveStrings::of(strings).unreachable) });

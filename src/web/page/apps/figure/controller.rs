@@ -16,6 +16,7 @@ use yew::UseReducerDispatcher;
 use super::{FigureEvent, FigureEventKind, FigureProps};
 use crate::model::caption::{reading_time_ms, script_captions};
 use crate::model::intent::Intent;
+use crate::model::playback::StopReason;
 use crate::model::shared_view::SharedView;
 use crate::model::state::{AppState, Notice, StateAction, WorkerStatus};
 use crate::platform::animation::request_frame;
@@ -223,7 +224,9 @@ impl Controller {
             self.driver.set_playing(false);
             self.rest_ms.set(Some(LOOP_REST_MS));
         } else if has_ended || has_new_violation || is_at_rest {
-            self.driver.set_playing(false);
+            if has_ended || self.driver.stop_reason() != Some(StopReason::Violation) {
+                self.driver.set_playing(false);
+            }
             let loops = props.spec.is_looping && progress.moves == 0 && self.plays_when_ready.get();
             self.rest_ms.set(loops.then_some(LOOP_REST_MS));
             return self.notify(FigureEventKind::Ended, view);
@@ -385,6 +388,7 @@ impl Controller {
         match event {
             DriverEvent::View { view, .. } => self.dispatch.dispatch(StateAction::SetView(SharedView(view))),
             DriverEvent::Playing(is_playing) => self.dispatch.dispatch(StateAction::SetPlaying(is_playing)),
+            DriverEvent::StopReason(reason) => self.dispatch.dispatch(StateAction::SetStopReason(reason)),
             DriverEvent::WorkerStarting => self.dispatch.dispatch(StateAction::SetWorkerStatus(WorkerStatus::Starting)),
             DriverEvent::NarrationFinished => self.show_notice(strings.scenario_over.to_owned()),
             DriverEvent::WorkerDead => self.fail(strings.simulator_crashed.to_owned()),

@@ -4,22 +4,23 @@ use std::rc::Rc;
 
 use figure_spec::spec::{ExtraView, ScriptButton, SettingSwitch};
 use figure_spec::strings::FigureStrings;
+use stage::selection::Selection;
 use ui_strings::{Strings, fill};
 use web_sys::{Element, HtmlInputElement, SubmitEvent};
 use worker_api::RunInfo;
 use worker_api::frame::NodeAction;
-use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_node_ref, use_state_eq};
+use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_node_ref};
 
 use super::FigureProps;
 use super::controller::{Controller, Progress};
-use crate::model::actions::split_primary;
 use crate::model::intent::Intent;
 use crate::model::state::AppState;
 use crate::platform::fragment;
 use crate::runtime::driver::Driver;
-use crate::ui::widgets::action_button::action_button;
+use crate::ui::widgets::action_list::use_action_list;
 use crate::ui::widgets::glossary_text::with_code;
 use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::play_button::PlayStrings;
 
 /// With more actions than this, the less common ones are behind "More".
 const MAX_VISIBLE_ACTIONS: usize = 5;
@@ -45,9 +46,11 @@ impl Controls<'_> {
                 </button>
             }
         };
+        let offers_continue = state.stop_reason.is_some() && !progress.is_at_end;
         let (symbol, label) = match (state.is_playing, progress.is_at_end) {
             (true, _) => ("pause", strings.pause),
             (false, true) if progress.end > Some(progress.start) => ("loop", own.replay),
+            (false, _) if offers_continue => ("play", PlayStrings::of(strings).continue_playing),
             (false, _) => ("play", strings.play),
         };
         let script_button = |button: &ScriptButton| {
@@ -59,7 +62,9 @@ impl Controls<'_> {
         };
         html! {
             <div class="figure-controls">
-                <button class="figure-play" aria-label={label} title={label} aria-disabled={is_off.then_some("true")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(symbol) }</button>
+                <button class="figure-play" aria-label={label} title={label} aria-disabled={is_off.then_some("true")} onclick={Intent::PlayPause.on_click(on_intent)}>
+                    { icon(symbol) }if offers_continue { <b>{ label }</b> }
+                </button>
                 { button("end", own.step, Intent::PlayBurst, progress.is_at_end) }
                 if !props.is_challenge {
                     { button("start", own.reset, Intent::ResetScene, false) }
@@ -182,6 +187,7 @@ fn CommandField(CommandFieldProps { strings, on_intent }: &CommandFieldProps) ->
 #[derive(Properties, PartialEq)]
 pub struct ActionRowProps {
     pub strings: &'static Strings,
+    pub selection: Selection,
     /// The name of the selection.
     pub name: String,
     pub actions: Vec<NodeAction>,
@@ -189,26 +195,20 @@ pub struct ActionRowProps {
 }
 
 #[component]
-pub fn ActionRow(ActionRowProps { strings, name, actions, on_intent }: &ActionRowProps) -> Html {
+pub fn ActionRow(ActionRowProps { strings, selection, name, actions, on_intent }: &ActionRowProps) -> Html {
     let own = FigureStrings::of(strings);
-    let is_expanded = use_state_eq(|| false);
-    let (first, rest) =
-        if actions.len() > MAX_VISIBLE_ACTIONS { split_primary(actions) } else { (actions.clone(), Vec::new()) };
-    let toggle = {
-        let is_expanded = is_expanded.clone();
-        Callback::from(move |_| is_expanded.set(!*is_expanded))
-    };
-    let buttons = |actions: &[NodeAction]| {
-        html! { <>{ for actions.iter().enumerate().map(|(index, action)| action_button(index, action, on_intent)) }</> }
-    };
+    let all_fit = actions.len() <= MAX_VISIBLE_ACTIONS;
+    let actions: Vec<_> = actions
+        .iter()
+        .map(|action| NodeAction { is_primary: action.is_primary || all_fit, ..action.clone() })
+        .collect();
+    let list = use_action_list(strings, *selection, &actions, MAX_VISIBLE_ACTIONS - usize::from(!all_fit));
+
     html! {
         <div class="figure-actions" role="group" aria-label={format!("{}{}{name}", own.actions, strings.colon)}>
-            if actions.is_empty() { <p class="muted">{ own.no_actions }</p> }
-            { buttons(&first) }
-            if !rest.is_empty() {
-                <button class="action-button" aria-expanded={if *is_expanded { "true" } else { "false" }} onclick={toggle}>{ icon("dots") }{ strings.more }</button>
-                if *is_expanded { <div class="figure-more">{ buttons(&rest) }</div> }
-            }
+            if list.menu.is_empty() { <p class="muted">{ own.no_actions }</p> }
+            { list.buttons(on_intent) }
+            { list.more("figure-more", None, on_intent) }
         </div>
     }
 }

@@ -30,6 +30,7 @@ use crate::platform::theme;
 use crate::ui::hooks::driver_sync::use_driver_sync;
 use crate::ui::panels::LiveRegion;
 use crate::ui::stage_view::{Clock, Stage};
+use crate::ui::widgets::action_list::keyed_menu;
 use crate::ui::widgets::glossary_text::{GlossaryText, with_code};
 use crate::ui::widgets::icons::icon;
 
@@ -125,7 +126,15 @@ fn RunFigure(props: &FigureProps) -> Html {
                         <p class="figure-notice" role="alert"><span>{ with_code(&notice.text) }</span></p>
                         <button class="figure-button icon-only" aria-label={strings.dismiss} onclick={on_dismiss}>{ icon("cross") }</button>
                     } else if let Some((selection, view)) = selected {
-                        <ActionRow {strings} name={selection.to_text(&view.frame)} actions={offered(view, selection)} on_intent={on_intent.clone()} />
+                        { keyed_menu(strings, selection, html! {
+                            <ActionRow
+                                {strings}
+                                {selection}
+                                name={selection.to_text(&view.frame)}
+                                actions={offered(view, selection)}
+                                on_intent={on_intent.clone()}
+                            />
+                        }) }
                     } else if let Some(view) = view.filter(|_| spec.is_guided) {
                         { guiding_sentence(view, !controller.is_guided()) }
                     } else if let Some(view) = view {

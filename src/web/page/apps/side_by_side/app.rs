@@ -5,27 +5,26 @@ use std::rc::Rc;
 use ui_strings::fill;
 use ui_strings::glossary::Glossary;
 use worker_api::comparison::RunDiff;
-use yew::{Callback, ContextProvider, Html, component, hook, html, use_memo, use_mut_ref, use_state_eq};
+use yew::{Callback, ContextProvider, Html, classes, component, hook, html, use_memo, use_mut_ref, use_state_eq};
 
 use super::cap_table::{cap_table, use_cap_table};
 use super::controller::Controller;
 use super::diff_poller::use_difference;
-use super::diff_table::diff_table;
+use super::diff_table::{diff_table, first_difference};
+use super::dock::dock;
 use super::effects::{LatestController, use_appearance, use_catalog, use_global_input, use_startup, use_url_updates};
 use super::pane::{PaneContext, use_pane};
 use super::sync::Synchronizer;
-use super::timeline::Timeline;
-use super::toolbars::{playback_controls, top_bar};
+use super::toolbars::top_bar;
 use super::url;
 use super::url::Route;
 use crate::apps::side_by_side::strings::SideBySideStrings;
 use crate::model::intent::Intent;
 use crate::model::state::{Notice, StateAction};
 use crate::platform::hooks::use_media_query;
-use crate::platform::{storage, theme};
+use crate::platform::theme;
 use crate::runtime::services::AppServices;
 use crate::ui::panels::Tooltip;
-use crate::ui::widgets::switch::switch;
 
 #[component]
 pub fn SideBySideApp() -> Html {
@@ -35,7 +34,6 @@ pub fn SideBySideApp() -> Html {
     let on_intent = use_memo((), |()| [0, 1].map(|side| intent_callback(&latest, side)));
     let route = use_memo((), |()| url::initial_route());
     let is_table = use_state_eq(|| *route == Route::Partition);
-    let shows_details = use_state_eq(|| storage::shows_details().unwrap_or_default());
     let is_narrow = use_media_query("(max-width: 720px), (max-height: 520px)");
     use_startup(&controller, &route);
     use_catalog(&controller);
@@ -65,23 +63,15 @@ pub fn SideBySideApp() -> Html {
             is_table.set(shows_table);
         })
     };
-    let details = {
-        let (is_on, setter) = (*shows_details, shows_details.setter());
-        let toggle = Callback::from(move |_| {
-            storage::save_shows_details(!is_on);
-            setter.set(!is_on);
-        });
-        switch(strings.details, strings.details.to_owned(), is_on, toggle)
-    };
     let body = if *is_table {
-        cap_table(services, strings, &table.borrow(), *shows_details)
+        cap_table(services, strings, &table.borrow(), state.shows_details)
     } else {
         two_runs(&controller, difference.as_ref(), is_narrow, &on_intent)
     };
     html! {
         <ContextProvider<Glossary> context={(*glossary).clone()}>
-        <div {class}>
-            { top_bar(strings, own_strings, &controller, *is_table, details, &on_switch, &on_intent[0]) }
+        <div class={classes!(class, (!state.shows_details).then_some("simple"))}>
+            { top_bar(strings, own_strings, &controller, *is_table, &on_switch, &on_intent[0]) }
             { body }
             <Tooltip />
             <p class="drop-overlay" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ own_strings.drop_kinds }</span></p>
@@ -114,7 +104,7 @@ fn intent_callback(latest: &LatestController, side: usize) -> Callback<Intent> {
     })
 }
 
-/// Both panes, the table of their differences, and the shared dock.
+/// Both panes, their differences, and the shared dock.
 fn two_runs(
     controller: &Controller,
     difference: Option<&RunDiff>,
@@ -129,18 +119,16 @@ fn two_runs(
         let context = PaneContext { own_strings, side, other: &panes[1 - side].state, is_narrow, is_presenting };
         panes[side].render(&context, &on_intent[side])
     };
-    let views = panes[0].state.view.clone().zip(panes[1].state.view.clone());
+    let names = labels.each_ref().map(|label| label.as_str());
     html! {
         <>
             <main class="panes">{ pane(0) }{ pane(1) }</main>
-            { diff_table(strings, own_strings, difference, labels.each_ref().map(|label| label.as_str()), &on_intent[0]) }
-            <footer class="dock">
-                { playback_controls(strings, controller, is_narrow, &on_intent[0]) }
-                if let Some((left, right)) = views {
-                    <Timeline {strings} driver={panes[0].driver.clone()} views={[left, right]} names={labels}
-                        scale={state.scale} on_intent={on_intent[0].clone()} />
-                }
-            </footer>
+            if state.shows_details {
+                { diff_table(strings, own_strings, difference, names, &on_intent[0]) }
+            } else {
+                { first_difference(strings, own_strings, difference, names, &on_intent[0]) }
+            }
+            { dock(controller, &labels, is_narrow, &on_intent[0]) }
         </>
     }
 }

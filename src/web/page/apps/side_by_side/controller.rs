@@ -11,7 +11,7 @@ use super::pane::Pane;
 use super::sync::Synchronizer;
 use super::url;
 use crate::model::intent::Intent;
-use crate::model::playback::PlaybackMode;
+use crate::model::playback::{PlaybackMode, PlaybackSpeed, StopReason};
 use crate::model::state::{AppState, Notice, StateAction};
 use crate::platform::clipboard::copy_to_clipboard;
 use crate::platform::{fragment, storage, theme};
@@ -60,6 +60,7 @@ impl Controller {
                 self.dispatch_both(|| StateAction::SetSpeed(speed));
             }
             Intent::SetScale(scale) => self.dispatch_both(|| StateAction::SetScale(scale)),
+            Intent::ToggleDetails => self.toggle_details(),
             Intent::SetTool(tool) => self.dispatch_both(|| StateAction::SetTool(tool)),
             Intent::TogglePresenting => self.dispatch_both(|| StateAction::SetPresenting(!state.is_presenting)),
             Intent::OpenScenario { system, name } => {
@@ -68,7 +69,7 @@ impl Controller {
                 sync.seek(Position::default());
                 sync.reset_mapping();
                 driver.open(RunSource::Scenario { system, name });
-                sync.set_playing(true);
+                sync.play_from_subject();
             }
             Intent::ToggleLanguage => {
                 let strings = state.strings.other();
@@ -144,8 +145,18 @@ impl Controller {
         }
     }
 
+    /// The default level has no control for the playback mode, so it returns to the automatic one.
+    fn toggle_details(&self) {
+        let shows_details = !self.state().shows_details;
+        storage::save_shows_details(shows_details);
+        self.dispatch_both(|| StateAction::SetDetails(shows_details));
+        if !shows_details {
+            self.perform(0, Intent::SetSpeed(PlaybackSpeed { mode: PlaybackMode::Auto, ..self.state().speed }));
+        }
+    }
+
     fn share(&self) {
-        self.sync.set_playing(false);
+        self.sync.stop(StopReason::Interruption);
         self.update_url();
         let (url, dispatch) = (fragment::url(), self.panes[0].state.dispatcher());
         spawn_local(async move {

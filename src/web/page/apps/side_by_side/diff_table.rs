@@ -47,6 +47,27 @@ pub fn diff_table(
     }
 }
 
+/// The first difference alone, in one line, for the default level.
+pub fn first_difference(
+    strings: &'static Strings,
+    own_strings: &'static SideBySideStrings,
+    difference: Option<&RunDiff>,
+    names: [&str; 2],
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let line = |difference: &RunDiff| {
+        // What clients see says more than the order of internal events.
+        let visible = RunDiff { milestone_divergence: None, ..difference.clone() };
+        let Some(Column { heading, cells }) = divergence_columns(own_strings, &visible, on_intent).into_iter().next()
+        else {
+            return html! { <p class="muted">{ own_strings.no_difference }</p> };
+        };
+        let side = |(name, cell): (&str, Html)| html! { <p><span class="muted">{ name }</span>{ cell }</p> };
+        html! { <><p>{ heading }</p>{ for names.into_iter().zip(cells).map(side) }</> }
+    };
+    html! { <section class="diff-table" tabindex="0" aria-label={strings.differences}>{ difference.map(line) }</section> }
+}
+
 /// Returns a column for each kind of first difference. Its cells seek to that time.
 fn divergence_columns(
     own_strings: &SideBySideStrings,

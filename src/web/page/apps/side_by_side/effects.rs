@@ -33,7 +33,7 @@ pub fn use_startup(controller: &Rc<Controller>, route: &Rc<Route>) {
         if let Route::Runs(sources) = &*route {
             controller.open(sources);
             if sources.iter().all(|source| matches!(source, RunSource::Scenario { .. })) {
-                sync.set_playing(true);
+                sync.play_from_subject();
             }
         }
         let animation = AnimationLoop::start(move |now, elapsed_ms| sync.on_frame(now, elapsed_ms));

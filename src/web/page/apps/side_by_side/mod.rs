@@ -11,6 +11,7 @@ mod cap_table;
 mod controller;
 mod diff_poller;
 mod diff_table;
+mod dock;
 mod effects;
 mod node_mapping;
 mod pane;

@@ -11,12 +11,12 @@ use super::url::pack_run;
 use crate::model::intent::Intent;
 use crate::model::panel::Panel;
 use crate::model::state::{AppState, StateAction, WorkerStatus};
-use crate::platform::theme;
+use crate::platform::{storage, theme};
 use crate::runtime::driver::{Driver, DriverEvent};
 use crate::runtime::driver_events;
 use crate::runtime::services::AppServices;
 use crate::ui::hooks::driver_sync::use_driver_sync;
-use crate::ui::panels::{Overlay, readout, status_sentence, toast};
+use crate::ui::panels::{Caption, Overlay, action_row, readout, status_sentence, toast};
 use crate::ui::stage_view::{Stage, Toolbar};
 use crate::ui::widgets::icons::icon;
 
@@ -28,7 +28,10 @@ pub struct Pane {
 
 #[hook]
 pub fn use_pane(services: &Rc<AppServices>) -> Pane {
-    let state = use_reducer(|| AppState::new(theme::preferred_strings()));
+    let state = use_reducer(|| AppState {
+        shows_details: storage::shows_details().unwrap_or_default(),
+        ..AppState::new(theme::preferred_strings())
+    });
     let strings = state.strings;
     let language = use_mut_ref(|| strings);
     *language.borrow_mut() = strings;
@@ -112,14 +115,18 @@ impl Pane {
                     {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={None::<AttrValue>} tool={state.tool}
                     arrangement={state.arrangement.clone()} hint={None} name={self.accessible_name(own_strings, side, strings.stage)} projected={is_presenting} on_intent={on_intent.clone()} />
                 if let Some(view) = view {
-                    <div class="pane-status">
-                        { status_sentence(strings, &view.frame, None) }
-                        <Toolbar {strings} view={view.clone()} tool={state.tool} has_previous_run=false hint={None} shows_all=true {is_narrow} on_intent={on_intent.clone()} />
+                    <div class="pane-status">{ status_sentence(strings, &view.frame, None) }</div>
+                    <div class="pane-tools">
+                        if let Some(selection) = state.selection.filter(|_| is_narrow && !is_presenting) {
+                            { action_row(strings, view, selection, on_intent) }
+                        }
+                        if !state.shows_details && !is_narrow { <Caption view={view.clone()} is_playing={state.is_playing} /> }
+                        <Toolbar {strings} view={view.clone()} tool={state.tool} has_previous_run=false hint={None} shows_all={state.shows_details} {is_narrow} on_intent={on_intent.clone()} />
                     </div>
                 }
                 // Only system-specific metrics are here. The common ones are in the table of differences.
-                if let Some(view) = view.filter(|view| !view.frame.stats.metrics.is_empty()) { <div class="pane-footer">{ readout(strings, view, is_narrow) }</div> }
-                { toast(strings, state.notice.as_ref(), state.worker_status, on_intent) }
+                if let Some(view) = view.filter(|view| state.shows_details && !view.frame.stats.metrics.is_empty()) { <div class="pane-footer">{ readout(strings, view, is_narrow) }</div> }
+                { toast(strings, state.visible_notice(), state.worker_status, on_intent) }
                 <Overlay {strings} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()}
                     view={state.view.clone()} diagnostic={state.field_error.clone()} drawer={None} {is_narrow} is_side_by_side=true on_intent={on_intent.clone()} />
             </section>

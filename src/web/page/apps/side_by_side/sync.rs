@@ -8,7 +8,7 @@ use worker_api::frame::Position;
 use worker_api::{Pace, Request, View};
 
 use super::node_mapping::{NodeMapping, UnmappedNodes, is_fault_free};
-use crate::model::playback::{PlaybackMode, PlaybackSpeed, TimeAccumulator};
+use crate::model::playback::{PlaybackMode, PlaybackSpeed, StopReason, TimeAccumulator};
 use crate::platform::animation::request_frame;
 use crate::runtime::driver::Driver;
 use crate::runtime::driver::clock::BURST_INTERVAL_MS;
@@ -19,6 +19,8 @@ pub struct Synchronizer {
     speed: Cell<PlaybackSpeed>,
     is_playing: Cell<bool>,
     reduces_motion: Cell<bool>,
+    /// Whether to skip to the scenarios' subject once both runs are open.
+    skips_to_subject: Cell<bool>,
     /// Commands as `(run, script line)`. They wait until both workers are idle at the same time.
     queued_commands: RefCell<Vec<(usize, String)>>,
     mapping: RefCell<NodeMapping>,
@@ -59,6 +61,7 @@ impl Synchronizer {
             speed: Cell::default(),
             is_playing: Cell::default(),
             reduces_motion: Cell::default(),
+            skips_to_subject: Cell::default(),
             queued_commands: RefCell::default(),
             mapping: RefCell::default(),
             undo_stack: RefCell::default(),
@@ -80,10 +83,15 @@ impl Synchronizer {
         self.runs.iter().for_each(|run| run.set_external_pace(pace));
         if self.is_playing.get() && self.runs.iter().any(|run| !run.is_playing()) {
             // One run paused itself, such as at a violation.
-            self.set_playing(false);
+            self.stop(self.runs.iter().find_map(|run| run.stop_reason()).unwrap_or(StopReason::Interruption));
         }
         if !self.runs.iter().all(|run| run.is_idle()) {
             return;
+        }
+        if self.skips_to_subject.take() {
+            // The earlier start, so that neither run's subject is missed.
+            let start = views.iter().filter_map(|view| Some(view.run.lesson.as_ref()?.start)).min().unwrap_or_default();
+            return self.runs.iter().for_each(|run| run.seek(Position::at(start.time)));
         }
         if times[0] != times[1] {
             let behind = usize::from(times[1] < times[0]);
@@ -124,6 +132,18 @@ impl Synchronizer {
         self.runs.iter().for_each(|run| run.set_playing(is_playing));
     }
 
+    /// Plays the scenarios that were just requested, without their start-up.
+    pub fn play_from_subject(&self) {
+        self.skips_to_subject.set(true);
+        self.set_playing(true);
+    }
+
+    /// Like [`Driver::stop`], for both runs.
+    pub fn stop(&self, reason: StopReason) {
+        self.is_playing.set(false);
+        self.runs.iter().for_each(|run| run.stop(reason));
+    }
+
     pub fn set_speed(&self, speed: PlaybackSpeed) {
         self.speed.set(speed);
         self.accumulator.borrow_mut().reset();
@@ -135,6 +155,7 @@ impl Synchronizer {
     }
 
     pub fn seek(&self, to: Position) {
+        self.skips_to_subject.set(false);
         self.set_playing(false);
         self.runs.iter().for_each(|run| run.seek(to));
     }

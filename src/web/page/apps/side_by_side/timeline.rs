@@ -86,7 +86,7 @@ pub fn Timeline(props: &TimelineProps) -> Html {
 const SAME_FAULT_TOLERANCE_MICROS: u64 = 50_000;
 
 /// Merges two timelines for the shared axis. A mirrored fault appears once.
-fn merge_timelines(left: &TimelineView, right: &TimelineView) -> TimelineView {
+pub fn merge_timelines(left: &TimelineView, right: &TimelineView) -> TimelineView {
     let command = |bar: &FaultBar| bar.line.split(' ').next().map(str::to_owned);
     let is_same = |one: &FaultBar, other: &FaultBar| {
         command(one) == command(other) && one.from.0.abs_diff(other.from.0) < SAME_FAULT_TOLERANCE_MICROS

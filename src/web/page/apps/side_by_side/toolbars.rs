@@ -15,14 +15,14 @@ use crate::platform::fragment;
 use crate::ui::panels::{playback_mode_selector, scale_selector};
 use crate::ui::stage_view::Clock;
 use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::play_button::play_button;
+use crate::ui::widgets::switch::switch;
 
-/// `details` is the switch that the CAP comparison has.
 pub fn top_bar(
     strings: &'static Strings,
     own_strings: &'static SideBySideStrings,
     controller: &Rc<Controller>,
     is_table: bool,
-    details: Html,
     on_switch: &Callback<bool>,
     on_intent: &Callback<Intent>,
 ) -> Html {
@@ -30,6 +30,7 @@ pub fn top_bar(
         let pressed = if shows_table == is_table { "true" } else { "false" };
         html! { <button aria-pressed={pressed} onclick={on_switch.reform(move |_| shows_table)}>{ name }</button> }
     };
+    let shows_details = controller.state().shows_details;
     let save = {
         let controller = controller.clone();
         Callback::from(move |_| controller.save())
@@ -40,16 +41,17 @@ pub fn top_bar(
             <div class="segmented-control" role="group" aria-label={own_strings.title}>{ tab(false, own_strings.two_runs) }{ tab(true, own_strings.cap_comparison) }</div>
             if !is_table { { example_select(own_strings, controller) } }
             <span class="spacer"></span>
-            if is_table {
-                { details }
-            } else {
+            if !is_table && shows_details {
                 <button class="button-plain" aria-label={own_strings.save} title={own_strings.save} onclick={save}>{ icon("download") }</button>
-                <button class="button-plain" aria-label={strings.share} onclick={Intent::Share.on_click(on_intent)}>{ icon("share") }<span>{ strings.share }</span></button>
                 <button class="button-plain" aria-label={strings.present} onclick={Intent::TogglePresenting.on_click(on_intent)} title={format!("{} (P)", strings.present)}>{ icon("present") }<span>{ strings.present }</span></button>
+                <button class="button-plain" aria-label={strings.keys} title={strings.keys} onclick={Intent::TogglePanel(Panel::Shortcuts).on_click(on_intent)}><kbd>{ "?" }</kbd></button>
+            }
+            { switch(strings.details, format!("{} (D)", strings.details), shows_details, Intent::ToggleDetails.on_click(on_intent)) }
+            if !is_table {
+                <button class="button-plain" aria-label={strings.share} onclick={Intent::Share.on_click(on_intent)}>{ icon("share") }<span>{ strings.share }</span></button>
             }
             <button class="button-plain" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(on_intent)}>{ strings.other_language }</button>
             <button class="button-plain" aria-label={strings.theme} title={strings.theme} onclick={Intent::ToggleTheme.on_click(on_intent)}>{ icon("theme") }</button>
-            <button class="button-plain" aria-label={strings.keys} title={strings.keys} onclick={Intent::TogglePanel(Panel::Shortcuts).on_click(on_intent)}><kbd>{ "?" }</kbd></button>
         </header>
     }
 }
@@ -88,16 +90,13 @@ pub fn playback_controls(
     let button = |name: &'static str, label: &'static str, keys: &'static str, intent: Intent| {
         html! { <button class="icon-button" aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button> }
     };
-    let (play_icon, play) =
-        if controller.sync.is_playing() { ("pause", strings.pause) } else { ("play", strings.play) };
     let state = &controller.panes[0].state;
-    let heal = Intent::RunCommand("heal".into()).on_click(on_intent);
     html! {
         <div class="playback-controls" role="toolbar" aria-label={strings.timeline}>
             { button("start", strings.to_start, "Home", Intent::SeekToStart) }
             { button("mark-back", strings.previous_marker, "Alt ←", Intent::StepMark { forward: false }) }
             { button("back", strings.previous_step, "←", Intent::StepBurst { forward: false }) }
-            <button class="play-button" aria-label={play} title={format!("{play} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(play_icon) }</button>
+            { play_button(state, on_intent) }
             { button("forward", strings.next_step, "→", Intent::StepBurst { forward: true }) }
             { button("mark-forward", strings.next_marker, "Alt →", Intent::StepMark { forward: true }) }
             { button("end", strings.to_end, "End", Intent::SeekToEnd) }
@@ -105,12 +104,22 @@ pub fn playback_controls(
                 { playback_mode_selector(strings, state.speed, on_intent) }
                 { scale_selector(strings, state.scale, on_intent) }
                 <span class="spacer"></span>
-                <button class="button-outlined" onclick={heal}>{ icon("mend") }{ strings.heal_all }</button>
-                if state.is_presenting {
-                    <button class="icon-button" aria-label={strings.exit_presentation} title={format!("{} (Esc)", strings.exit_presentation)} onclick={Intent::TogglePresenting.on_click(on_intent)}>{ icon("cross") }</button>
-                }
+                if state.is_presenting { { exit_button(strings, on_intent) } }
             }
             <Clock driver={controller.panes[0].driver.clone()} speed={state.speed} {strings} is_precise={!is_narrow} />
         </div>
+    }
+}
+
+pub fn exit_button(strings: &'static Strings, on_intent: &Callback<Intent>) -> Html {
+    html! {
+        <button
+            class="button-plain"
+            aria-label={strings.exit_presentation}
+            title={format!("{} (Esc)", strings.exit_presentation)}
+            onclick={Intent::TogglePresenting.on_click(on_intent)}
+        >
+            { icon("cross") }
+        </button>
     }
 }

@@ -25,7 +25,7 @@ use crate::model::intent::Intent;
 use crate::model::live::LiveState;
 use crate::model::loop_range::LoopRange;
 use crate::model::panel::{DrawerView, Panel};
-use crate::model::playback::PlaybackSpeed;
+use crate::model::playback::{PlaybackSpeed, StopReason};
 use crate::model::shared_view::SharedView;
 use crate::model::tour::{Hint, TourStep};
 use crate::model::why::WhyState;
@@ -40,6 +40,8 @@ pub struct AppState {
     /// Whether the board, the side panel and the full timeline are shown.
     pub shows_details: bool,
     pub is_playing: bool,
+    /// Present from when playback stops by itself until the user plays or seeks.
+    pub stop_reason: Option<StopReason>,
     pub speed: PlaybackSpeed,
     pub selection: Option<Selection>,
     pub tool: Tool,
@@ -136,6 +138,7 @@ impl AppState {
             live: None,
             shows_details: false,
             is_playing: false,
+            stop_reason: None,
             speed: PlaybackSpeed::default(),
             selection: None,
             tool: Tool::default(),

@@ -23,7 +23,7 @@ use crate::model::intent::Intent;
 use crate::model::live::LiveState;
 use crate::model::loop_range::LoopRange;
 use crate::model::panel::{DrawerView, Panel};
-use crate::model::playback::PlaybackSpeed;
+use crate::model::playback::{PlaybackSpeed, StopReason};
 use crate::model::shared_view::SharedView;
 use crate::model::tour::TourStep;
 use crate::model::why::WhyState;
@@ -41,6 +41,7 @@ pub enum StateAction {
     },
     SetDetails(bool),
     SetPlaying(bool),
+    SetStopReason(Option<StopReason>),
     SetSpeed(PlaybackSpeed),
     Select(Option<Selection>),
     SetTool(Tool),
@@ -99,6 +100,7 @@ impl Reducible for AppState {
             StateAction::LiveCommand { text, is_applied } => next.report_live_command(text, is_applied),
             StateAction::SetDetails(shows_details) => next.set_details(shows_details),
             StateAction::SetPlaying(is_playing) => next.is_playing = is_playing,
+            StateAction::SetStopReason(reason) => next.stop_reason = reason,
             StateAction::SetSpeed(speed) => next.speed = speed,
             StateAction::Select(selection) => {
                 next.selection = selection;

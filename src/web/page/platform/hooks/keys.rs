@@ -18,11 +18,7 @@ pub fn use_keys(on_key: Callback<KeyboardEvent, bool>, on_blur: Callback<()>) {
             let options = EventListenerOptions::enable_prevent_default();
             EventListener::new_with_options(&document, name, options, move |event| {
                 let Some(event) = event.dyn_ref::<KeyboardEvent>() else { return };
-                let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-                let in_field = target
-                    .is_some_and(|element| matches!(element.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT"));
-                let is_shortcut = !in_field || event.key() == "Escape";
-                if is_shortcut && on_key.emit(event.clone()) {
+                if !belongs_to_field(event) && on_key.emit(event.clone()) {
                     event.prevent_default();
                 }
             })
@@ -39,4 +35,14 @@ pub fn use_keys(on_key: Callback<KeyboardEvent, bool>, on_blur: Callback<()>) {
         });
         move || drop((listeners, clicks))
     });
+}
+
+/// Whether the focused field needs this key. A slider needs only those that move it.
+fn belongs_to_field(event: &KeyboardEvent) -> bool {
+    let Some(target) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) else { return false };
+    let key = event.key();
+    if target.matches("input[type=range]") == Ok(true) {
+        return ["Arrow", "Page", "Home", "End"].iter().any(|start| key.starts_with(start));
+    }
+    matches!(target.tag_name().as_str(), "INPUT" | "TEXTAREA" | "SELECT") && key != "Escape"
 }

@@ -6,7 +6,7 @@ mod media;
 mod size;
 mod virtual_list;
 
-pub use focus::{focused_element, use_action_focus, use_focus_restore};
+pub use focus::{focused_element, use_focus_restore};
 pub use keys::use_keys;
 pub use media::use_media_query;
 pub use size::use_size;

@@ -8,13 +8,14 @@ use worker_api::{Pace, Request, View};
 
 use super::{Driver, DriverEvent};
 use crate::model::loop_range::LoopRange;
-use crate::model::playback::{PlaybackMode, PlaybackSpeed, TimeAccumulator};
+use crate::model::playback::{PlaybackMode, PlaybackSpeed, StopReason, TimeAccumulator};
 use crate::model::shared_view::is_opening;
 use crate::platform::animation::performance_now;
 
 #[derive(Default)]
 pub struct PlaybackClock {
     is_playing: Cell<bool>,
+    stop_reason: Cell<Option<StopReason>>,
     speed: Cell<PlaybackSpeed>,
     pub accumulator: RefCell<TimeAccumulator>,
     /// With reduced motion, playback jumps from one segment to the next.
@@ -133,7 +134,25 @@ impl Driver {
         self.clock.is_playing.get()
     }
 
+    /// Pauses without the user having asked for it. If the run was playing, the page offers to continue.
+    pub fn stop(&self, reason: StopReason) {
+        let reason = if self.is_playing() { Some(reason) } else { self.stop_reason() };
+        self.set_playing(false);
+        self.set_stop_reason(reason);
+    }
+
+    pub fn stop_reason(&self) -> Option<StopReason> {
+        self.clock.stop_reason.get()
+    }
+
+    fn set_stop_reason(&self, reason: Option<StopReason>) {
+        if self.clock.stop_reason.replace(reason) != reason {
+            self.emit(DriverEvent::StopReason(reason));
+        }
+    }
+
     pub fn set_playing(&self, enabled: bool) {
+        self.set_stop_reason(None);
         self.live.is_following.set(false);
         self.clock.burst_playback.set(None);
         self.clock.stop_at.set(None);
@@ -215,7 +234,12 @@ impl Driver {
             }
         }
         if let Some(to) = before.and_then(|before| self.next_stop(before)).filter(|to| now >= to.time) {
-            self.set_playing(false);
+            let is_requested = self.stop_position().or(self.end()).is_some();
+            if is_requested {
+                self.set_playing(false);
+            } else {
+                self.stop(StopReason::ScenarioEnd);
+            }
             self.clock.end.set(self.clock.end.get().filter(|end| *end > to));
             self.seek(to);
         }

@@ -10,6 +10,7 @@ use worker_api::{Reply, Request, RunSource};
 use super::queue::RequestQueue;
 use super::view_decoder::ViewDecoder;
 use super::{Driver, DriverEvent};
+use crate::model::playback::StopReason;
 use crate::platform::animation::request_frame;
 use crate::platform::site;
 use crate::platform::task::Task;
@@ -180,7 +181,7 @@ impl Driver {
     fn replace_dead_worker(&self, failure: WorkerFailure) {
         let connection = &self.connection;
         connection.crashes.set(connection.crashes.get() + 1);
-        self.set_playing(false);
+        self.stop(StopReason::Interruption);
         if connection.crashes.get() > MAX_WORKER_CRASHES {
             return self.emit(match failure {
                 WorkerFailure::NotStarted => DriverEvent::WorkerUnavailable,

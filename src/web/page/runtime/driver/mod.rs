@@ -48,6 +48,7 @@ pub use self::replies::count_violations;
 use self::screenshots::ScreenshotQueue;
 use crate::model::incident_report::Screenshot;
 use crate::model::live::LiveState;
+use crate::model::playback::StopReason;
 use crate::model::state::ComparisonState;
 use crate::model::trace_cache::TraceCache;
 use crate::platform::animation::request_frame;
@@ -83,6 +84,7 @@ pub enum DriverEvent {
         error: Diagnostic,
     },
     Playing(bool),
+    StopReason(Option<StopReason>),
     /// The user asked for the next burst, but there is none.
     NarrationFinished,
     /// The number of the trace entry that [`Driver::select_event_at`] was looking for.

@@ -6,6 +6,7 @@ use worker_api::{Reply, Request, RunSource, View, share};
 
 use super::view_decoder::ViewDecoder;
 use super::{Driver, DriverEvent, WorkerNotice};
+use crate::model::playback::StopReason;
 use crate::model::state::ComparisonState;
 use crate::platform::animation::performance_now;
 
@@ -85,7 +86,7 @@ impl Driver {
                 self.update_live(request, None);
                 match request {
                     Request::Open { .. } => self.finish_navigation(None),
-                    Request::Advance { .. } => self.set_playing(false),
+                    Request::Advance { .. } => self.stop(StopReason::Interruption),
                     Request::RunUntil { .. } => self.clock.is_searching.set(false),
                     Request::SampleSeeds { .. } => self.set_sampling(false),
                     Request::Trace { .. } => self.queries.is_fetching.set(false),
@@ -105,7 +106,7 @@ impl Driver {
         if let Some(before) = &before {
             if count_violations(&view) > count_violations(before) && !self.live.is_following.get() {
                 // Pause on a new violation, so that the user sees it.
-                self.set_playing(false);
+                self.stop(StopReason::Violation);
             }
             if view.timeline.revision != before.timeline.revision {
                 // The samples and the pending event belong to the previous revision.

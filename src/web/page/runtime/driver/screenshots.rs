@@ -8,6 +8,7 @@ use worker_api::frame::Position;
 
 use super::{Driver, DriverEvent};
 use crate::model::incident_report::Screenshot;
+use crate::model::playback::StopReason;
 
 #[derive(Default)]
 pub struct ScreenshotQueue(RefCell<Option<Capture>>);
@@ -21,7 +22,7 @@ struct Capture {
 impl Driver {
     /// Starts capturing. The result arrives as [`DriverEvent::Screenshots`].
     pub fn capture_screenshots(&self, instants: Vec<Position>) {
-        self.set_playing(false);
+        self.stop(StopReason::Interruption);
         let return_to = self.position();
         *self.screenshots.0.borrow_mut() =
             Some(Capture { pending: instants.into(), screenshots: Vec::new(), return_to });

@@ -6,6 +6,7 @@ use worker_api::Request;
 
 use super::Handler;
 use crate::model::panel::Panel;
+use crate::model::playback::StopReason;
 use crate::model::state::StateAction;
 use crate::model::state_text::node_state_text;
 use crate::platform::{fragment, share_dialog};
@@ -22,7 +23,7 @@ impl Handler<'_> {
     }
 
     pub(super) fn open_export_dialog(&self) {
-        self.driver.set_playing(false);
+        self.driver.stop(StopReason::Interruption);
         self.update(StateAction::SetNotice(None));
         self.update(StateAction::SetPanel(None));
         if let Some(view) = self.driver.view() {

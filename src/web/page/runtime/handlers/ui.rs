@@ -8,7 +8,7 @@ use web_sys::HtmlElement;
 use super::Handler;
 use crate::model::intent::DRAWER_SELECTOR;
 use crate::model::panel::{DrawerView, Panel};
-use crate::model::playback::{PlaybackMode, PlaybackSpeed};
+use crate::model::playback::{PlaybackMode, PlaybackSpeed, StopReason};
 use crate::model::state::StateAction;
 use crate::platform::hooks::focused_element;
 use crate::platform::{storage, theme};
@@ -56,7 +56,7 @@ impl Handler<'_> {
         let is_open = self.state.panel.as_ref() == Some(&panel);
         // The report needs all cores.
         if panel == Panel::Assess {
-            self.driver.set_playing(false);
+            self.driver.stop(StopReason::Interruption);
         }
         self.update(StateAction::SetPanel((!is_open).then_some(panel)));
     }

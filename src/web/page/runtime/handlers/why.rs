@@ -11,6 +11,7 @@ use yew::UseReducerDispatcher;
 
 use super::Handler;
 use crate::model::panel::DrawerView;
+use crate::model::playback::StopReason;
 use crate::model::state::{AppState, StateAction};
 use crate::model::why::WhyState;
 use crate::runtime::driver::Driver;
@@ -92,7 +93,7 @@ impl Handler<'_> {
     }
 
     fn pause_and_open_diagram(&self) {
-        self.driver.set_playing(false);
+        self.driver.stop(StopReason::Interruption);
         self.update(StateAction::SetDrawer(Some(DrawerView::Diagram)));
     }
 }
@@ -100,7 +101,7 @@ impl Handler<'_> {
 /// Pauses the run, and asks a question about its current position.
 fn start_query(driver: &Rc<Driver>, dispatch: &UseReducerDispatcher<AppState>, script: &str, question: Question) {
     let Some(view) = driver.view() else { return };
-    driver.set_playing(false);
+    driver.stop(StopReason::Interruption);
     let why = WhyState::new(question.clone(), &view);
     dispatch.dispatch(StateAction::SetWhy(Some(Rc::new(why.clone()))));
     let request = WhyRequest { script: script.to_string(), at: Some(why.at), question };

@@ -33,9 +33,9 @@ pub use live_region::LiveRegion;
 pub use log_cells::{LogCells, log_cell, lost_writes};
 pub use metrics::main_metric_rows;
 pub use overlay::{Overlay, TimeControls};
-pub use playback_controls::{playback_mode_selector, scale_selector};
+pub use playback_controls::{basic_playback_controls, playback_mode_selector, scale_selector};
 pub use side::{
-    SidePanel, WaitGraph, call_counts, finished_lesson, leader_name, leader_terms, leaderless_period,
+    SidePanel, WaitGraph, action_row, call_counts, finished_lesson, leader_name, leader_terms, leaderless_period,
     operations_heading, outages, readout, side_row, thread_list, use_lesson_card, verdict_bar, why_panel,
 };
 pub use stage_footer::stage_footer;

@@ -16,13 +16,7 @@ use crate::model::playback::{MAX_FLIGHT_INDEX, MAX_RATE_INDEX, PlaybackMode, Pla
 use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
 use crate::ui::widgets::icons::icon;
-
-fn play_button(state: &AppState, on_intent: &Callback<Intent>) -> Html {
-    let (symbol, label) = if state.is_playing { ("pause", state.strings.pause) } else { ("play", state.strings.play) };
-    html! {
-        <button class="play-button" aria-label={label} title={format!("{label} (Space)")} onclick={Intent::PlayPause.on_click(on_intent)}>{ icon(symbol) }</button>
-    }
-}
+use crate::ui::widgets::play_button::play_button;
 
 /// The controls of the default level: back to the start, play, and one of three speeds.
 pub fn basic_playback_controls(state: &AppState, on_intent: &Callback<Intent>) -> Html {

@@ -19,6 +19,7 @@ use crate::model::state::AppState;
 use crate::runtime::driver::Driver;
 use crate::ui::stage_view::{Legend, Toolbar};
 use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::play_button::PlayStrings;
 
 string_table! {
     struct FooterStrings {
@@ -38,7 +39,12 @@ pub fn stage_footer(
     let AppState { strings, tool, has_previous_run, shows_details, is_playing, .. } = *state;
     let content = |view: &SharedView| {
         let card = || match (&state.why, state.selection) {
-            (Some(why), _) => Some(why_panel(strings, why, view, state.selection, on_intent)),
+            (Some(why), _) => Some(html! {
+                <>
+                    { why_panel(strings, why, view, state.selection, on_intent) }
+                    if !is_narrow { { continue_button(state, on_intent) } }
+                </>
+            }),
             (None, Some(selection)) => Some(selection_card(
                 strings,
                 view,
@@ -67,6 +73,19 @@ pub fn stage_footer(
         }
     };
     html! { <section class="stage-footer" aria-label={FooterStrings::of(strings).name}>{ state.view.as_ref().map(content) }</section> }
+}
+
+/// Closes an answer and plays on. It stands in for the playback controls, whose space the answer takes.
+fn continue_button(state: &AppState, on_intent: &Callback<Intent>) -> Html {
+    let is_playing = state.is_playing;
+    let on_intent = on_intent.clone();
+    let on_click = move |_| {
+        on_intent.emit(Intent::CloseWhy);
+        if !is_playing {
+            on_intent.emit(Intent::PlayPause);
+        }
+    };
+    html! { <button class="button-primary" onclick={on_click}>{ icon("play") }{ PlayStrings::of(state.strings).continue_playing }</button> }
 }
 
 /// Shows the current branch if there are several. A click switches to the next one.

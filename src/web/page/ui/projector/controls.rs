@@ -6,19 +6,19 @@ use crate::model::intent::{Intent, PresentationCommand};
 use crate::model::keyboard::clicker_intent;
 use crate::model::state::AppState;
 use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::play_button::play_button;
 
 pub fn controls(state: &AppState, on_intent: &Callback<Intent>) -> Html {
     let strings = state.strings;
     let button = |name: &'static str, label: &'static str, keys: &'static str, intent: Intent| {
         html! { <button aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button> }
     };
-    let (play_icon, play) = if state.is_playing { ("pause", strings.pause) } else { ("play", strings.play) };
     let loop_pressed = if state.loop_range.is_some_and(|span| span.to.is_some()) { "true" } else { "false" };
     html! {
         <div class="projector-controls" role="toolbar" aria-label={strings.present}>
             if state.presentation_step.is_some() { { button("pencil", strings.notes_window, "", Intent::Presentation(PresentationCommand::OpenNotes)) } }
             { button("mark-back", strings.previous_step, "PageUp", clicker_intent(state, false)) }
-            { button(play_icon, play, "Space", Intent::PlayPause) }
+            { play_button(state, on_intent) }
             { button("mark-forward", strings.next_step, "PageDown", clicker_intent(state, true)) }
             { button("start", strings.restart_scenario, "R", Intent::ResetScene) }
             <button aria-pressed={loop_pressed} aria-label={strings.loop_range} title={format!("{} (L)", strings.loop_range)} onclick={Intent::CycleLoop.on_click(on_intent)}>{ icon("loop") }</button>

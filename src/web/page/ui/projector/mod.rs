@@ -15,7 +15,7 @@ use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
 use crate::runtime::driver::Driver;
 use crate::ui::panels::tracks::SlimTimeline;
-use crate::ui::panels::{Caption, finished_lesson};
+use crate::ui::panels::{Caption, finished_lesson, why_panel};
 use crate::ui::stage_view::Clock;
 use crate::ui::widgets::glossary_text::with_code;
 
@@ -29,7 +29,11 @@ pub fn projector_panels(
     let strings = state.strings;
     html! {
         <>
-            if state.shows_details || state.why.is_some() { { side_panel(driver, state, view, on_intent) } }
+            if state.shows_details {
+                { side_panel(driver, state, view, on_intent) }
+            } else if let Some(why) = &state.why {
+                <aside class="stage-card">{ why_panel(strings, why, view, state.selection, on_intent) }</aside>
+            }
             <section class="projector-caption" aria-label={strings.recent_events}>
                 <h1 class="visually-hidden">{ "Netsplit" }</h1>
                 if let Some(lesson) = finished_lesson(view).filter(|lesson| !lesson.conclusion.is_empty()) {

@@ -1,6 +1,7 @@
 //! The side panel of Details: the inspector, the readout and the recent events. The default level shows its cards below
 //! the stage.
 
+mod action_row;
 mod bottom_sheet;
 mod inspector;
 mod lesson;
@@ -14,6 +15,7 @@ mod why;
 
 use std::rc::Rc;
 
+pub use action_row::action_row;
 use bottom_sheet::{SheetHandle, SheetHeight};
 use inspector::{headline, inspector};
 pub use lesson::{finished_lesson, use_lesson_card};
@@ -36,14 +38,10 @@ use yew::{Callback, Html, Properties, component, html, use_mut_ref, use_state_eq
 use super::caption::Caption;
 use super::interval_rows::ownership_sections;
 use super::narration::narration;
-use crate::model::actions;
-use crate::model::actions::split_primary;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::model::trace_cache::operation::OperationTrace;
 use crate::model::why::WhyState;
-use crate::ui::widgets::action_button::action_button;
-use crate::ui::widgets::icons::icon;
 
 #[derive(Properties, PartialEq)]
 pub struct SidePanelProps {
@@ -109,7 +107,7 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
                     <SheetHandle {strings} height={*sheet} {on_resize} />
                     if let Some(selection) = selection {
                         { headline(strings, view, *selection, operation_trace, on_intent) }
-                        <ActionRow {strings} view={view.clone()} selection={*selection} on_intent={on_intent.clone()} />
+                        { action_row(strings, view, *selection, on_intent) }
                     }
                     <div class="scroll-area" tabindex="0" role="group" aria-label={strings.recent_events}>
                         { why_section }{ inspected }{ lesson }{ outage }{ readout(strings, view, true) }{ board.clone() }
@@ -149,7 +147,7 @@ pub fn selection_card(
     html! {
         <div class="selection-card">
             { headline(strings, view, selection, operation_trace, on_intent) }
-            if is_narrow { <ActionRow {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} /> }
+            if is_narrow { { action_row(strings, view, selection, on_intent) } }
             { inspector(strings, view, selection, operation_trace, true, on_intent) }
         </div>
     }
@@ -158,37 +156,4 @@ pub fn selection_card(
 /// An operation's trace is computed after the selection changes, so it may still belong to the previous one.
 fn selected_trace(trace: Option<&OperationTrace>, selection: Option<Selection>) -> Option<&OperationTrace> {
     trace.filter(|trace| selection == Some(Selection::Operation(trace.id)))
-}
-
-#[derive(Properties, PartialEq)]
-struct ActionRowProps {
-    strings: &'static Strings,
-    view: SharedView,
-    selection: Selection,
-    on_intent: Callback<Intent>,
-}
-
-/// The selection's actions on a phone, in a row within reach of the thumb.
-#[component]
-fn ActionRow(props: &ActionRowProps) -> Html {
-    let ActionRowProps { strings, view, selection, on_intent } = props;
-    let is_open = use_state_eq(|| false);
-    let (first, rest) = split_primary(&actions::for_selection(view, *selection, strings));
-    let (mut first, mut rest) = (first, rest);
-    if first.len() > 3 && !rest.is_empty() {
-        rest.splice(0..0, first.split_off(3));
-    }
-    let more = {
-        let is_open = is_open.clone();
-        Callback::from(move |_| is_open.set(!*is_open))
-    };
-    html! {
-        <div class="action-row" role="toolbar" aria-label={selection.to_text(&view.frame)}>
-            <>{ for first.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</>
-            if !rest.is_empty() {
-                <button class="action-button" onclick={more} aria-expanded={if *is_open { "true" } else { "false" }}>{ icon("dots") }{ strings.more }</button>
-                if *is_open { <>{ for rest.iter().enumerate().map(|(i, action)| action_button(i, action, on_intent)) }</> }
-            }
-        </div>
-    }
 }

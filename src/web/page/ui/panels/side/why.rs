@@ -94,7 +94,7 @@ fn answer_view(
             <p class="cause"><GlossaryText text={cause_sentence(strings, answer)} /></p>
             if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
         </div>
-        <div class="evidence">
+        <div class="evidence"><div>
             if !answer.blockers.is_empty() {
                 <ul class="blockers">{ for answer.blockers.iter().map(|missing| html! {
                     <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="timestamp">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
@@ -125,7 +125,7 @@ fn answer_view(
                     <button class="button-outlined" onclick={Intent::OpenScenario { system: run.system.clone(), name: name.clone() }.on_click(on_intent)}>{ fill(strings.related_scenario, &[title]) }</button>
                 }
             </p>
-        </div>
+        </div></div>
         </>
     }
 }

@@ -32,22 +32,29 @@ pub struct SlimTimelineProps {
     pub view: SharedView,
     pub scale: TimeScale,
     pub loop_range: Option<LoopRange>,
+    /// A second run, which gets a lane of its own, and the merged timeline of both.
+    #[prop_or_default]
+    pub beside: Option<(SharedView, Rc<TimelineView>)>,
     pub on_intent: Callback<Intent>,
 }
 
 #[component]
 pub fn SlimTimeline(props: &SlimTimelineProps) -> Html {
-    let SlimTimelineProps { driver, strings, view, scale, loop_range, on_intent } = props;
+    let SlimTimelineProps { driver, strings, view, scale, loop_range, beside, on_intent } = props;
     let field = use_node_ref();
     let (width, height) = use_size(&field);
     let text_width = width / (height / NORMAL_HEIGHT_PX).max(1.0);
-    let (timeline, now) = (&view.timeline, view.frame.at.time);
+    let timeline: &TimelineView = match beside {
+        Some((_, merged)) => merged,
+        None => &view.timeline,
+    };
+    let now = view.frame.at.time;
     let end = timeline.end.max(now);
     let axis = TimeAxis::new(*scale, timeline, now);
     let playhead = use_playhead(driver, &axis, &field, width);
     let on_scrub = on_intent.reform(move |(time, _): (Time, bool)| Intent::Seek(Position::at(time.min(end))));
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, None, on_scrub);
-    let lane = match subject(view) {
+    let lane = |view: &SharedView| match subject(view) {
         Subject::Leader => leader_bars(view, &axis, text_width, strings),
         Subject::Intervals(bars) => interval_bars(&bars, end, |from, to| axis.bar_style(from, to)),
         Subject::None => Html::default(),
@@ -57,7 +64,8 @@ pub fn SlimTimeline(props: &SlimTimelineProps) -> Html {
             aria-valuemax={(end.0 / 100_000).to_string()} aria-valuenow={(now.0 / 100_000).to_string()}
             aria-valuetext={format!("{} s", format::clock_parts(now).0)} onkeydown={on_ruler_key(on_intent)}
             onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up}>
-            <div class="subject-lane">{ lane }</div>
+            <div class="subject-lane">{ lane(view) }</div>
+            if let Some((other, _)) = beside { <div class="subject-lane">{ lane(other) }</div> }
             <div class="fault-marks">{ fault_marks(timeline, end, &axis, text_width) }</div>
             if let Some(range) = loop_range {
                 <div class="loop-span" style={axis.bar_style(range.from, range.to.unwrap_or(now).max(range.from))}></div>

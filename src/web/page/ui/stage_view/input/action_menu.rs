@@ -1,21 +1,32 @@
-//! The menu of actions, in a column next to the selection.
+//! The menu of actions beside the selection. It keeps its size, and never moves under the pointer.
 
+use gloo::events::EventListener;
+use stage::placement::geometry::Area;
 use stage::placement::layout::Layout;
-use stage::placement::menu::{MenuLayout, ROW_PITCH_PX, TOUCH_ROW_PITCH_PX};
+use stage::placement::menu::{MenuLayout, PADDING_PX, ROW_PITCH_PX, TOUCH_ROW_PITCH_PX, selected_area};
 use stage::selection::Selection;
 use ui_strings::Strings;
-use worker_api::frame::NodeAction;
-use yew::{Callback, Html, Properties, component, html, use_effect_with, use_state_eq};
+use web_sys::Element;
+use yew::{
+    Callback, Html, Properties, TargetCast, component, hook, html, use_effect_with, use_memo, use_mut_ref, use_state_eq,
+};
 
 use crate::model::actions;
-use crate::model::actions::split_primary;
 use crate::model::intent::Intent;
+use crate::model::open_menu::OpenMenu;
 use crate::model::shared_view::SharedView;
-use crate::platform::hooks::{use_action_focus, use_media_query};
-use crate::ui::widgets::action_button::action_button;
+use crate::platform::hooks::use_media_query;
+use crate::ui::widgets::action_list::{keyed_menu, link_sliders, use_action_list};
 use crate::ui::widgets::icons::icon;
 
-#[derive(Properties, PartialEq)]
+const MAX_PRIMARY: usize = 5;
+/// Has room for the inverse of each common action. A longer label wraps.
+const MIN_WIDTH_PX: f64 = 140.0;
+const MAX_WIDTH_PX: f64 = 200.0;
+const SLIDERS_WIDTH_PX: f64 = 184.0;
+const SLIDERS_HEIGHT_PX: f64 = 106.0;
+
+#[derive(Clone, Properties, PartialEq)]
 pub struct ActionMenuProps {
     pub view: SharedView,
     pub layout: Layout,
@@ -26,72 +37,93 @@ pub struct ActionMenuProps {
 
 #[component]
 pub fn ActionMenu(props: &ActionMenuProps) -> Html {
-    let ActionMenuProps { view, layout, selection, strings, on_intent } = props;
-    let open = use_state_eq(|| false);
-    let coarse = use_media_query("(pointer: coarse)");
-    use_action_focus(".action-menu");
-    {
-        let open = open.setter();
-        use_effect_with(*selection, move |_| open.set(false));
-    }
-    let Some(selection) = *selection else { return Html::default() };
-    let (first, rest) = split_primary(&actions::for_selection(view, selection, strings));
-    if first.is_empty() && rest.is_empty() {
-        return Html::default();
-    }
-    let has_more = !rest.is_empty();
-    // A message's menu also has a "Why?" button.
-    let message_id = if let Selection::Message(number) = selection { Some(number) } else { None };
-    let more_at = first.len() + usize::from(message_id.is_some());
-    let closed = more_at + usize::from(has_more);
-    let pitch = if coarse { TOUCH_ROW_PITCH_PX } else { ROW_PITCH_PX };
-    let Some(menu) = MenuLayout::of(layout, &view.frame, selection, closed, pitch) else { return Html::default() };
-    let list = menu.list_area(layout, rest.len());
-    let list_style =
-        format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;max-height:{:.0}px", list.x, list.y, list.w, list.h);
-    let row_style = |row: usize, label: &str| position_style(&menu, layout, row, label);
-    let more = {
-        let open = open.clone();
-        Callback::from(move |_| open.set(!*open))
-    };
-    let button = |(i, action): (usize, &NodeAction)| html! { <div class="action-menu-item" key={i} style={row_style(i, &action.label)}>{ action_button(i, action, on_intent) }</div> };
+    let Some(selection) = props.selection else { return Html::default() };
+    keyed_menu(props.strings, selection, html! { <SelectionMenu {selection} menu={props.clone()} /> })
+}
+
+#[derive(Properties, PartialEq)]
+struct SelectionMenuProps {
+    selection: Selection,
+    menu: ActionMenuProps,
+}
+
+#[component]
+fn SelectionMenu(props: &SelectionMenuProps) -> Html {
+    let ActionMenuProps { view, layout, strings, on_intent, .. } = &props.menu;
+    let selection = props.selection;
+    let actions = actions::for_selection(view, selection, strings);
+    let list = use_action_list(strings, selection, &actions, MAX_PRIMARY);
+    let pitch = if use_media_query("(pointer: coarse)") { TOUCH_ROW_PITCH_PX } else { ROW_PITCH_PX };
+    let size = use_memo(pitch, |pitch| menu_size(&list.menu, selection, *pitch));
+    let is_pointed_at = use_is_pointed_at();
+    let placed = use_mut_ref(|| None::<MenuLayout>);
+
+    // The menu follows a node that has moved once the pointer has left it. It never chases a message.
+    let target = selected_area(layout, &view.frame, selection);
+    let is_pinned = is_pointed_at || list.menu.more.is_some() || matches!(selection, Selection::Message(_));
+    let kept = placed.take().filter(|menu| menu.fits(layout) && (is_pinned || Some(menu.target) == target));
+    let menu = kept.or_else(|| MenuLayout::of(layout, &view.frame, selection, *size));
+    placed.replace(menu);
+
+    // The list avoids the selection where it is when the list opens.
+    let more_area = use_memo((menu, list.menu.more.as_ref().map(Vec::len)), |&(menu, count)| {
+        Some(menu?.list_area(target.unwrap_or(menu?.target), count?, pitch))
+    });
+
+    let Some(menu) = menu else { return Html::default() };
+    let notch = menu.area.grown(-1.0).nearest(menu.target.centre());
     html! {
-        <div class="action-menu" role="toolbar" aria-label={selection.to_text(&view.frame)}>
-            <>{ for first.iter().enumerate().map(button) }</>
-            if let Some(number) = message_id {
-                <div class="action-menu-item" style={row_style(first.len(), strings.why)}>
+        <div class="action-menu" role="toolbar" aria-label={selection.to_text(&view.frame)} style={format!("--row-height:{pitch}px")}>
+            if target == Some(menu.target) {
+                <i class="action-menu-notch" style={format!("left:{:.0}px;top:{:.0}px", notch.x, notch.y)}></i>
+            }
+            <div class="action-menu-rows" style={area_style(menu.area)}>
+                { list.buttons(on_intent) }
+                if let Selection::Message(number) = selection {
                     <button class="action-button" onclick={Intent::ExplainMessage(number).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
-                </div>
-            }
-            if has_more {
-                <div class="action-menu-item" style={row_style(more_at, strings.more)}>
-                    <button class="action-button" aria-expanded={if *open { "true" } else { "false" }} onclick={more}>
-                        { icon("dots") }{ strings.more }
-                    </button>
-                </div>
-                if *open {
-                    <div class="action-menu-more" role="group" aria-label={strings.more} style={list_style}>
-                        { for (closed..).zip(&rest).map(|(i, action)| action_button(i, action, on_intent)) }
-                    </div>
                 }
-            }
+                { link_sliders(strings, &view.frame, selection, on_intent) }
+            </div>
+            { list.more("action-menu-more", more_area.map(area_style), on_intent) }
         </div>
     }
 }
 
-/// Returns the CSS that positions a row next to the selection, within the stage.
-fn position_style(menu: &MenuLayout, layout: &Layout, row: usize, label: &str) -> String {
-    let area = menu.button_area(layout, row, button_width(label));
-    let y = area.centre().y;
-    // The width is an estimate, so the edge that faces the selection is the one to fix.
-    if menu.is_on_the_left {
-        format!("right:{:.1}px;top:{y:.1}px", layout.width - area.x - area.w)
-    } else {
-        format!("left:{:.1}px;top:{y:.1}px", area.x)
+/// Whether the mouse is on the menu, or the last touch was.
+#[hook]
+fn use_is_pointed_at() -> bool {
+    let is_pointed_at = use_state_eq(|| false);
+    let setter = is_pointed_at.setter();
+    use_effect_with((), move |()| {
+        let listeners = ["pointermove", "pointerdown"].map(|name| {
+            let setter = setter.clone();
+            EventListener::new(&gloo::utils::document(), name, move |event| {
+                let menu = event.target_dyn_into::<Element>().and_then(|target| target.closest(".action-menu").ok()?);
+                setter.set(menu.is_some());
+            })
+        });
+        move || drop(listeners)
+    });
+    *is_pointed_at
+}
+
+/// Returns the width and the height in pixels.
+fn menu_size(menu: &OpenMenu, selection: Selection, pitch: f64) -> (f64, f64) {
+    let widest = menu.primary.iter().map(|action| button_width(&action.label)).fold(0.0, f64::max);
+    let width = widest.clamp(MIN_WIDTH_PX, MAX_WIDTH_PX);
+    let height = (menu.primary.len() + usize::from(menu.has_more)) as f64 * pitch + PADDING_PX;
+    match selection {
+        Selection::Link(..) => (width.max(SLIDERS_WIDTH_PX), height + SLIDERS_HEIGHT_PX),
+        Selection::Message(_) => (width, height + pitch),
+        _ => (width, height),
     }
 }
 
 /// Estimates a button's width in pixels, including its icon and shortcut.
 fn button_width(label: &str) -> f64 {
-    76.0 + label.chars().map(|char| if char.is_ascii() { 7.2 } else { 13.0 }).sum::<f64>()
+    70.0 + label.chars().map(|char| if char.is_ascii() { 7.0 } else { 13.0 }).sum::<f64>()
+}
+
+fn area_style(area: Area) -> String {
+    format!("left:{:.0}px;top:{:.0}px;width:{:.0}px;height:{:.0}px", area.x, area.y, area.w, area.h)
 }

@@ -359,9 +359,8 @@ fn target(event: &MouseEvent) -> Option<Element> {
 
 /// Whether an event's target handles clicks itself, as buttons, fields, links and hints do.
 fn is_control(event: &MouseEvent) -> bool {
-    let control = target(event).and_then(|target| {
-        target.closest("button:not(.hit-target), input, a, .hint, .action-menu-more").ok().flatten()
-    });
+    let control = target(event)
+        .and_then(|target| target.closest("button:not(.hit-target), input, a, .hint, .action-menu").ok().flatten());
     control.is_some()
 }
 
