@@ -57,14 +57,19 @@ async fn dragging_a_node_moves_it_without_injecting_a_fault() {
 #[wasm_bindgen_test]
 async fn a_lasso_selection_can_be_partitioned() {
     let page = Page::open_paused().await;
-    let (x, y) = centre(&page, "n2, …");
-    page.stroke(&[(x - 70, y - 70), (x + 70, y - 70), (x + 70, y + 70), (x - 70, y + 70), (x - 70, y - 60)]).await;
+    let lasso = async |names: [&str; 2]| {
+        let [one, other] = names.map(|name| page.get("button", name).bounds());
+        let [left, top] = [0, 1].map(|axis| one[axis].min(other[axis]) as i32 - 4);
+        let [right, bottom] =
+            [0, 1].map(|axis| (one[axis] + one[axis + 2]).max(other[axis] + other[axis + 2]) as i32 + 4);
+        page.stroke(&[(left, top), (right, top), (right, bottom), (left, bottom), (left, top + 8)]).await;
+    };
+
+    lasso(["n2, …", "n2, …"]).await;
     page.wait_until("n2 alone is selected", |page| page.is_pressed("n2, …")).await;
-    let (x3, y3) = centre(&page, "n3, …");
-    let (left, right) = (x.min(x3) - 70, x.max(x3) + 70);
-    let (top, bottom) = (y.min(y3) - 70, y.max(y3) + 70);
+
     page.press("Escape").await;
-    page.stroke(&[(left, top), (right, top), (right, bottom), (left, bottom), (left, top + 8)]).await;
+    lasso(["n2, …", "n3, …"]).await;
     page.click("button", "Partition from the rest").await;
     page.find("button", "link n1 n2, cut").await;
     assert_script_has(&page, "partition n2 n3 | n1").await;

@@ -86,6 +86,21 @@ async fn a_menu_follows_its_node_once_the_pointer_has_left() {
     assert_menu_is_beside(&page, &page.get("button", "n2, …"));
 }
 
+#[wasm_bindgen_test]
+async fn healing_takes_the_place_of_a_groups_partition() {
+    let page = Page::open_script(CLUSTER).await;
+    for name in ["n2, …", "n3, …"] {
+        page.get("button", name).focus().await;
+        page.press("g").await;
+    }
+
+    let point = page.get("button", "Partition from the rest").centre();
+    for link in ["link n1 n2, cut", "link n1 n2"] {
+        page.click_at(point).await;
+        page.find("button", link).await;
+    }
+}
+
 /// Asserts that the menu is opposite the node's centre, close to the node and clear of it.
 #[track_caller]
 pub fn assert_menu_is_beside(page: &Page, node: &Element) {

@@ -33,7 +33,7 @@ async fn an_operation_is_selected_by_pointer_or_keyboard_and_kept_in_a_link() {
     page.wait_until("the operation is selected", |page| page.is_pressed(operation) && !page.is_pressed(pending)).await;
     let inspector = |page: &Page| region_text(page, "c1@1");
     page.wait_until("its messages are listed", |page| inspector(page).contains("c1 → n1")).await;
-    let details = inspector(&page);
+    let details = page.select(".selection-card").text();
     for text in ["put x 1", "c1, ok", "Response", "ok", "Latency", "n1 → n2", "n2 → n1", "n1 → c1"] {
         assert!(details.contains(text), "{text} in {details}");
     }

@@ -153,6 +153,7 @@ async fn fuzzing_this_cluster_keeps_its_options_and_zones() {
     let zones = "zone a n1\nzone b n2 n3\nrtt a b 8ms\n";
     let script = format!("system replication\noption disk 3ms\n{zones}run 1s\n");
     let page = Page::open_script(&script).await;
+    page.show_details().await;
     page.find("button", "n1, …").await;
     page.open_options().await;
     page.choose("mode…", "asynchronous").await;

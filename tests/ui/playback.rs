@@ -38,3 +38,13 @@ async fn the_end_of_a_scenario_and_an_answer_offer_to_continue() {
     check_continues(&page, None).await;
     assert!(!page.has("region", "Why?"));
 }
+
+#[wasm_bindgen_test]
+async fn sharing_offers_to_continue_without_moving_the_timeline() {
+    let page = Page::open().await;
+    let before = page.get("slider", "Timeline").bounds();
+
+    page.click("button", "Share").await;
+    assert_eq!(page.get("slider", "Timeline").bounds(), before);
+    check_continues(&page, None).await;
+}

@@ -4,12 +4,13 @@ use std::rc::Rc;
 
 use figure_spec::spec::{ExtraView, ScriptButton, SettingSwitch};
 use figure_spec::strings::FigureStrings;
+use stage::placement::menu::selected_area;
 use stage::selection::Selection;
 use ui_strings::{Strings, fill};
 use web_sys::{Element, HtmlInputElement, SubmitEvent};
 use worker_api::RunInfo;
 use worker_api::frame::NodeAction;
-use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_node_ref};
+use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_memo, use_node_ref};
 
 use super::FigureProps;
 use super::controller::{Controller, Progress};
@@ -190,12 +191,13 @@ pub struct ActionRowProps {
     pub selection: Selection,
     /// The name of the selection.
     pub name: String,
+    pub driver: Rc<Driver>,
     pub actions: Vec<NodeAction>,
     pub on_intent: Callback<Intent>,
 }
 
 #[component]
-pub fn ActionRow(ActionRowProps { strings, selection, name, actions, on_intent }: &ActionRowProps) -> Html {
+pub fn ActionRow(ActionRowProps { strings, selection, name, driver, actions, on_intent }: &ActionRowProps) -> Html {
     let own = FigureStrings::of(strings);
     let all_fit = actions.len() <= MAX_VISIBLE_ACTIONS;
     let actions: Vec<_> = actions
@@ -203,12 +205,23 @@ pub fn ActionRow(ActionRowProps { strings, selection, name, actions, on_intent }
         .map(|action| NodeAction { is_primary: action.is_primary || all_fit, ..action.clone() })
         .collect();
     let list = use_action_list(strings, *selection, &actions, MAX_VISIBLE_ACTIONS - usize::from(!all_fit));
+    let style = use_memo(list.menu.more.is_some(), |_| list_style(driver, *selection));
 
     html! {
         <div class="figure-actions" role="group" aria-label={format!("{}{}{name}", own.actions, strings.colon)}>
             if list.menu.is_empty() { <p class="muted">{ own.no_actions }</p> }
             { list.buttons(on_intent) }
-            { list.more("figure-more", None, on_intent) }
+            { list.more("figure-more", (*style).clone(), on_intent) }
         </div>
     }
+}
+
+/// Puts the list under "More" below or above the selection, wherever the stage has more space.
+fn list_style(driver: &Driver, selection: Selection) -> Option<String> {
+    let layout = driver.layout()?;
+    let target = selected_area(&layout, &driver.view()?.frame, selection)?;
+
+    let below = layout.height - target.y - target.h;
+    let (lift, space) = if below >= target.y { (0.0, below) } else { (layout.height - target.y, target.y) };
+    Some(format!("margin-bottom:{lift:.0}px;--free-height:{space:.0}px"))
 }

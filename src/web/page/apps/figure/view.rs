@@ -131,6 +131,7 @@ fn RunFigure(props: &FigureProps) -> Html {
                                 {strings}
                                 {selection}
                                 name={selection.to_text(&view.frame)}
+                                driver={driver.clone()}
                                 actions={offered(view, selection)}
                                 on_intent={on_intent.clone()}
                             />

@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use gloo::timers::callback::Timeout;
 use stage::paint::RenderOptions;
 use ui_strings::Strings;
 use wasm_bindgen_futures::spawn_local;
@@ -18,9 +17,6 @@ use crate::runtime::driver::Driver;
 use crate::runtime::services::AppServices;
 use crate::runtime::{driver_events, menu, presenting};
 use crate::ui::panels::scroll_to_open_tab;
-
-/// How long a notice that is not sticky stays visible.
-const NOTICE_TIMEOUT_MS: u32 = 7_000;
 
 /// Creates the driver and its services on the first render, and routes their events to `state`.
 #[hook]
@@ -112,17 +108,6 @@ pub fn use_why_cancellation(driver: &Rc<Driver>, state: &AppState) {
         if !is_open {
             driver.services.why_runner.stop();
         }
-    });
-}
-
-#[hook]
-pub fn use_notice_timeout(state: &UseReducerHandle<AppState>) {
-    let dispatch = state.dispatcher();
-    use_effect_with(state.notice.clone(), move |notice| {
-        let is_transient = notice.as_ref().is_some_and(|notice| !notice.is_sticky);
-        let timer = is_transient
-            .then(|| Timeout::new(NOTICE_TIMEOUT_MS, move || dispatch.dispatch(StateAction::SetNotice(None))));
-        move || drop(timer)
     });
 }
 

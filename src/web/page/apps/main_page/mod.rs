@@ -14,8 +14,8 @@ use yew::{
 };
 
 use self::effects::{
-    use_animation, use_catalog, use_driver, use_incident_download, use_navigation, use_notice_timeout, use_theme,
-    use_timeline_sync, use_why_cancellation,
+    use_animation, use_catalog, use_driver, use_incident_download, use_navigation, use_theme, use_timeline_sync,
+    use_why_cancellation,
 };
 use self::input::use_intents;
 use crate::model::hide_future::without_future;
@@ -28,6 +28,7 @@ use crate::platform::{cluster, fragment, history, storage, theme};
 use crate::runtime::driver::Driver;
 use crate::ui::board::{Board, BoardSections};
 use crate::ui::hooks::driver_sync::use_driver_sync;
+use crate::ui::hooks::notice_timeout::use_notice_timeout;
 use crate::ui::hooks::recording::use_recording;
 use crate::ui::live;
 use crate::ui::panels::{

@@ -16,6 +16,7 @@ use crate::runtime::driver::{Driver, DriverEvent};
 use crate::runtime::driver_events;
 use crate::runtime::services::AppServices;
 use crate::ui::hooks::driver_sync::use_driver_sync;
+use crate::ui::hooks::notice_timeout::use_notice_timeout;
 use crate::ui::panels::{Caption, Overlay, action_row, readout, status_sentence, toast};
 use crate::ui::stage_view::{Stage, Toolbar};
 use crate::ui::widgets::icons::icon;
@@ -47,6 +48,7 @@ pub fn use_pane(services: &Rc<AppServices>) -> Pane {
     };
     let driver: Rc<Driver> = (*driver).clone();
     use_driver_sync(&driver, &state);
+    use_notice_timeout(&state);
     Pane { state, driver }
 }
 

@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use describe::Time;
+use describe::{Span, Time};
 use worker_api::frame::Position;
 use worker_api::{Pace, Request, View};
 
@@ -33,6 +33,17 @@ pub struct Synchronizer {
 /// Returns the position after all events at `time`.
 fn end_of_instant(time: Time) -> Position {
     Position { time, seq: u32::MAX }
+}
+
+/// Returns where a scenario's subject begins. A long idle lead-in is shortened, since the other run may slow it down.
+fn subject_start(view: &View) -> Option<Time> {
+    const MAX_LEAD_IN: Span = Span::seconds(2);
+
+    let start = view.run.lesson.as_ref()?.start.time;
+    let commands = view.schedule.iter().map(|entry| entry.at.time);
+    let marks = view.timeline.marks.iter().map(|mark| mark.at.time);
+    let next_event = commands.chain(marks).filter(|time| *time >= start).min().unwrap_or(start);
+    Some(start.max(Time(next_event.0.saturating_sub(MAX_LEAD_IN.0))))
 }
 
 /// Combines two paces: the slower rate, valid until the first of them ends.
@@ -90,8 +101,8 @@ impl Synchronizer {
         }
         if self.skips_to_subject.take() {
             // The earlier start, so that neither run's subject is missed.
-            let start = views.iter().filter_map(|view| Some(view.run.lesson.as_ref()?.start)).min().unwrap_or_default();
-            return self.runs.iter().for_each(|run| run.seek(Position::at(start.time)));
+            let start = views.iter().filter_map(|view| subject_start(view)).min().unwrap_or_default();
+            return self.runs.iter().for_each(|run| run.seek(Position::at(start)));
         }
         if times[0] != times[1] {
             let behind = usize::from(times[1] < times[0]);

@@ -19,7 +19,8 @@ impl Handler<'_> {
         let selection = self.state.selection.zip(self.state.view.as_ref());
         let selection = selection.map(|(selection, view)| selection.to_text(&view.frame));
         fragment::set_look(self.state.shows_details, &self.state.arrangement.sketch.to_text());
-        self.pause_and_send(Request::Link { at: self.driver.position(), selection });
+        self.driver.stop(StopReason::Interruption);
+        self.driver.send(Request::Link { at: self.driver.position(), selection });
     }
 
     pub(super) fn open_export_dialog(&self) {

@@ -2,4 +2,5 @@
 
 pub mod driver_sync;
 pub mod file_drop;
+pub mod notice_timeout;
 pub mod recording;

@@ -28,9 +28,6 @@ use crate::ui::widgets::glossary_text::GlossaryText;
 use crate::ui::widgets::glyphs::message_glyph;
 use crate::ui::widgets::icons::icon;
 
-/// A longer row takes two columns of the selection's card.
-const SHORT_ROW_CHARS: usize = 27;
-
 pub fn inspector(
     strings: &'static Strings,
     view: &SharedView,
@@ -234,16 +231,7 @@ fn host_rows(node: &NodeFrame, strings: &Strings) -> Vec<Row> {
 }
 
 pub fn definition_list(rows: impl Iterator<Item = Row>) -> Html {
-    let entry = |row: Row| {
-        let width: usize =
-            row.label.chars().chain(row.value.chars()).map(|char| if char.is_ascii() { 1 } else { 2 }).sum();
-        html! {
-            <div class={(width > SHORT_ROW_CHARS).then_some("long-row")}>
-                <dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd>
-            </div>
-        }
-    };
-    html! { <dl class="detail-list">{ for rows.map(entry) }</dl> }
+    html! { <dl class="detail-list">{ for rows.map(|row| html! { <div><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></div> }) }</dl> }
 }
 
 /// A vote count: the granted votes first, with a mark at the quorum size.
