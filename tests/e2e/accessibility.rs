@@ -116,11 +116,14 @@ mod extended {
     #[ignore = "needs the built page: `cargo xtask e2e`"]
     fn two_runs_are_accessible_on_a_desktop_and_a_phone() {
         let page = Page::open_at(Device::DESKTOP, "#both=etcd/long_pause~consul/paused_holder");
-        page.wait_for_text("Up to ");
+        page.wait_for_text("So far clients got the same responses");
         page.press("End");
         page.click("button", "Pause");
         page.wait_for_text("First difference");
         assert_accessible(&page, "two runs");
+        page.click("switch", "Details");
+        page.wait_for_text("Up to ");
+        assert_accessible(&page, "two runs with Details");
         page.emulate(Device::PHONE);
         assert_accessible(&page, "two runs on a phone");
         page.find("region", "Differences").focus();

@@ -147,13 +147,18 @@ fn figures_work_on_a_narrow_page_of_another_origin() {
     let overflow = "return document.getElementById('figure').offsetHeight - innerHeight";
     page.wait_until("the frame is as high as the figure", |page| page.run_js(overflow) == 0);
 
+    let boxes =
+        "return [...document.querySelectorAll('.figure, canvas')].map((one) => one.getBoundingClientRect().toJSON())";
+    let before = page.run_js(boxes);
     click(&page, "n1, ");
     wait_for_control(&page, "Crash");
+    assert_eq!(page.run_js(boxes), before, "the actions resize nothing");
     assert!(control(&page, "Isolate").is_null(), "only the allowed actions are offered");
     assert_accessible(&page, "a figure with a selected node");
     click(&page, "Crash");
     wait_until_down(&page, "n1");
     page.wait_until("the figure plays on after the move", |page| clock(page) > 1.2);
+    assert_eq!(page.run_js(boxes), before, "the sentences resize nothing");
     let link = page.run_js("const link = document.querySelector('a.open'); link.focus(); return link.href");
     let (site, fragment) = link.as_str().and_then(|link| link.split_once("?details=off#")).expect("a link to the run");
     assert_eq!(json!(format!("{site}embed.js")), script);

@@ -88,6 +88,6 @@ fn a_presentation_fits_a_projector_and_its_text_is_large() {
     page.go("index.html#both=etcd/deposed_by_a_guest~etcd/guest_asks_first");
     page.wait_for_text("pre_vote on");
     page.press("p");
-    page.wait_until("the bar is hidden", |page| !page.has("button", "Present"));
+    page.wait_until("the bar is hidden", |page| !page.has("button", "Share"));
     page.assert_fits_width();
 }

@@ -100,15 +100,15 @@ fn answer_view(
                     <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="timestamp">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
                 }) }</ul>
             }
-            if !decisive.is_empty() { <h3 class="caption">{ strings.causes }</h3><ul class="experiments">{ for decisive.iter().map(experiment) }</ul> }
+            if !decisive.is_empty() { <h3 class="caption">{ strings.causes }</h3><ul class="counterfactuals">{ for decisive.iter().map(experiment) }</ul> }
             if is_over && decisive.is_empty() { <p class="muted">{ strings.no_cause_found }</p> }
             if !timing.is_empty() {
                 <h3 class="caption">{ WhyStrings::of(strings).only_timing }</h3>
-                <ul class="experiments">{ for timing.iter().map(experiment) }</ul>
+                <ul class="counterfactuals">{ for timing.iter().map(experiment) }</ul>
             }
             if !others.is_empty() {
                 <details><summary>{ fill(strings.no_effect, &[&others.len()]) }</summary>
-                    <ul class="experiments">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
+                    <ul class="counterfactuals">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
                 </details>
             }
             if !answer.narrative.is_empty() {
