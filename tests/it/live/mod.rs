@@ -16,6 +16,7 @@ use serde_json::{Value, json};
 use self::served::{Served, connect, read_response, send};
 use super::command_line::{self, netsplit, write_script};
 
+#[cfg(unix)]
 fn put(served: &Served, member: usize, key: &[u8], value: &[u8]) {
     let request = json!({"key": BASE64_STANDARD.encode(key), "value": BASE64_STANDARD.encode(value)});
     served.call(member, "/v3/kv/put", &request);
