@@ -54,10 +54,6 @@ fn check_effect(mut user: User, index: u32, phrases: &[String]) -> Result<(), St
         }
     }
 
-    // An opening may end with a fault of its own.
-    if user.view.controls.has_faults {
-        user.execute(HEAL_ALL);
-    }
     assert!(user.sees(|view| view.controls.experiments.len() == 3), "no offer after {phrases:?}");
     assert_eq!(user.view.schedule.iter().find(|entry| entry.no_effect.is_some()), None);
     Ok(())

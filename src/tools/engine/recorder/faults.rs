@@ -61,6 +61,8 @@ impl FaultBars {
 
     /// Ends the bar of a node that is down, because a removed node is not faulty.
     pub fn record_removal(&mut self, now: Time, name: &str) {
+        // The removal itself has just killed a running node.
+        self.active.retain(|active| active.bar.from != now || active.parts != [down(name)]);
         self.end(now, &down(name), None);
     }
 

@@ -79,6 +79,9 @@ impl OpenRun {
         let mut rehearsal = Rehearsal::new(&draft.timeline);
         let unknown = || Diagnostic::new("unknown experiment", "choose one of those on offer");
         let experiment = rehearsal.engine().experiment(index).ok_or_else(unknown)?;
+
+        // An opening's script may have left a fault, which would blur the effect. Otherwise this adds no entry.
+        rehearsal.execute(Command::RecoverAll);
         if rehearsal.engine().is_workload_on() == Some(!experiment.has_workload) {
             rehearsal.execute(Command::BackgroundWorkload { is_on: experiment.has_workload });
         }
@@ -144,12 +147,8 @@ impl OpenRun {
         let (entries, start) = first_attempt.ok_or_else(|| {
             Diagnostic::new("no node can request this change", "restart a client, or change the size under Options")
         })?;
-        self.adopt_draft(
-            draft,
-            entries,
-            start,
-            text!("{label}: the cluster cannot complete the change in its present state"),
-        );
+        self.adopt_draft(draft, entries, start, label.clone());
+        self.notice = Some(text!("{label}: the cluster cannot complete the change in its present state"));
         Ok(())
     }
 

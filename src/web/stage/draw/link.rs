@@ -2,7 +2,7 @@
 
 use describe::{NodeId, NodeKind, RoleStyle, Span};
 use ui_strings::format::duration;
-use worker_api::frame::{LinkDirection, LinkFrame, NodeFrame};
+use worker_api::frame::{Frame, LinkDirection, LinkFrame, NodeFrame};
 
 use super::Scene;
 use crate::links::{DrawnLink, is_cut, is_faulty};
@@ -21,23 +21,47 @@ pub fn stop_distance(layout: &Layout, lane: &Polyline, from: NodeId, to: NodeId)
     layout.distance_to_wall(lane).unwrap_or_else(|| lane.length() * fraction)
 }
 
+/// Returns the latency and loss that all links have, if there are several. Two bold lanes and a label for each would hide
+/// the messages, so these are drawn as thin lines with one label.
+fn shared_impairment(frame: &Frame) -> Option<LinkDirection> {
+    let lanes = || frame.links.iter().flat_map(|link| [&link.a_to_b, &link.b_to_a]);
+    let shared = LinkDirection {
+        extra_delay: lanes().map(|lane| lane.extra_delay).min()?,
+        loss_percent: lanes().map(|lane| lane.loss_percent).min()?,
+        ..LinkDirection::default()
+    };
+    (frame.links.len() > 2 && shared != LinkDirection::default()).then_some(shared)
+}
+
+/// Whether a link has no fault beyond `shared`. One that the frame omits appears to have none at all.
+fn has_only(link: &LinkFrame, shared: LinkDirection) -> bool {
+    !is_faulty(link) || [link.a_to_b, link.b_to_a].iter().all(|lane| LinkDirection { stalled: 0, ..*lane } == shared)
+}
+
 pub fn draw_links(scene: Scene, links: &[DrawnLink]) {
+    let shared = shared_impairment(scene.frame);
     scene.brush.canvas.set_line_cap("round");
     // Faults are drawn over healthy links.
     for wanted in [false, true] {
-        links.iter().filter(|drawn| is_faulty(&drawn.link) == wanted).for_each(|drawn| draw_link(scene, drawn));
+        links.iter().filter(|drawn| is_faulty(&drawn.link) == wanted).for_each(|drawn| draw_link(scene, drawn, shared));
     }
     scene.brush.canvas.set_line_cap("butt");
 }
 
-fn draw_link(scene: Scene, drawn: &DrawnLink) {
+fn draw_link(scene: Scene, drawn: &DrawnLink, shared: Option<LinkDirection>) {
     let Scene { brush, layout, options, .. } = scene;
     let (link, scale) = (&drawn.link, layout.stroke_scale());
     let Some(path) = layout.link_path(link.a, link.b) else { return };
     if options.hover == Some(Hit::Link(link.a, link.b)) || options.selection == Some(Selection::Link(link.a, link.b)) {
         brush.with_alpha(0.16, || brush.polyline(&path, &brush.palette.text, 9.0 * scale));
     }
-    if !is_faulty(link) {
+    if let Some(shared) = shared.filter(|shared| has_only(link, *shared)) {
+        if shared.loss_percent > 0 {
+            brush.dash(&[9.0, 7.0]);
+        }
+        brush.with_alpha(0.6, || brush.polyline(&path, &brush.palette.fault, 1.3 * scale));
+        brush.solid();
+    } else if !is_faulty(link) {
         draw_healthy(scene, drawn, &path);
     } else if is_cut(link) && drawn.crosses_wall {
         // The wall shows the fault.
@@ -119,7 +143,12 @@ fn draw_open_lane(scene: Scene, lane: &Polyline, direction: &LinkDirection) {
 pub fn draw_impairments(scene: Scene, links: &[DrawnLink], taken: &mut Vec<Area>) {
     let Scene { brush, layout, .. } = scene;
     let font = brush.palette.mono(600, 12.0 * layout.stroke_scale());
-    for LinkFrame { a, b, a_to_b, b_to_a, .. } in links.iter().map(|drawn| &drawn.link).filter(|link| is_faulty(link)) {
+    let shared = shared_impairment(scene.frame);
+    let faulty = links.iter().map(|drawn| &drawn.link).filter(|link| is_faulty(link));
+    let is_ordinary = |link: &&LinkFrame| shared.is_some_and(|shared| has_only(link, shared));
+    let sample = faulty.clone().find(is_ordinary);
+
+    for LinkFrame { a, b, a_to_b, b_to_a, .. } in faulty.filter(|link| !is_ordinary(link)).chain(sample) {
         let (there, back) = (impairments(a_to_b), impairments(b_to_a));
         let back = if back == there { String::new() } else { back };
         for (from, to, text) in [(*a, *b, there), (*b, *a, back)] {
