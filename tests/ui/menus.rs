@@ -16,7 +16,6 @@ pub async fn check_inverses() {
     page.click("button", "n2, …").await;
     let before = button_bounds(&page);
 
-    // Isolating moves the node.
     for (action, inverse) in [("Pause n2", "Resume"), ("Isolate", "Reconnect"), ("Crash", "Restart")] {
         let point = page.get("button", action).centre();
         for expected in [inverse, action] {
@@ -79,10 +78,15 @@ async fn a_menu_and_its_list_stay_the_same_during_a_transaction() {
 async fn a_menu_follows_its_node_once_the_pointer_has_left() {
     let page = Page::open_script(CLUSTER).await;
     page.click("button", "n2, …").await;
-    page.click("button", "Isolate").await;
-    page.find("button", "Reconnect").await;
+    page.hover_at(page.get("button", "Crash").centre()).await;
+    let before = button_bounds(&page);
+
+    // Zooming moves the node.
+    page.press("+").await;
+    assert_eq!(button_bounds(&page), before);
 
     page.hover_at((5, 5)).await;
+    assert_ne!(button_bounds(&page), before);
     assert_menu_is_beside(&page, &page.get("button", "n2, …"));
 }
 
