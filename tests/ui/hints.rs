@@ -25,7 +25,7 @@ async fn the_hints_wait_for_their_events() {
     page.press("i").await;
     step_until_text(&page, "n4 has no quorum, so it cannot commit conflicting writes. Press “Heal all”.").await;
     page.click("button", "Heal all").await;
-    page.wait_for_text("All faults are healed").await;
+    page.wait_for_text("n5 starts a leader election").await;
     page.find("group", "Experiments").await;
     assert!(!page.has_status("n5", "down") && !page.has("button", "Skip"));
     page.open_in_new_tab("").await;
