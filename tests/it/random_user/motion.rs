@@ -4,6 +4,7 @@ use itertools::Itertools;
 use sim::{NodeId, Span};
 use stage::cut_gesture::cut_along;
 use stage::drag_gesture::drop_node;
+use stage::links::is_core;
 use stage::placement::arrangement::Arrangement;
 use stage::placement::cell::HalfPlane;
 use stage::placement::geometry::{Segment, point};
@@ -94,11 +95,24 @@ impl Watcher {
         Ok(())
     }
 
+    /// Partitions some of the nodes, as a typed line may, so that the others reach both sides.
+    fn partition_some(&mut self) {
+        let mut groups = [Vec::new(), Vec::new(), Vec::new()];
+        for (node, _) in self.seen.1.nodes(&self.seen.0) {
+            groups[self.user.rng.below(if is_core(node.kind) { 2 } else { 3 }) as usize].push(node.name.as_str());
+        }
+        if !groups[0].is_empty() && !groups[1].is_empty() {
+            self.user.execute(format!("partition {} | {}", groups[0].join(" "), groups[1].join(" ")));
+        }
+    }
+
     /// Drops a node onto one of another side.
     fn drag_across(&mut self) -> Check {
         let (frame, before) = self.seen.clone();
         let pairs = before.placements.iter().cartesian_product(&before.placements);
-        let pairs = pairs.filter(|(one, other)| before.are_divided(one.id, other.id)).collect_vec();
+        let pairs = pairs
+            .filter(|(one, other)| other.side.is_some() && one.side.is_some_and(|side| Some(side) != other.side))
+            .collect_vec();
         if pairs.is_empty() {
             return Ok(());
         }
@@ -132,8 +146,12 @@ impl Watcher {
     }
 
     fn play(&mut self) -> Check {
-        for _ in 0..search_size(2, 4) {
-            self.stroke()?;
+        for round in 0..search_size(2, 4) {
+            if round % 2 == 0 {
+                self.stroke()?
+            } else {
+                self.partition_some()
+            }
             self.watch()?;
             if self.user.rng.chance(60) { self.drag_across() } else { self.stroke() }?;
             for _ in 0..4 {

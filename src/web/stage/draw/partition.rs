@@ -15,7 +15,10 @@ fn status<'a>(scene: Scene<'a>, area: &SideArea) -> Option<&'a Side> {
 pub fn draw_sides(scene: Scene) {
     let Scene { brush, layout, .. } = scene;
     let has_bridges = layout.sides.iter().any(|area| area.index.is_none());
-    for area in &layout.sides {
+    let is_enclosure =
+        |area: &SideArea| layout.placements.iter().any(|node| node.is_enclosed && node.side == area.index);
+    // Around enclosed nodes, a tint would cover the whole stage.
+    for area in layout.sides.iter().filter(|area| !layout.straight_walls.is_empty() || is_enclosure(area)) {
         let colour = match status(scene, area) {
             Some(side) if !side.can_serve => &brush.palette.fault_fill,
             Some(_) if has_bridges => &brush.palette.ok_fill,

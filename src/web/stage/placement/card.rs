@@ -67,6 +67,9 @@ pub static COMPACT: Metrics = Metrics {
     gap: point(24.0, 28.0),
 };
 
+/// For a stage that lacks only height, as on a laptop.
+pub static LOW: Metrics = Metrics { width: 156.0, gap: point(56.0, 28.0), ..COMPACT };
+
 /// The sections that the cards of one node kind need.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Content {

@@ -7,7 +7,7 @@ use worker_api::frame::{Frame, NodeFrame};
 
 use super::arrangement::Arrangement;
 use super::block::{Block, Item, MAX_SCALE};
-use super::card::{COMPACT, Card, FULL, Metrics, Sections};
+use super::card::{COMPACT, Card, FULL, LOW, Metrics, Sections};
 use super::geometry::{Area, Point, point};
 use super::panels::SLIM_HEIGHT_PX;
 use super::partition::{Partition, SideArea, Wall};
@@ -66,6 +66,8 @@ pub struct NodePlacement {
     pub kind: NodeKind,
     /// The index of its side in the frame's status.
     pub side: Option<usize>,
+    /// Whether it has a wall around it.
+    pub is_enclosed: bool,
     pub at: Point,
     /// Half the width and height.
     pub half_size: Point,
@@ -109,7 +111,8 @@ const COMPACT_WIDTH_PX: f64 = 560.0;
 /// At this width, the text of a card is 24 pixels high on a screen of 1,920.
 const PROJECTOR_WIDTH_PX: f64 = 960.0;
 /// The sizes of card in order of preference, each with the smallest scale at which it is used.
-const CARD_SIZES: [(Option<&Metrics>, f64); 3] = [(Some(&FULL), 0.85), (Some(&COMPACT), 0.68), (None, 0.0)];
+const CARD_SIZES: [(Option<&Metrics>, f64); 4] =
+    [(Some(&FULL), 0.85), (Some(&LOW), 1.0), (Some(&COMPACT), 0.68), (None, 0.0)];
 /// Spare space lengthens the links by at most this factor.
 const MAX_STRETCH: f64 = 1.6;
 /// From this many members on, the membership matrix is shown.
@@ -213,7 +216,15 @@ impl Layout {
                     let Some(node) = roster.nodes.iter().find(|node| node.id == id) else { continue };
                     let half_size = point(w * scale / 2.0, h * scale / 2.0);
                     let at = area.centre();
-                    self.placements.push(NodePlacement { id, kind: node.kind, side: node.side, at, half_size, card });
+                    self.placements.push(NodePlacement {
+                        id,
+                        kind: node.kind,
+                        side: node.side,
+                        is_enclosed: false,
+                        at,
+                        half_size,
+                        card,
+                    });
                 }
                 Item::Zone(zone) => self.regions.push(Region::new(roster, zone, area, scale)),
             }

@@ -6,6 +6,7 @@ use worker_api::frame::{Frame, NodeFrame};
 use worker_api::stage_plan::StagePlan;
 
 use super::card::Content;
+use crate::links::{is_cut, link_between};
 
 /// Further locks appear only on the board.
 const MAX_LOCKS: usize = 2;
@@ -28,6 +29,8 @@ pub(super) struct RosterNode {
     pub id: NodeId,
     pub kind: NodeKind,
     pub side: Option<usize>,
+    /// Whether it is alone on its side, and no bridge reaches it.
+    pub is_isolated: bool,
     pub zone: Option<u8>,
     /// The same for all nodes of a kind.
     pub content: Content,
@@ -55,10 +58,19 @@ impl Roster {
             Content::of(kind, cards.copied())
         });
 
+        let bridges = || visible().filter(|node| side_index(frame, node.id).is_none());
+        let is_isolated = |id| {
+            let is_hidden = |other: &NodeId| !frame.shows(&frame.nodes[usize::from(other.0)]);
+            let is_alone =
+                |side: usize| frame.status.sides[side].members.iter().all(|other| *other == id || is_hidden(other));
+            side_index(frame, id).is_some_and(is_alone)
+                && bridges().all(|bridge| is_cut(&link_between(frame, id, bridge.id)))
+        };
         let node = |node: &NodeFrame| RosterNode {
             id: node.id,
             kind: node.kind,
             side: side_index(frame, node.id),
+            is_isolated: is_isolated(node.id),
             zone: frame.zones.iter().position(|zone| zone.members.contains(&node.id)).map(|index| index as u8),
             content: contents[node.kind as usize],
         };

@@ -13,7 +13,6 @@ use itertools::{Itertools, iproduct};
 use self::bodies::{Body, settle};
 use self::pieces::{CardSize, Piece, pieces};
 use self::split::{AXES, BridgeEnd, Room, Splitter, Strategy, mean_projection, towards_wall};
-use super::card::{COMPACT, FULL};
 use super::cell::Cell;
 use super::geometry::{Area, Point, Segment, point};
 use super::layout::{Layout, NodePlacement, Region};
@@ -23,11 +22,8 @@ use crate::node_set::NodeSet;
 
 /// Half the thickness of a straight wall at scale 1.
 pub const WALL_RADIUS_PX: f64 = 6.0;
-/// The size of a side's label, in multiples of the cards' font size.
+/// The size of a side's label, in multiples of its font size.
 const LABEL_SIZE: Point = point(11.0, 1.7);
-const SHRINK_STEP: f64 = 0.92;
-/// Below this scale, compact cards replace full ones.
-const MIN_FULL_SCALE: f64 = 0.8;
 const MAX_SHRINK_STEPS: usize = 30;
 /// Costs are in pixels that a card moves. This one is for each node and each step of shrinking.
 const SHRINK_COST: f64 = 30.0;
@@ -110,10 +106,7 @@ impl Partition<'_> {
                 }
             }
 
-            size.scale *= SHRINK_STEP;
-            if *size.metrics == FULL && size.scale < MIN_FULL_SCALE {
-                size = CardSize { metrics: &COMPACT, scale: 1.0 };
-            }
+            size = size.smaller();
         }
         best.1
     }
@@ -201,20 +194,22 @@ fn fits(wall: &SketchedWall, sides: &[Vec<NodeId>]) -> bool {
     })
 }
 
-/// Returns the nodes that are alone on their side, unless the user's walls already set them apart. With bridges there
-/// are none, because a bridge needs a way in.
+/// Returns the isolated nodes, unless the user's walls already set them apart.
 fn enclosed_nodes(roster: &Roster, sides: &[Vec<NodeId>], sketched: &[SketchedWall]) -> Vec<NodeId> {
-    if roster.has_bridges() || roster.nodes.len() == 2 {
+    let isolated = roster.nodes.iter().filter(|node| node.is_isolated).map(|node| node.id).collect_vec();
+    // Bridges need a straight wall to stand beyond.
+    if roster.nodes.len() == 2 || roster.has_bridges() && sides.len() < isolated.len() + 2 {
         return Vec::new();
     }
+
     let divides = |a, b| sketched.iter().any(|wall| wall.left.contains(a) && wall.right.contains(b));
     let is_apart = |id| roster.nodes.iter().all(|node| node.id == id || divides(id, node.id) || divides(node.id, id));
-    sides.iter().filter(|side| side.len() == 1).map(|side| side[0]).filter(|id| !is_apart(*id)).collect()
+    isolated.into_iter().filter(|id| roster.has_bridges() || !is_apart(*id)).collect()
 }
 
 /// Finds a place for a room's label, above its nodes if that is free.
 fn label_for(room: &Room, bodies: &[Body], size: CardSize) -> Option<Body> {
-    let font = size.font_px().min(15.0);
+    let font = size.label_font_px;
     let (left, right) = room.floor.extent(AXES[0]);
     // The text shrinks a little in a narrow room.
     let width = (right - left).clamp(0.85 * LABEL_SIZE.x * font, LABEL_SIZE.x * font);
@@ -236,7 +231,8 @@ impl Layout {
 
     /// Builds a wall around a node, within the gap to its neighbours. A card's label lies on the lower edge.
     fn enclose(&mut self, id: NodeId) {
-        let Some(node) = self.placement(id) else { return };
+        let Some(node) = self.placements.iter_mut().find(|node| node.id == id) else { return };
+        node.is_enclosed = true;
         let padding = node.card.map_or(node.half_size.x * 0.14, |card| card.metrics.gap.y * 0.24 * self.scale);
         let area = node.area().grown(padding);
         let label = node.card.map(|card| {
@@ -267,10 +263,12 @@ impl Layout {
         self.sides.iter().rfind(|side| side.outline.contains(at))
     }
 
-    /// Whether two nodes are on different sides.
+    /// Whether a wall cuts the link between two nodes.
     pub fn are_divided(&self, a: NodeId, b: NodeId) -> bool {
-        let side = |id| self.placement(id)?.side;
-        !self.walls.is_empty() && side(a).zip(side(b)).is_some_and(|(one, other)| one != other)
+        let are_apart = |(one, other): (&NodePlacement, &NodePlacement)| {
+            one.side != other.side && (one.side.and(other.side).is_some() || one.is_enclosed || other.is_enclosed)
+        };
+        !self.walls.is_empty() && self.placement(a).zip(self.placement(b)).is_some_and(are_apart)
     }
 
     /// Returns the place of the button that heals the partition: the upper end of a straight wall, or else a corner.

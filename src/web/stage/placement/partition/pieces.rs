@@ -10,21 +10,31 @@ use crate::placement::layout::{Layout, NodePlacement};
 use crate::placement::roster::Roster;
 use crate::placement::tiles::{HEADER_PX, zone_label_width};
 
-/// A size of the cards.
+const SHRINK_STEP: f64 = 0.92;
+/// Below this font size, compact cards replace wider ones.
+const MIN_WIDE_FONT_PX: f64 = 10.4;
+
+/// A size of the cards, and of the sides' labels.
 #[derive(Clone, Copy)]
 pub struct CardSize {
     pub metrics: &'static Metrics,
     pub scale: f64,
+    pub label_font_px: f64,
 }
 
 impl CardSize {
     pub fn of(layout: &Layout) -> CardSize {
         let card = layout.placements.iter().find_map(|placement| placement.card);
-        CardSize { metrics: card.map_or(&COMPACT, |card| card.metrics), scale: layout.scale }
+        let metrics = card.map_or(&COMPACT, |card| card.metrics);
+        CardSize { metrics, scale: layout.scale, label_font_px: (metrics.font * layout.scale).clamp(10.0, 15.0) }
     }
 
-    pub fn font_px(self) -> f64 {
-        self.metrics.font * self.scale
+    pub fn smaller(self) -> CardSize {
+        let scale = self.scale * SHRINK_STEP;
+        if *self.metrics != COMPACT && self.metrics.font * scale < MIN_WIDE_FONT_PX {
+            return CardSize { metrics: &COMPACT, scale: 1.0, label_font_px: COMPACT.font };
+        }
+        CardSize { scale, label_font_px: self.label_font_px * SHRINK_STEP.sqrt(), ..self }
     }
 }
 
@@ -90,7 +100,7 @@ fn resize(nodes: &mut [NodePlacement], old_scale: f64, size: CardSize) {
 }
 
 /// The gaps are no wider than those between homes, so that only a wall makes a piece move.
-fn body(piece: &Piece, roster: &Roster, CardSize { metrics, scale }: CardSize) -> Body {
+fn body(piece: &Piece, roster: &Roster, CardSize { metrics, scale, .. }: CardSize) -> Body {
     let area = bounds(&piece.nodes);
     let Some(zone) = piece.zone else {
         let is_dot = piece.nodes[0].card.is_none();

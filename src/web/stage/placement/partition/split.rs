@@ -13,7 +13,7 @@ use crate::placement::sketch::SketchedWall;
 /// The normals of a vertical and of a horizontal wall.
 pub const AXES: [Point; 2] = [point(1.0, 0.0), point(0.0, 1.0)];
 /// A half turn is divided into this many directions for slanted walls.
-const SLANTS: u32 = 12;
+const SLANTS: u32 = 24;
 /// Costs are in pixels that a card moves. A slanted wall is used where it spares a card the way to another side.
 const SLANT_COST: f64 = 300.0;
 const CROSSING_COST: f64 = 400.0;
@@ -81,11 +81,9 @@ impl<'a> Splitter<'a> {
         }
 
         // All walls are parallel, so that every side borders on the bridges.
+        self.sketched = &self.sketched[..self.sketched.len().min(1)];
         let normal = self.choose(&stage)?.plane.normal;
         self.strategy.normal = Some(normal);
-        if stage.sides().len() > 2 {
-            self.sketched = &[];
-        }
         let along = normal.right();
         let middle = mean_projection(&stage.pieces, along);
         let (first, last) = bridges.into_iter().partition(|piece| match self.strategy.bridges {
@@ -160,7 +158,7 @@ impl<'a> Splitter<'a> {
 }
 
 impl<'a> Split<'a> {
-    /// Returns `None` unless the wall has whole sides on its left and on its right, and runs through the room.
+    /// Returns `None` unless the wall has whole sides on its left and on its right.
     fn along(wall: &SketchedWall, room: &Room<'a>) -> Option<Split<'a>> {
         let within = |nodes: NodeSet| move |piece: &&Piece| piece.ids().all(|id| nodes.contains(id));
         let (inside, outside): (Vec<&Piece>, Vec<&Piece>) = room.pieces.iter().copied().partition(within(wall.left));
