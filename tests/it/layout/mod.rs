@@ -29,7 +29,7 @@ pub type Stage = (Screen, f64, f64);
 pub const PAGE_STAGES: [Stage; 5] = [
     (Screen::Desktop, 1_440.0, 660.0),
     (Screen::Phone, 390.0, 470.0),
-    (Screen::Desktop, 1_366.0, 410.0),
+    (Screen::Desktop, 1_366.0, 412.0),
     (Screen::Desktop, 1_020.0, 580.0),
     (Screen::Projector, 1_920.0, 820.0),
 ];
