@@ -48,7 +48,9 @@ impl MenuLayout {
             |&(a, b): &_| selection == Selection::Link(a, b) || selection.has_node(a) != selection.has_node(b);
         let lines = layout.link_segments(links.filter(is_selected));
         let nodes = layout.placements.iter().map(NodePlacement::area);
-        let obstacles: Vec<Area> = nodes.chain(layout.panels.iter().map(|panel| panel.1)).collect();
+        let mut obstacles: Vec<Area> = nodes.chain(layout.panels.iter().map(|panel| panel.1)).collect();
+        obstacles.extend(layout.sides.iter().filter_map(|side| side.label));
+        obstacles.extend(layout.heal_button().map(|at| Area::around(at, 20.0, 20.0)));
 
         let outward = if target.centre().x < layout.width / 2.0 { -1.0 } else { 1.0 };
         let reach = point((target.w + w) / 2.0 + OFFSET_PX, (target.h + h) / 2.0 + OFFSET_PX);

@@ -68,7 +68,10 @@ impl Partition<'_> {
         }
 
         let sketched = sketched.iter().filter(|wall| fits(wall, &sides)).collect_vec();
-        let drops = sketched.first().map(|wall| wall.drops.clone()).unwrap_or_default();
+        let divides_all = |wall: &&&SketchedWall| {
+            sides.iter().flatten().all(|id| wall.left.contains(*id) || wall.right.contains(*id))
+        };
+        let drops = sketched.iter().find(divides_all).map(|wall| wall.drops.clone()).unwrap_or_default();
         homes.move_nodes(&drops);
         let in_pixels =
             |wall: &&SketchedWall| SketchedWall { line: wall.line.map(|at| homes.to_pixels(at)), ..(*wall).clone() };

@@ -104,6 +104,8 @@ fn body(piece: &Piece, roster: &Roster, CardSize { metrics, scale, .. }: CardSiz
     let area = bounds(&piece.nodes);
     let Some(zone) = piece.zone else {
         let is_dot = piece.nodes[0].card.is_none();
+        // An enclosure needs space for itself, and for the links that pass around it.
+        let area = if piece.is_enclosed && !is_dot { area.grown(metrics.gap.y * 0.35 * scale) } else { area };
         return Body {
             area,
             gap: if is_dot { point(area.w, area.h).times(0.15) } else { metrics.spacing().times(scale) },
