@@ -1,4 +1,4 @@
-//! What dropping a node does: it gets a new place, and across a wall it joins the other side of the partition.
+//! A dropped node gets a new place, and across a wall it joins the other side of the partition.
 
 use describe::NodeId;
 use itertools::Itertools;

@@ -24,6 +24,8 @@ const INVERSE_WORDS: [(&str, &str); 10] = [
     ("leave", "join"),
     ("drain", "start"),
 ];
+/// Requests that the workload also makes. Their entries would otherwise flip by themselves.
+const WORKLOAD_WORDS: [&str; 4] = ["lock", "unlock", "register", "deregister"];
 /// A command that ends with one of these words turns a fault off.
 const OFF_WORDS: [&str; 4] = ["off", "0s", "0%", "0ppm"];
 
@@ -34,12 +36,14 @@ pub struct OpenMenu {
     pub has_more: bool,
     /// The list under "More", while it is open. It includes the actions that have appeared since the menu opened.
     pub more: Option<Vec<NodeAction>>,
+    /// The command of the primary entry that the user pressed last.
+    pub pressed: String,
 }
 
 impl OpenMenu {
     pub fn new(actions: &[NodeAction], max_primary: usize) -> OpenMenu {
         let primary: Vec<_> = actions.iter().filter(|action| action.is_primary).take(max_primary).cloned().collect();
-        OpenMenu { has_more: primary.len() < actions.len(), primary, more: None }
+        OpenMenu { has_more: primary.len() < actions.len(), primary, more: None, pressed: String::new() }
     }
 
     pub fn is_empty(&self) -> bool {
@@ -48,11 +52,11 @@ impl OpenMenu {
 
     /// Brings each entry up to date with the selection's current `actions`, and opens or closes the list.
     pub fn update(&mut self, actions: &[NodeAction], shows_more: bool, strings: &Strings) {
-        update_entries(&mut self.primary, actions, strings);
+        update_entries(&mut self.primary, actions, &self.pressed, strings);
 
         match &mut self.more {
             _ if !shows_more => self.more = None,
-            Some(entries) => update_entries(entries, actions, strings),
+            Some(entries) => update_entries(entries, actions, &self.pressed, strings),
             None => {
                 self.more = Some(actions.iter().filter(|action| !is_listed(&self.primary, action)).cloned().collect())
             }
@@ -61,7 +65,7 @@ impl OpenMenu {
 }
 
 /// An entry that cannot be used gives its place to its inverse, or else stays disabled.
-fn update_entries(entries: &mut [NodeAction], actions: &[NodeAction], strings: &Strings) {
+fn update_entries(entries: &mut [NodeAction], actions: &[NodeAction], pressed: &str, strings: &Strings) {
     let is_enabled = |action: &&NodeAction| action.disabled_reason.is_none();
 
     for index in 0..entries.len() {
@@ -71,7 +75,11 @@ fn update_entries(entries: &mut [NodeAction], actions: &[NodeAction], strings: &
             .iter()
             .find(|action| !entry.command.is_empty() && action.command == entry.command)
             .or_else(|| actions.iter().find(|action| action.label == entry.label));
+        let is_request = entry.command.split(' ').any(|word| WORKLOAD_WORDS.contains(&word));
         let inverse = || {
+            if is_request && entry.command != pressed {
+                return None;
+            }
             let mut candidates = actions.iter().filter(is_enabled).filter(|action| !is_listed(entries, action));
             candidates.find(|action| undoes(&action.command, &entry.command) || undoes(&entry.command, &action.command))
         };
@@ -144,9 +152,17 @@ mod tests {
 
         for expected in [inverses, faults] {
             let reordered: Vec<_> = expected.iter().rev().cloned().collect();
+            menu.pressed = menu.primary[3].command.clone();
             menu.update(&reordered, false, &EN);
             assert_eq!(menu.primary, expected);
         }
+    }
+
+    #[wasm_bindgen_test]
+    fn a_request_of_the_workload_does_not_flip_an_entry() {
+        let mut menu = OpenMenu::new(&actions(&["c1 lock a"]), 1);
+        menu.update(&actions(&["c1 unlock a"]), false, &EN);
+        assert_eq!(states(&menu.primary), [("c1 lock a", false)]);
     }
 
     #[wasm_bindgen_test]

@@ -1,4 +1,4 @@
-//! What the user has placed by hand: nodes and walls. Points are fractions of the unzoomed stage.
+//! The nodes and walls that the user has placed by hand. Points are fractions of the unzoomed stage.
 //!
 //! A link carries it as items separated by `*`, with coordinates in ten-thousandths and sets of nodes as hexadecimal bits:
 //! `node_ID_X_Y`, `wall_X_Y_X_Y_LEFT_RIGHT`, and `drop_ID_X_Y` for the wall before it.

@@ -1,5 +1,8 @@
 //! The parts that all menus of actions share: the primary buttons, "More" with its list, and a link's sliders.
 
+use std::cell::RefCell;
+use std::rc::Rc;
+
 use stage::links::link_between;
 use stage::selection::{Selection, node_name};
 use ui_strings::Strings;
@@ -16,6 +19,7 @@ use crate::platform::hooks::focused_element;
 
 pub struct ActionList {
     pub menu: OpenMenu,
+    kept: Rc<RefCell<OpenMenu>>,
     strings: &'static Strings,
     more_button: NodeRef,
     set_shows_more: UseStateSetter<bool>,
@@ -40,10 +44,10 @@ pub fn use_action_list(
     // A zone that is down gains actions when it restarts.
     menu.has_more |= matches!(selection, Selection::Zone(_)) && !actions.is_empty();
     menu.update(actions, *shows_more, strings);
-    ActionList { menu: menu.clone(), strings, more_button, set_shows_more: shows_more.setter() }
+    ActionList { menu: menu.clone(), kept: kept.clone(), strings, more_button, set_shows_more: shows_more.setter() }
 }
 
-/// Makes `menu` open anew for another selection or language.
+/// Makes `menu` open again for another selection or language.
 pub fn keyed_menu(strings: &Strings, selection: Selection, menu: Html) -> Html {
     let key = format!("{selection:?} {}", strings.language_tag);
     // A key only takes effect in a list.
@@ -55,9 +59,17 @@ impl ActionList {
     pub fn buttons(&self, on_intent: &Callback<Intent>) -> Html {
         let is_open = self.menu.more.is_some();
         let set_shows_more = self.set_shows_more.clone();
+        let kept = self.kept.clone();
+        let on_press = on_intent.reform(move |intent| {
+            if let Intent::RunCommand(command) = &intent {
+                kept.borrow_mut().pressed.clone_from(command);
+            }
+            intent
+        });
+
         html! {
             <>
-                { buttons(&self.menu.primary, on_intent) }
+                { buttons(&self.menu.primary, &on_press) }
                 if self.menu.has_more {
                     <button
                         class="action-button"

@@ -1,7 +1,7 @@
 //! Draws the walls of a partition between the nodes' homes, and moves the nodes only as far as that needs.
 //!
 //! A lone node gets a wall around it. Larger sides are divided by straight walls (`split`), and their nodes are pushed
-//! into their rooms (`bodies`). The cards shrink only if there is no space otherwise.
+//! into their rooms (`bodies`). The cards shrink if they do not fit, or if that spares them a long way.
 
 mod bodies;
 mod pieces;
@@ -224,7 +224,7 @@ fn label_for(room: &Room, bodies: &[Body], size: CardSize) -> Option<Body> {
 }
 
 impl Layout {
-    /// A room that has only enclosed nodes is no side.
+    /// Skips a room that has only enclosed nodes.
     fn add_side(&mut self, room: &Room, label: Option<Body>) {
         if let Some(piece) = room.pieces.iter().find(|piece| !piece.is_enclosed) {
             let label = label.map(|label| label.area);
