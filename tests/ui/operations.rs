@@ -24,11 +24,13 @@ async fn an_operation_is_selected_by_pointer_or_keyboard_and_kept_in_a_link() {
     page.find("button", pending).await;
     let before = current_script(&page).await;
     page.wait_for_rest().await;
+    page.click("button", "c2, …").await;
     page.click("button", pending).await;
     page.wait_until("the operation is selected", |page| {
         page.is_pressed(pending) && region_text(page, "c2@1").contains("…")
     })
     .await;
+    page.click("button", "c1, …").await;
     page.click("button", operation).await;
     page.wait_until("the operation is selected", |page| page.is_pressed(operation) && !page.is_pressed(pending)).await;
     let inspector = |page: &Page| region_text(page, "c1@1");
@@ -79,6 +81,7 @@ async fn messages_of_the_selected_operation_play_slowly() {
     page.find("button", operation).await;
     page.wait_until("the speed is shown", |page| slower(page) > 0.0).await;
     let usual = slower(&page);
+    page.click("button", "c1, …").await;
     page.click("button", operation).await;
     page.wait_until("playback slows down", |page| slower(page) > usual * 4.0).await;
     page.press("Escape").await;

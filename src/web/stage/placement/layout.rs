@@ -171,9 +171,10 @@ impl Layout {
             let to = self.to_pixels(*place);
             let Some(node) = self.placements.iter_mut().find(|node| node.id == *id) else { continue };
             let zone = self.regions.iter().map(|region| region.area).find(|area| area.distance(node.at) == 0.0);
-            let area = zone.unwrap_or(self.field);
-            let range = Area::around(area.centre(), area.w / 2.0 - node.half_size.x, area.h / 2.0 - node.half_size.y);
-            node.at = range.nearest(to);
+            let half = node.half_size;
+            node.at = zone.map_or(to, |area| {
+                Area::around(area.centre(), area.w / 2.0 - half.x, area.h / 2.0 - half.y).nearest(to)
+            });
         }
     }
 
