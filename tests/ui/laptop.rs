@@ -63,7 +63,8 @@ async fn a_description_a_conclusion_a_toast_and_the_dialogs_fit() {
 async fn an_answer_shows_all_of_its_evidence() {
     let lost_write = "system replication\noption mode asynchronous\nrun 2s\npartition n1 c1 | n2 n3 c2\n\
         c1 put x 2\nrun 5s\nn2 promote\nrun 2s\nheal\nrun 9s";
-    for script in [OUTAGE, lost_write] {
+    let long_answer = "system zab\nrun 1s\npartition n1 n5 c1 | n2 n3 n4 c2\nc1 put x 0\nrun 8s";
+    for script in [OUTAGE, lost_write, long_answer] {
         let page = Page::open_script(script).await;
         page.click("button", "Why?").await;
         page.wait_for_text("Causes (tested by re-running").await;

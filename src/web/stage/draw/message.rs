@@ -30,7 +30,12 @@ pub fn message_position(layout: &Layout, frame: &Frame, message: &InFlightMessag
     let part = |whole: Span| (frame.at.time.since(sent_at).0 as f64 / whole.0.max(1) as f64).min(1.0);
     let stop = || {
         let clearance = WALL_RADIUS_PX * layout.stroke_scale() + glyph_size(layout) * 0.7;
-        (stop_distance(layout, &lane, from, to) - clearance).max(0.0)
+        let distance = stop_distance(layout, &lane, from, to);
+        // A lane that meets a wall at a shallow angle must stop earlier to keep the same clearance.
+        let (at, direction) = lane.locate(distance);
+        let wall = layout.walls.iter().find(|wall| wall.line.distance(at) < 1.0);
+        let steepness = wall.map_or(1.0, |wall| wall.line.direction().right().dot(direction).abs());
+        (distance - clearance / steepness.max(0.2)).max(0.0)
     };
     let distance = match message.arrives_at {
         _ if message.stalled_index.is_some() => stop() * part(TIME_TO_CUT),

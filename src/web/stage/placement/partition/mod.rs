@@ -276,13 +276,14 @@ impl Layout {
 
     /// Returns the place of the button that heals the partition: the upper end of a straight wall, or else a corner.
     pub fn heal_button(&self) -> Option<Point> {
-        const INSET_PX: f64 = 18.0;
+        const BUTTON_RADIUS_PX: f64 = 17.0;
+        let inner = self.field.grown(-BUTTON_RADIUS_PX);
         if self.straight_walls.is_empty() {
-            let corner = self.walls.get(1)?.line.b.plus(point(1.0, 1.0), 4.0);
-            return Some(self.field.grown(-INSET_PX / 1.5).nearest(corner));
+            return Some(inner.nearest(self.walls.get(1)?.line.b.plus(point(1.0, 1.0), 4.0)));
         }
+
         let Segment { a, b } = self.walls[0].line;
-        let (start, end) = if (a.y.round(), a.x) < (b.y.round(), b.x) { (a, b) } else { (b, a) };
-        Some(self.field.grown(-INSET_PX / 1.5).nearest(start.plus(start.to(end).unit(), INSET_PX)))
+        let line = if (a.y.round(), a.x) < (b.y.round(), b.x) { Segment { a, b } } else { Segment { a: b, b: a } };
+        (1..100).map(|percent| line.point_at(f64::from(percent) / 100.0)).find(|at| inner.distance(*at) == 0.0)
     }
 }
