@@ -37,7 +37,7 @@ fn mouse_gestures_move_select_zoom_and_edit_a_fault() {
     page.wait_until("n2 is back in its place", |page| is_near(centre(page, "n2, …"), (x, y)));
 
     page.press("Escape");
-    page.stroke(&[(x - 70, y - 70), (x + 70, y - 70), (x + 70, y + 70), (x - 70, y + 70), (x - 70, y - 60)]);
+    page.stroke(&[(x - 90, y - 90), (x + 70, y - 90), (x + 70, y + 70), (x - 70, y + 70), (x - 70, y - 60)]);
     page.wait_until("the lasso selects n2", |page| page.is_pressed("n2, …"));
     page.press("Escape");
 
