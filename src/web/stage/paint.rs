@@ -236,8 +236,8 @@ fn draw_layers(scene: Scene, transitions: &mut Transitions, dash_offset: f64) {
     draw_links(scene, &links);
     draw_streams(brush, layout, frame, dash_offset);
     draw_walls(scene, wall);
-    brush.with_alpha(wall, || draw_side_labels(scene, &mut taken));
     draw_zone_labels(scene, &mut taken);
+    brush.with_alpha(wall, || draw_side_labels(scene, &mut taken));
     draw_impairments(scene, &links, &mut taken);
     draw_nodes(scene, transitions);
     draw_messages(scene, &mut taken);

@@ -1,5 +1,6 @@
 //! A partition: the sides, each with a label that says whether it can serve, and the walls between them.
 
+use itertools::Itertools;
 use worker_api::status::Side;
 
 use super::Scene;
@@ -45,7 +46,19 @@ pub fn draw_side_labels(scene: Scene, taken: &mut Vec<Area>) {
             continue;
         };
 
-        let fits = brush.measure(&side.label, palette.sans(650, full_size)) + full_size * 2.5 <= header.w - 4.0;
+        // A long label takes more than its reserved place if that is free, and else a smaller font.
+        let full_width = brush.measure(&side.label, palette.sans(650, full_size)) + full_size * 2.5 + 4.0;
+        let mut widened = [1.0, 0.8].into_iter().cartesian_product([0.5, 0.0, 1.0]).map(|(factor, anchor)| {
+            let w = header.w.max(full_width * factor + 1.0);
+            Area { x: header.x - (w - header.w) * anchor, w, ..header }
+        });
+        let is_free = |wide: &Area| {
+            wide.corners().into_iter().all(|at| area.outline.contains(at))
+                && taken.iter().all(|other| other.gap(wide) > 4.0)
+        };
+        let header = widened.find(is_free).unwrap_or(header);
+
+        let fits = full_width <= header.w;
         let size = if fits { full_size } else { full_size * 0.8 };
         let font = palette.sans(650, size);
         let width = (brush.measure(&side.label, font) + size * 2.5).min(header.w - 4.0);

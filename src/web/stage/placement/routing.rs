@@ -110,7 +110,8 @@ impl Layout {
         let across = placement.half_size.x / direction.x.abs().max(1e-6);
         let down = placement.half_size.y / direction.y.abs().max(1e-6);
         let edge = if placement.is_round() { placement.half_size.x } else { across.min(down) };
-        Some(edge + END_GAP_PX * self.scale)
+        // An enclosure may be closer than the usual gap, and both lanes must begin within it.
+        Some(edge + if placement.is_enclosed { -LANE_OFFSET_PX } else { END_GAP_PX * self.scale })
     }
 
     fn route(&self, one: NodeId, other: NodeId) -> Option<Rc<Route>> {
@@ -202,15 +203,15 @@ impl Router<'_> {
     fn route(&self) -> Route {
         let straight = Polyline::new(self.from.at, [], self.to.at);
         let margins = MARGINS.map(|margin| margin * self.layout.scale);
+        let meets_its_wall = |path: &Polyline| !self.is_divided || self.layout.distance_to_wall(path).is_some();
         let simple = |margin: f64| {
             let mut candidates = [straight.clone()].into_iter().chain(self.along_row()).chain(self.arcs());
-            let meets_its_wall = |path: &Polyline| !self.is_divided || self.layout.distance_to_wall(path).is_some();
             Some(Route {
                 path: candidates.find(|path| self.blocker(path, margin).is_none() && meets_its_wall(path))?,
                 margin,
             })
         };
-        let detour = |margin: f64| Some(Route { path: self.detour(margin)?, margin });
+        let detour = |margin: f64| Some(Route { path: self.detour(margin).filter(meets_its_wall)?, margin });
         let found = margins.into_iter().find_map(simple).or_else(|| margins[1..].iter().copied().find_map(detour));
         let behind_nodes = || (!self.others.is_empty()).then(|| Router { others: Vec::new(), ..*self }.route());
         found.or_else(behind_nodes).unwrap_or(Route { path: straight, margin: margins[0] })

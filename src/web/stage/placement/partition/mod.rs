@@ -27,6 +27,9 @@ const LABEL_SIZE: Point = point(11.0, 1.7);
 const MAX_SHRINK_STEPS: usize = 30;
 /// Costs are in pixels that a card moves. This one is for each node and each step of shrinking.
 const SHRINK_COST: f64 = 30.0;
+/// The further cost of each pixel by which the text is too small to read well.
+const SMALL_TEXT_COST: f64 = 500.0;
+const MIN_READABLE_FONT_PX: f64 = 9.0;
 /// The cost of moving the walls all the way to their balanced places. That of a drawn wall is higher.
 const BALANCE_COST: f64 = 100.0;
 const SKETCH_BALANCE_COST: f64 = 2_000.0;
@@ -90,7 +93,8 @@ impl Partition<'_> {
         let mut best = (f64::MAX, None);
         let mut size = CardSize::of(&self.homes);
         for step in 0..MAX_SHRINK_STEPS {
-            let shrink_cost = SHRINK_COST * (step * self.roster.nodes.len()) as f64;
+            let missing_px = (MIN_READABLE_FONT_PX - size.metrics.font * size.scale).max(0.0);
+            let shrink_cost = SHRINK_COST * (step * self.roster.nodes.len()) as f64 + SMALL_TEXT_COST * missing_px;
             if shrink_cost >= best.0 {
                 break;
             }
