@@ -4,6 +4,7 @@
 //! The test runner serves this folder, into which `cargo xtask` copies the built site as `site`. The tests in `phone`
 //! and `laptop` need the windows of `webdriver-phone.json` and `webdriver-laptop.json`, and all others that of
 //! `webdriver.json`. What needs a whole browser is tested in `tests/e2e`.
+#![cfg(all(test, target_family = "wasm"))]
 
 mod assess;
 mod board;
