@@ -162,9 +162,9 @@ fn a_cluster_serves_soon_after_a_bandwidth_limit_has_healed() {
 }
 
 #[test]
-fn a_server_that_serf_keeps_as_leaving_need_not_be_in_the_catalog() {
+fn a_server_that_serf_keeps_as_leaving_is_a_known_problem() {
     let text = "system consul\nseed 5\noption clients 0\npause n1\nrun 30s\ncrash n2\nrestart n2\nrun 10s\nresume n1\nrun 60s\n\
-                n2 members\nexpect n2 ok 2 alive, 0 failed, 1 left\nexpect gossip_reaches_the_catalog holds\n";
+                n2 members\nexpect n2 ok 2 alive, 0 failed, 1 left\nexpect known problem member_stuck_leaving\n";
     play(catalogue::find("consul").expect("a system"), text);
 }
 

@@ -52,7 +52,8 @@ const SURVIVE_DISK_LOSS: &[&str] = &["replication", "zab", "raft", "zookeeper", 
 fn no_property_is_violated_without_a_seeded_bug() {
     for system in SYSTEMS {
         let (mut search, mut stats) = (Search::new(fuzzer(*system, None)), FuzzStats::default());
-        let runs = crate::search_size(75, 150);
+        // Few of Consul's runs end with the three initial voters that a lost disk needs.
+        let runs = if system.name() == "consul" { 150 } else { crate::search_size(75, 150) };
         for seed in 1..=runs {
             let failure = search.run(seed, &mut stats);
             assert_eq!(failure.map(|failure| failure.property()), None, "{} {seed}", system.name());
@@ -229,8 +230,8 @@ fn the_command_line_reports_the_counterexample() {
     let (report, code) = json(&args);
     assert_eq!(code, Some(1));
     let keys: Vec<&str> = report.as_object().expect("an object").keys().map(String::as_str).collect();
-    assert_eq!(keys.len(), 7, "{keys:?}");
-    for key in ["system", "flaw", "runs", "counted", "events", "seconds", "violation"] {
+    assert_eq!(keys.len(), 8, "{keys:?}");
+    for key in ["system", "flaw", "runs", "counted", "events", "seconds", "known_problems", "violation"] {
         assert!(keys.contains(&key), "{key}");
     }
     let violation = &report["violation"];

@@ -51,6 +51,7 @@ mod string_tables;
 mod styles;
 mod systems;
 mod timeline;
+mod verdicts;
 mod why;
 mod zones;
 

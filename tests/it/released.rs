@@ -8,7 +8,7 @@ use engine::system::RecordOptions;
 use flate2::read::GzDecoder;
 
 /// Commits that were released, each with the number of scenario files that it has.
-const RELEASES: [(&str, usize); 3] = [("9ddfa0c", 136), ("f25c2a7", 368), ("24fe25d5", 421)];
+const RELEASES: [(&str, usize); 4] = [("9ddfa0c", 136), ("f25c2a7", 368), ("24fe25d5", 421), ("ae15a951", 427)];
 
 /// The lines of a released scenario that fail, because they expect behaviour that was corrected later.
 ///

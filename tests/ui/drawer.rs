@@ -142,3 +142,15 @@ mod extended {
         }
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_known_problem_is_named_and_explained() {
+    let page = Page::open_at("#zab/notification_flood").await;
+    page.pause().await;
+    page.press("End").await;
+    page.wait_for_text("Known problem: two servers keep answering each other's votes").await;
+
+    page.press("4").await;
+    page.wait_for_text("Each answer is another notification").await;
+    assert_eq!(page.select(".known-problem .property-status").text_content(), "known problem");
+}

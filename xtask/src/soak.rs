@@ -37,6 +37,8 @@ struct Progress {
     runs: u64,
     non_trivial_runs: u64,
     seconds: f64,
+    /// The runs with each known problem, as a suffix of the result.
+    known_problems: String,
     /// The violation or the error that ended the system's soak.
     failure: Option<String>,
 }
@@ -121,6 +123,9 @@ impl Soak {
         progress.runs = number(&report, "runs")? as u64;
         progress.non_trivial_runs = number(&report, "counted")? as u64;
         progress.seconds = number(&report, "seconds")?;
+        let counts = report["known_problems"].as_object().into_iter().flatten();
+        progress.known_problems = counts.map(|(name, runs)| format!("; known problem `{name}`: {runs}")).collect();
+
         let violation = &report["violation"];
         if let (Some(property), Some(script)) = (violation["property"].as_str(), violation["script"].as_str()) {
             let path = folder.join(format!("seed-{}.txt", violation["seed"]));
@@ -149,8 +154,11 @@ impl Progress {
 
 fn table(systems: &[Progress], seeds: u64) -> String {
     let row = |progress: &Progress| {
-        let Progress { system, runs, non_trivial_runs, seconds, .. } = progress;
-        format!("| `{system}` | {runs} | {non_trivial_runs} | {seconds:.0} | {} |\n", progress.result(seeds))
+        let Progress { system, runs, non_trivial_runs, seconds, known_problems, .. } = progress;
+        format!(
+            "| `{system}` | {runs} | {non_trivial_runs} | {seconds:.0} | {}{known_problems} |\n",
+            progress.result(seeds)
+        )
     };
     let rows: String = systems.iter().map(row).collect();
     format!("| System | Seeds run | Non-trivial runs | Seconds | Result |\n|---|--:|--:|--:|---|\n{rows}")

@@ -6,6 +6,9 @@
 use sim::{NodeId, Settings, Span};
 use text::Text;
 
+/// With the default of `tcp_retries2`.
+pub const LINUX_TRANSPORT_TIMEOUT: (&str, &str) = ("transport_timeout", "15min");
+
 /// How to load a system, hold its locks, count its votes and tune its failure detection.
 #[derive(Clone, Copy, Debug)]
 pub struct AssessmentProfile {
@@ -15,6 +18,8 @@ pub struct AssessmentProfile {
     pub workloads: &'static [SteadyWorkload],
     /// The option values that remove the nodes that take no part, such as spare servers.
     pub fixed_options: &'static [(&'static str, &'static str)],
+    /// Production values for the options whose defaults keep lessons short. The user's own values take precedence.
+    pub defaults: &'static [(&'static str, &'static str)],
     /// The milestone that is reached once for each new leader.
     pub elected: &'static str,
     /// The silence after which a follower gives up on its leader.

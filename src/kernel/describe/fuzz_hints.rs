@@ -1,6 +1,6 @@
 //! Hints for the fuzzer.
 
-use sim::{NodeId, Protocol, Settings, World};
+use sim::{KnownProblem, NodeId, Protocol, Settings, World};
 
 /// Selects the optional faults and the settings that the fuzzer uses.
 pub trait FuzzHints: Protocol {
@@ -9,8 +9,6 @@ pub trait FuzzHints: Protocol {
     /// Whether the fuzzer injects `forget`. Healing does not restore those connections, so the liveness properties must
     /// hold by the system's own timeouts and keepalives.
     const FUZZ_FORGET: bool = false;
-    /// Whether the fuzzer requires `traffic_is_bounded` after all faults. Otherwise it does so only after a lost disk.
-    const FUZZ_TRAFFIC: bool = true;
 
     /// Whether the design assumes that no node and no connection fails with these settings. The fuzzer then injects
     /// only pauses.
@@ -24,10 +22,9 @@ pub trait FuzzHints: Protocol {
         false
     }
 
-    /// Whether the product is known to send without end in this state, for a reason other than a lost disk. The fuzzer
-    /// then does not require `traffic_is_bounded`.
-    fn may_send_endlessly(_world: &World<Self>) -> bool {
-        false
+    /// Returns the known problem that explains endless traffic in this state, if its cause is present.
+    fn cause_of_endless_traffic(_world: &World<Self>) -> Option<&'static KnownProblem> {
+        None
     }
 
     /// Whether the properties are meant to hold with these settings. The fuzzer skips those that violate them by design.

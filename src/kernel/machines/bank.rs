@@ -107,16 +107,21 @@ impl Account {
 impl Transaction {
     /// Returns the steps, sorted by account.
     pub fn steps(&self) -> Vec<(Account, Step)> {
-        let mut steps = match self {
+        let mut steps = self.statements();
+        steps.sort_by_key(|(account, _)| *account);
+        steps
+    }
+
+    /// Returns the steps in the order in which they were written.
+    pub fn statements(&self) -> Vec<(Account, Step)> {
+        match self {
             Transaction::Transfer { from, to, amount } => vec![(*from, Step::Add(-amount)), (*to, Step::Add(*amount))],
             Transaction::Write { values, read } => {
                 let set = values.iter().map(|(account, value)| (*account, Step::Set(*value)));
                 set.chain(read.iter().map(|account| (*account, Step::Get))).collect()
             }
             Transaction::Read(accounts) => accounts.iter().map(|account| (*account, Step::Get)).collect(),
-        };
-        steps.sort_by_key(|(account, _)| *account);
-        steps
+        }
     }
 
     /// Parses the script syntax, such as `transfer a b 30`.

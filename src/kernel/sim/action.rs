@@ -31,6 +31,8 @@ pub enum QueuedEvent<P: Protocol> {
     TransportTimeout { node: NodeId, peer: NodeId, channel: u8 },
     /// The TCP keepalive of `node` checks a connection.
     KeepAliveProbe { node: NodeId, peer: NodeId, channel: u8 },
+    /// A restarted process boots, after its start-up time.
+    Start { node: NodeId },
 }
 
 /// How a node goes down.

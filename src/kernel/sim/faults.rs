@@ -27,17 +27,14 @@ impl<P: Protocol> World<P> {
             self.kill_stopping(node, observer);
         }
         self.cause = self.record(inject_fault.subject(), TraceEvent::Fault { fault: inject_fault }, observer);
+        self.has_lost_disk |= matches!(inject_fault, Fault::Wipe { .. } | Fault::RestoreDisk { .. });
         match *inject_fault {
             Fault::Crash { node, kind } => self.crash(node, kind, observer),
-            Fault::Restart { node } => self.restart(node, observer),
+            Fault::Restart { node } => self.restart(node, None, observer),
             Fault::RestartWithFlags { node, ref flags } => {
-                let cause = self.cause;
-                self.restart(node, observer);
-                self.cause = cause;
-                // The node is down again if it exited or crashed while booting.
-                let _down = self.send_input(node, P::parse_start_flags(flags).map_err(NoEffect)?, observer);
+                self.restart(node, Some(P::parse_start_flags(flags).map_err(NoEffect)?), observer);
             }
-            Fault::Stop { node } => match P::stop_input() {
+            Fault::Stop { node } => match P::stop_input().filter(|_| !self.host(node).is_starting()) {
                 Some(input) => {
                     self.host_mut(node).is_stopping = true;
                     self.send_input(node, input, observer)?;
@@ -82,11 +79,11 @@ impl<P: Protocol> World<P> {
             Fault::ClearFailpoints => self.failpoints.clear(),
             Fault::AddNode { node } => {
                 self.presence.set_absent(node, false);
-                self.restart(node, observer);
+                self.restart(node, None, observer);
             }
             Fault::RemoveNode { node } => {
                 self.presence.set_absent(node, true);
-                if self.host(node).health.is_alive() {
+                if self.host(node).health.is_alive() || self.host(node).is_starting() {
                     self.crash(node, CrashKind::Process, observer);
                 }
             }
@@ -106,6 +103,10 @@ impl<P: Protocol> World<P> {
                 if self.presence.is_absent(node) =>
             {
                 Some(text!("{node} is absent; start it with `add-node {node}`", node = name(node)))
+            }
+            Fault::Crash { node, .. } | Fault::Stop { node } if self.host(node).is_starting() => None,
+            Fault::Restart { node } | Fault::RestartWithFlags { node, .. } if self.host(node).is_starting() => {
+                Some(text!("{node} is already starting", node = name(node)))
             }
             Fault::Crash { node, .. } | Fault::Stop { node } if !self.host(node).health.is_alive() => {
                 Some(text!("{node} is already down", node = name(node)))
@@ -199,7 +200,8 @@ impl<P: Protocol> World<P> {
         let timers = std::mem::take(&mut host.timers);
         let open = std::mem::take(&mut host.open_operations);
         let syncs = std::mem::take(&mut host.sync_keys);
-        for key in timers.values().map(|timer| timer.key).chain(syncs.into_iter().flatten()) {
+        let start = host.pending_start.take().map(|start| start.key);
+        for key in timers.values().map(|timer| timer.key).chain(syncs.into_iter().flatten()).chain(start) {
             self.queue.remove(key);
         }
         self.cause = self.record(id, TraceEvent::Crashed { kind }, observer);
@@ -216,14 +218,6 @@ impl<P: Protocol> World<P> {
         self.cause = self.record(node, TraceEvent::Note { template, args: &[node.into()], is_report: true }, observer);
         self.crash(node, CrashKind::Process, observer);
         self.cause = 0;
-    }
-
-    fn restart(&mut self, node: NodeId, observer: &mut dyn Observer<P>) {
-        let had_lost_power = self.host(node).health == Health::PowerLost;
-        self.boot(node, observer);
-        if had_lost_power {
-            self.reset_stale_peers(node);
-        }
     }
 
     pub(super) fn pause(&mut self, node: NodeId, observer: &mut dyn Observer<P>) {

@@ -14,6 +14,7 @@ use super::id::NodeId;
 use super::protocol::{Protocol, Route};
 use super::queue::EventKey;
 use super::random::KeyedRng;
+use super::start_up::PendingStart;
 use super::time::{Span, Time};
 
 /// The true state of a node, which its peers cannot observe directly.
@@ -57,6 +58,7 @@ pub struct Host<P: Protocol> {
     pub(super) is_disk_failing: bool,
     pub(super) is_stopping: bool,
     pub(super) has_quit: bool,
+    pub(super) pending_start: Option<Box<PendingStart<P>>>,
     /// The queue key of the sync in progress, per file.
     pub(super) sync_keys: Vec<Option<EventKey>>,
 }
@@ -112,6 +114,7 @@ impl<P: Protocol> Default for Host<P> {
             is_disk_failing: false,
             is_stopping: false,
             has_quit: false,
+            pending_start: None,
             sync_keys: Vec::new(),
         }
     }
@@ -126,6 +129,11 @@ impl<P: Protocol> Host<P> {
     /// Whether the process has exited of its own accord, as a removed member does, rather than by a fault or `stop`.
     pub fn has_quit(&self) -> bool {
         self.has_quit
+    }
+
+    /// Whether the process has been restarted, but has not booted yet. It counts as crashed until then.
+    pub fn is_starting(&self) -> bool {
+        self.pending_start.is_some()
     }
 
     /// Whether the node has invoked an operation that has not completed.

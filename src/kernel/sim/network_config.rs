@@ -23,6 +23,7 @@ pub struct NetworkConfig {
     pub loss_percent: u8,
     pub transport_timeout: Span,
     pub connect_timeout: Span,
+    pub start_time: Span,
     /// Bytes.
     pub send_window: u32,
     /// Bytes per second.
@@ -98,6 +99,7 @@ impl NetworkConfig {
             loss_percent: settings.number("loss") as u8,
             transport_timeout: settings.span("transport_timeout"),
             connect_timeout: settings.span("connect_timeout"),
+            start_time: settings.span("start_time"),
             send_window: settings.number("send_window") as u32,
             bandwidth: settings.number("bandwidth").max(1),
             delivery: match settings.text("delivery") {

@@ -8,6 +8,7 @@ use text::{Inspect, Text, text};
 use super::background::BackgroundWorkload;
 use super::context::Context;
 use super::id::{NodeId, Roster};
+use super::known_problem::KnownProblem;
 use super::settings::{InvalidSetting, OptionSpec, SeededBug, Settings};
 use super::trace::TraceEvent;
 use super::world::World;
@@ -75,6 +76,10 @@ pub trait ProtocolTypes: StateValue {
     fn is_step(_timer: &Self::Timer) -> bool {
         false
     }
+    /// Whether the timer stands for the time that it takes to answer a message. An exchange that it paces is still endless.
+    fn is_processing_delay(_timer: &Self::Timer) -> bool {
+        false
+    }
 }
 
 /// A complete protocol that a [`World`] can run. All methods must be deterministic.
@@ -96,7 +101,8 @@ pub trait Protocol: ProtocolTypes {
     type Node: StateValue;
     /// The durable state: the result of replaying all synced records.
     type Stable: StateValue + Default;
-    /// Bounded history variables for properties that a single state cannot decide. Nodes cannot read them.
+    /// History variables for properties that a single state cannot decide. Nodes cannot read them. They may drop only
+    /// what no later event can turn into a violation.
     type Ghost: StateValue + Default;
 
     /// The system's own options, cluster size first. [`NETWORK_OPTIONS`](crate::NETWORK_OPTIONS) are added to them.
@@ -105,6 +111,10 @@ pub trait Protocol: ProtocolTypes {
     /// Every milestone that a node passes to [`Context::mark`].
     const MILESTONES: &'static [Milestone] = &[];
     const PROPERTIES: &'static [Property<Self>] = &[];
+    /// Every known problem that a property can report.
+    const KNOWN_PROBLEMS: &'static [&'static KnownProblem] = &[];
+    /// The `option` lines of a new cluster on the page, where the default has to stay for the sake of released scripts.
+    const NEW_CLUSTER_OPTIONS: &'static str = "";
 
     /// Checks the constraints between options. Scripts, links and the page report the error; the fuzzer avoids such settings.
     ///
@@ -291,29 +301,39 @@ pub enum PropertyResult {
         message: Text,
         nodes: Vec<NodeId>,
     },
+    /// A liveness property does not hold, for a reason that the real product shares.
+    KnownProblem(&'static KnownProblem),
+    /// A liveness property cannot be judged in this state, for this reason.
+    Unchecked(&'static str),
 }
 
 impl PropertyResult {
-    /// Combines results: the first violation if there is one, else `Holds` if any holds, else `Vacuous`.
+    pub const NEEDS_LEADER: PropertyResult = PropertyResult::Unchecked("not checked while there is no leader");
+    pub const NEEDS_ALL_NODES: PropertyResult = PropertyResult::Unchecked("not checked while a node is down or paused");
+
+    /// Combines results into the first of the most serious ones.
     pub fn all(results: impl IntoIterator<Item = PropertyResult>) -> PropertyResult {
         let mut combined = PropertyResult::Vacuous;
         for result in results {
-            match result {
-                PropertyResult::Vacuous => {}
-                PropertyResult::Holds => combined = PropertyResult::Holds,
-                PropertyResult::Violated { .. } => return result,
+            if matches!(result, PropertyResult::Violated { .. }) {
+                return result;
+            }
+            if result.digest() > combined.digest() {
+                combined = result;
             }
         }
         combined
     }
 
-    /// Returns a different number for each variant, as an input digest.
+    /// Returns a different number for each variant, as an input digest. A more serious result has a higher one.
     #[inline]
     pub fn digest(&self) -> u64 {
         match self {
             PropertyResult::Vacuous => 0,
             PropertyResult::Holds => 1,
-            PropertyResult::Violated { .. } => 2,
+            PropertyResult::Unchecked(_) => 2,
+            PropertyResult::KnownProblem(_) => 3,
+            PropertyResult::Violated { .. } => 4,
         }
     }
 }

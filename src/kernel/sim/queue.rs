@@ -17,6 +17,7 @@ pub enum EventRank {
     Fire = 2,
     TransportTimeout = 3,
     KeepAliveProbe = 4,
+    Start = 5,
 }
 
 impl EventKey {
@@ -42,7 +43,8 @@ impl EventKey {
             1 => EventRank::Arrive,
             2 => EventRank::Fire,
             3 => EventRank::TransportTimeout,
-            _ => EventRank::KeepAliveProbe,
+            4 => EventRank::KeepAliveProbe,
+            _ => EventRank::Start,
         };
         (rank, node(46), node(32), order as u32)
     }

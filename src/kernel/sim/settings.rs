@@ -121,6 +121,12 @@ pub const NETWORK_OPTIONS: &[OptionSpec] = &[
         range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(3_600) },
     },
     OptionSpec {
+        name: "start_time",
+        title: "Time that a restarted server takes to start",
+        default: "0s",
+        range: OptionRange::Span { from: Span::ZERO, to: Span::seconds(3_600) },
+    },
+    OptionSpec {
         name: "send_window",
         title: "Send window: maximum unacknowledged bytes",
         default: "65536",

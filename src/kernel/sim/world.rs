@@ -35,6 +35,7 @@ pub struct World<P: Protocol> {
     pub(super) queue: EventQueue,
     pub(super) ghost: CopyOnWrite<P::Ghost>,
     updates_ghost: bool,
+    pub(super) has_lost_disk: bool,
     /// Whether the event queue is frozen.
     pub(super) held: bool,
     pub(super) failpoints: Vec<Failpoint>,
@@ -78,6 +79,7 @@ impl<P: Protocol> World<P> {
             queue: EventQueue::default(),
             ghost: CopyOnWrite::default(),
             updates_ghost: true,
+            has_lost_disk: false,
             held: false,
             failpoints: Vec::new(),
             trace_len: 0,
@@ -180,6 +182,11 @@ impl<P: Protocol> World<P> {
         self.updates_ghost
     }
 
+    /// Whether a disk has been wiped or rolled back. Terms and epochs can then be lower than those in the ghost state.
+    pub fn has_lost_disk(&self) -> bool {
+        self.has_lost_disk
+    }
+
     /// Whether the event queue is frozen.
     #[inline]
     pub fn is_held(&self) -> bool {
@@ -223,6 +230,7 @@ impl<P: Protocol> World<P> {
                 QueuedEvent::Fire { node, timer: timer.clone() }
             }
             EventRank::TransportTimeout => QueuedEvent::TransportTimeout { node, peer, channel: ordinal as u8 },
+            EventRank::Start => QueuedEvent::Start { node },
             EventRank::KeepAliveProbe => QueuedEvent::KeepAliveProbe { node, peer, channel: ordinal as u8 },
         }))
     }
@@ -253,7 +261,7 @@ impl<P: Protocol> World<P> {
         enabled_actions
     }
 
-    /// Whether the traffic ends within `max_events` deliveries and syncs if no timer fires and no input arrives. If it does
+    /// Whether the traffic ends within `max_events` deliveries and syncs if no timeout fires and no input arrives. If it does
     /// not, nodes keep answering each other's messages as fast as the network delivers them. Runs on a copy of the world.
     ///
     /// A link of the copy holds at most `max_datagrams`. That cuts short a burst of retransmissions, which would end by
@@ -268,6 +276,7 @@ impl<P: Protocol> World<P> {
                 Action::Queued(QueuedEvent::Arrive(PacketId { to: node, .. }) | QueuedEvent::Persist { node, .. }) => {
                     node
                 }
+                Action::Queued(QueuedEvent::Fire { node, ref timer }) if P::is_processing_delay(timer) => node,
                 _ => continue,
             };
             events += 1;
@@ -308,6 +317,7 @@ impl<P: Protocol> World<P> {
             Action::Queued(QueuedEvent::KeepAliveProbe { node, peer, channel }) => {
                 self.probe(node, peer, channel, observer)
             }
+            Action::Queued(QueuedEvent::Start { node }) => self.finish_start(node, observer),
             Action::Input { node, input } => self.send_input(node, input, observer),
             Action::Fault(fault) => self.inject_fault(&fault, observer),
         }?;

@@ -235,15 +235,13 @@ pub trait ServiceSystem: Protocol + Embeds<Services> + EmbedsInput<Services> + E
     fn service_ghost(ghost: &Self::Ghost) -> &Ghost;
 
     /// Whether a delayed earlier request of this instance has undone its registration, which the instance cannot notice.
-    /// Callers then need not list it.
     fn is_registration_undone(_world: &World<Self>, _address: Address) -> bool {
         false
     }
 
-    /// Whether the registry has no leader because an unfinished membership change blocks its election, as it does
-    /// upstream. Callers then cannot learn of changes.
-    fn is_election_blocked(_world: &World<Self>) -> bool {
-        false
+    /// Returns the known problem that keeps the registry from electing a leader. Callers then cannot learn of changes.
+    fn blocked_election(_world: &World<Self>) -> Option<&'static sim::KnownProblem> {
+        None
     }
 }
 

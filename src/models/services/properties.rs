@@ -1,11 +1,19 @@
 //! The properties of callers and instances, for any system with a registry.
 
-use sim::{Property, PropertyResult, World};
+use sim::{KnownProblem, Property, PropertyResult, World};
 use text::text;
 
 use super::ghost::Invariant;
 use super::instance::Phase;
 use super::{Address, ServiceSystem, callers, instances};
+
+/// A client's timeout does not withdraw a request that is on its way to the log.
+pub const REGISTRATION_UNDONE: &KnownProblem = &KnownProblem {
+    name: "registration_undone",
+    summary: "a delayed request has undone a registration",
+    explanation: "An earlier request of the instance timed out, but was applied after its new registration. The \
+        instance does not notice, and stays unlisted until it registers again.",
+};
 
 pub const PROPERTY_COUNT: usize = 5;
 
@@ -37,7 +45,7 @@ pub const fn properties<P: ServiceSystem>() -> [Property<P>; PROPERTY_COUNT] {
         .with_inputs(digest_of_checks::<P>),
         Property::eventually(
             "instance_lists_converge",
-            "After faults heal, every caller lists exactly the live instances, unless an unfinished membership change blocks the registry's election or, in etcd, a delayed put has undone a registration",
+            "After faults heal, every caller lists exactly the live instances",
             instance_lists_converge,
         ),
     ]
@@ -56,19 +64,24 @@ fn instance_lists_converge<P: ServiceSystem>(world: &World<P>) -> PropertyResult
     let serving: Vec<Address> = serving.map(|(_, instance)| instance.address).collect();
     let mut result = PropertyResult::Vacuous;
     for (id, caller) in callers(world) {
-        result = PropertyResult::Holds;
         let dead = caller.listed.iter().find(|address| !serving.contains(address));
         let mut unlisted = serving.iter().filter(|address| !caller.listed.contains(address));
+        let is_complete = unlisted.clone().next().is_none();
         let unknown = unlisted.find(|address| !P::is_registration_undone(world, **address));
         let message = match (dead, unknown) {
             (Some(dead), _) => {
                 text!("{caller} still lists {dead}, which is not serving", caller = world.roster().name(id))
             }
             (None, Some(unknown)) => text!("{caller} has not discovered {unknown}", caller = world.roster().name(id)),
-            (None, None) => continue,
+            (None, None) => {
+                let own =
+                    if is_complete { PropertyResult::Holds } else { PropertyResult::KnownProblem(REGISTRATION_UNDONE) };
+                result = PropertyResult::all([result, own]);
+                continue;
+            }
         };
-        if P::is_election_blocked(world) {
-            return PropertyResult::Vacuous;
+        if let Some(problem) = P::blocked_election(world) {
+            return PropertyResult::KnownProblem(problem);
         }
         return PropertyResult::Violated { message, nodes: vec![id] };
     }

@@ -59,7 +59,11 @@ pub(crate) fn needs_replay(statement: &Statement) -> bool {
     let (Statement::Expect(condition) | Statement::Until { condition, .. }) = statement else { return false };
     matches!(
         condition,
-        Condition::Property { .. } | Condition::Unchecked { .. } | Condition::KeptWrites(_) | Condition::LostWrites(_)
+        Condition::Property { .. }
+            | Condition::KnownProblem { .. }
+            | Condition::Unchecked { .. }
+            | Condition::KeptWrites(_)
+            | Condition::LostWrites(_)
     )
 }
 

@@ -162,6 +162,11 @@ impl HistoryMonitor {
         self.check_within(MAX_CONFIGURATIONS, client_history, guarantee, checker)
     }
 
+    /// Whether the latest search gave up without a verdict.
+    pub fn is_undecided(&self) -> bool {
+        self.backoff_until > 0
+    }
+
     /// Like [`HistoryMonitor::check`], but a search from scratch gives up after `limit` configurations.
     pub(crate) fn check_within(
         &mut self,

@@ -4,13 +4,14 @@ use describe::reachability::connected_components;
 use describe::{Certainty, Deadline, Describe, RoleStyle, TimeSeries, WaitsFor};
 use litemap::LiteMap;
 use sim::{
-    ConnectionState, Expectation, Failpoint, Health as WorldHealth, Interrupt, LinkFaults, NodeId, NodeKind, World,
+    ConnectionState, Expectation, Failpoint, Health as WorldHealth, Interrupt, KnownProblem, LinkFaults, NodeId,
+    NodeKind, World,
 };
 use text::{Text, text};
 use worker_api::controls::NetworkFaults;
 use worker_api::frame::{
-    ArmedFault, Frame, Health, InFlightMessage, LinkDirection, LinkFrame, LinkState, NodeFrame, PartitionSide,
-    Position, PropertyFrame, PropertyKind, RunStats,
+    ArmedFault, Frame, Health, InFlightMessage, KnownProblemFrame, LinkDirection, LinkFrame, LinkState, NodeFrame,
+    PartitionSide, Position, PropertyFrame, PropertyKind, RunStats,
 };
 
 use crate::node_actions::node_actions;
@@ -45,7 +46,7 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         waits,
         legend: P::legend(),
         stats,
-        properties: run.properties().into_iter().map(property_frame).collect(),
+        properties: property_frames(run.properties(), &run.known_problems()),
         time_series,
         tables: P::tables(world),
         board: P::board(world),
@@ -90,8 +91,18 @@ fn deadlines<P: Describe>(world: &World<P>, nodes: &[NodeFrame], waits: &[WaitsF
     deadlines
 }
 
-fn property_frame(property: PropertyReport) -> PropertyFrame {
+fn property_frames(properties: Vec<PropertyReport>, problems: &[(&str, &KnownProblem)]) -> Vec<PropertyFrame> {
+    properties.into_iter().map(|property| property_frame(property, problems)).collect()
+}
+
+fn property_frame(property: PropertyReport, problems: &[(&str, &KnownProblem)]) -> PropertyFrame {
+    let problem = problems.iter().find(|(name, _)| *name == property.name);
     PropertyFrame {
+        known_problem: problem.map(|(_, problem)| KnownProblemFrame {
+            name: problem.name.to_owned(),
+            summary: problem.summary.into(),
+            explanation: problem.explanation.into(),
+        }),
         name: property.name.to_owned(),
         description: property.description.into(),
         kind: match property.expectation {
@@ -116,6 +127,9 @@ pub(super) fn node_frame<P: Describe>(run: &Run<P>, id: NodeId, leader: Option<N
         }
     }
     let host = world.host(id);
+    if host.is_starting() {
+        view.detail = text!("starting");
+    }
     let member = world.roster().get(id);
     let is_absent = world.presence().is_absent(id);
     view.is_idle |= is_absent;

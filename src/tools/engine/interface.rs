@@ -2,7 +2,7 @@
 
 use checkers::models::Checker;
 use describe::{Guarantee, Requirement, WaitsFor};
-use sim::{Expectation, NoEffect, Span, Time, Topology};
+use sim::{Expectation, KnownProblem, NoEffect, Span, Time, Topology};
 use text::{Diagnostic, Text};
 use worker_api::controls::ClusterControls;
 use worker_api::frame::{Frame, InFlightMessage, Position, Violation};
@@ -123,9 +123,11 @@ pub trait PropertyChecking {
     fn first_stale(&self) -> Option<&'static str>;
     /// The first liveness property that does not hold now, with its message. Does not check the client history.
     fn violated_liveness(&self) -> Option<(&'static str, Text)>;
-    /// Like [`PropertyChecking::violated_liveness`], for the built-in property `traffic_is_bounded` alone. Both skip it unless
-    /// the fuzzer requires it ([`describe::FuzzHints::FUZZ_TRAFFIC`]).
+    /// Like [`PropertyChecking::violated_liveness`], for the built-in property `traffic_is_bounded` alone.
     fn violated_traffic_bound(&self) -> Option<(&'static str, Text)>;
+    /// The liveness properties that a known problem keeps from holding now. A stall is listed only once all faults have
+    /// healed, since they could be its cause.
+    fn known_problems(&self) -> Vec<(&'static str, &'static KnownProblem)>;
     /// The servers of which any one may now lose its disk; see [`describe::FuzzHints::survives_disk_loss`].
     fn expendable_disks(&self) -> Vec<sim::NodeId>;
     /// Stops checking invariants after each event, for a run that is only measured. The run itself is unchanged.
@@ -232,6 +234,7 @@ pub struct PropertyReport {
 pub enum PropertyStatus {
     Holds,
     Violated(Text),
+    KnownProblem(&'static KnownProblem),
     /// Since when and why the property is no longer checked.
     Unchecked(Text),
 }

@@ -31,6 +31,7 @@ mod run;
 pub mod schedule;
 pub mod script;
 mod signal;
+mod spelling;
 mod status;
 pub mod system;
 pub mod trace;

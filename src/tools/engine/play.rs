@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use sim::{Expectation, Settings, Span, Time};
+use sim::{Expectation, KnownProblem, Settings, Span, Time};
 use text::{Text, text};
 use worker_api::Diagnostic;
 use worker_api::frame::{Position, Violation};
@@ -10,7 +10,7 @@ use worker_api::frame::{Position, Violation};
 use crate::schedule::{Schedule, ScheduleEntry};
 use crate::script::{Condition, ExpectedOutcome, Script, Statement, hint_one_command_per_line};
 use crate::system::{self, RecordOptions, System};
-use crate::{Engine, MilestoneCounts, PropertyReport, PropertyStatus};
+use crate::{Engine, MilestoneCounts, PropertyReport, PropertyStatus, spelling};
 
 /// The result of playing a script.
 pub struct Playback {
@@ -120,6 +120,7 @@ pub fn play_with_limit(
         }
     }
     player.check_final_properties();
+    player.report_known_problems();
     let end = player.engine.position();
     let mut liveness_violations = player.liveness_violations;
     liveness_violations.retain(|(_, violation)| violation.at == end);
@@ -147,7 +148,9 @@ pub fn validate_statements(engine: &dyn Engine, script: &Script) -> Result<(), D
     for (line, statement) in &script.statements {
         let checked = match statement {
             Statement::Command(command) => engine.validate_command(command),
-            Statement::Until { condition, .. } | Statement::Expect(condition) => engine.validate_condition(condition),
+            Statement::Until { condition, .. } | Statement::Expect(condition) => {
+                engine.validate_condition(condition).and_then(|()| spelling::check_status_words(condition, script))
+            }
             Statement::Run(_) | Statement::At(_) | Statement::Settle { .. } | Statement::Show { .. } => Ok(()),
         };
         checked.map_err(|error| {
@@ -360,6 +363,18 @@ impl Player {
         self.failures.push((line, text));
     }
 
+    fn report_known_problems(&mut self) {
+        let time = self.engine.position().time;
+        let mut explained = Vec::new();
+        for (property, problem) in self.engine.known_problems() {
+            self.write(time, &format!("{} ({property} does not hold)", known_problem_text(problem)));
+            if !explained.contains(&problem) {
+                explained.push(problem);
+                self.write(time, &format!("  {}", problem.explanation));
+            }
+        }
+    }
+
     /// Fails for each unexpected violation, and for each property that was expected to hold but never exercised.
     fn check_final_properties(&mut self) {
         for PropertyReport { name, expectation, times_exercised, violation, unchecked_reason, .. } in
@@ -388,6 +403,10 @@ impl Player {
     }
 }
 
+pub(crate) fn known_problem_text(problem: &KnownProblem) -> Text {
+    text!("known problem {name}: {summary}", name = Text::verbatim(problem.name), summary = Text::from(problem.summary))
+}
+
 pub(crate) fn format_condition(condition: &Condition) -> String {
     match condition {
         Condition::Milestone { name, times: 1 } => name.clone(),
@@ -411,6 +430,7 @@ pub(crate) fn format_condition(condition: &Condition) -> String {
             result.as_ref().map_or(format!("{client} {outcome}"), |result| format!("{client} {outcome} {result}"))
         }
         Condition::Leader { node } => format!("leader {node}"),
+        Condition::KnownProblem { name } => format!("known problem {name}"),
         Condition::NoLeader => "no leader".to_owned(),
         Condition::KeptWrites(n) => format!("kept {n}"),
         Condition::LostWrites(n) => format!("lost {n}"),

@@ -181,7 +181,8 @@ string_table! {
         script_reference: "Script reference for this system", "本系统的脚本命令参考";
         line_column: "Line {}, column {}", "第 {} 行，第 {} 列";
         property_holds: "holds", "成立";
-        property_inapplicable: "not applicable", "不再适用";
+        property_inapplicable: "unchecked", "未检查";
+        property_known_problem: "known problem", "已知问题";
         property_violated: "violated", "已违反";
         property_unexercised: "not exercised", "未触发";
         times_checked: "checked {} time{s}", "已检查 {} 次";
@@ -485,6 +486,7 @@ string_table! {
         fuzz_effective_runs_note:
             "an operation succeeded before a fault, and another after healing",
             "故障前和恢复后都有操作成功";
+        fuzz_known_problems: "Runs with a known problem", "出现已知问题的运行";
         fuzz_faults: "Faults injected", "注入的故障";
         fuzz_messages: "Message types covered", "覆盖的消息类型";
         fuzz_milestones: "Milestones reached", "到达的里程碑";

@@ -294,6 +294,15 @@ pub struct PropertyFrame {
     pub violation: Option<Violation>,
     /// Since when and why the property is no longer checked.
     pub unchecked_reason: Option<Text>,
+    pub known_problem: Option<KnownProblemFrame>,
+}
+
+/// A stall or flood that keeps a liveness property from holding, and that the real product has too.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KnownProblemFrame {
+    pub name: String,
+    pub summary: Text,
+    pub explanation: Text,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -18,6 +18,8 @@ pub struct FuzzStats {
     /// For every milestone and every message kind of the system: the number of runs that reached or delivered it.
     pub milestones: CountsByName,
     pub messages: CountsByName,
+    /// The number of runs that ended with each known problem of the product.
+    pub known_problems: CountsByName,
 }
 
 impl FuzzStats {
@@ -29,6 +31,7 @@ impl FuzzStats {
             (&mut self.faults, &other.faults),
             (&mut self.milestones, &other.milestones),
             (&mut self.messages, &other.messages),
+            (&mut self.known_problems, &other.known_problems),
         ] {
             for (name, count) in theirs {
                 match mine.get_mut(name) {

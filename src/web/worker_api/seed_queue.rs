@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::fuzz_stats::FuzzStats;
+use super::fuzz_stats::{CountsByName, FuzzStats};
 
 /// The number of consecutive seeds that share a corpus.
 pub const CAMPAIGN_SEEDS: u64 = 1_000;
@@ -31,11 +31,12 @@ pub struct SeedQueue {
 }
 
 /// A point from which fuzzing can resume: every seed below `next_seed` passed.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct FuzzCheckpoint {
     pub runs: u64,
     pub meaningful_runs: u64,
     pub events: u64,
+    pub known_problems: CountsByName,
     pub next_seed: u64,
 }
 
@@ -86,6 +87,7 @@ impl SeedQueue {
                     runs: self.stats.runs,
                     meaningful_runs: self.stats.meaningful_runs,
                     events: self.stats.events,
+                    known_problems: self.stats.known_problems.clone(),
                     next_seed: end,
                 };
             }
@@ -105,7 +107,7 @@ impl SeedQueue {
     }
 
     pub fn checkpoint(&self) -> FuzzCheckpoint {
-        self.checkpoint
+        self.checkpoint.clone()
     }
 
     pub fn merged_until(&self) -> u64 {

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use lab::assess::html::Renderer;
-use lab::assess::{Assessment, Cluster, Interface, JobResult, Report, Sweep, Verdict, base_settings};
+use lab::assess::{Assessment, Cluster, Interface, JobResult, Report, Sweep, Verdict, report_settings};
 use netsplit::parallel_fuzz::jobs;
 use text::Catalog;
 use worker_api::assess::{Answers, DEFAULT_PAUSE, DEFAULT_SEEDS, SweepSpec};
@@ -95,7 +95,7 @@ fn plan(args: &AssessArgs) -> Result<Assessment, BadInput> {
     }
     let source = script.source.clone();
     let bad = |diagnostic| BadInput::in_file(origin, &source, diagnostic);
-    let (system, mut settings) = base_settings(catalogue::SYSTEMS, &script).map_err(bad)?;
+    let (system, mut settings) = report_settings(catalogue::PROFILES, catalogue::SYSTEMS, &script).map_err(bad)?;
     let roster = system.roster(&settings);
     args.overrides.apply(system, &mut settings)?;
     if input.imported.is_some() || Deployment::parse(&source) != Deployment::default() {

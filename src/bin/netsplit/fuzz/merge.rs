@@ -5,6 +5,7 @@ use std::io;
 
 use serde_json::{Value, json};
 
+use super::{known_problems, sum_counts};
 use crate::error::BadInput;
 use crate::import::STANDARD_INPUT;
 use crate::run::read_text;
@@ -57,6 +58,7 @@ pub fn merge(paths: &[String]) -> Result<Value, BadInput> {
     Ok(json!({
         "system": first["system"], "flaw": first["flaw"], "runs": total("runs"), "counted": total("counted"),
         "events": total("events"), "seconds": seconds, "violation": violation,
+        "known_problems": shards.values().map(known_problems).reduce(sum_counts),
     }))
 }
 

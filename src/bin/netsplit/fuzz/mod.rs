@@ -13,13 +13,14 @@ use lab::assess::base_settings;
 use lab::fuzz::{FailingRun, Failure, Fuzzer};
 use netsplit::parallel_fuzz::run_seeds_until;
 use serde_json::{Value, json};
+use worker_api::fuzz_stats::CountsByName;
 use worker_api::seed_queue::FuzzCheckpoint;
 
 use crate::error::BadInput;
 use crate::import::STANDARD_INPUT;
 use crate::jobs;
 use crate::run::{Overrides, find_system, read_input};
-use crate::terminal::{BAD, GOOD, print, progress_bar, spinner, styled};
+use crate::terminal::{BAD, GOOD, UNDECIDED, print, progress_bar, spinner, styled};
 
 #[derive(Args)]
 pub struct FuzzArgs {
@@ -81,6 +82,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
             "hunt": resume_key, "next": checkpoint.next_seed, "runs": earlier.runs + checkpoint.runs,
             "counted": earlier.meaningful_runs + checkpoint.meaningful_runs,
             "events": earlier.events + checkpoint.events, "seconds": seconds(),
+            "known_problems": sum_counts(earlier.known_problems.clone(), checkpoint.known_problems),
         });
         replace_file(path, &format!("{state}\n")).map_err(|error| BadInput::io("write", path, &error))
     };
@@ -111,6 +113,7 @@ pub fn fuzz(args: &FuzzArgs) -> Result<ExitCode, BadInput> {
     let mut report = json!({
         "system": fuzzer.system.name(), "flaw": bugs, "runs": runs, "counted": meaningful_runs,
         "events": earlier.events + outcome.stats.events, "seconds": seconds, "violation": violation,
+        "known_problems": sum_counts(earlier.known_problems.clone(), outcome.stats.known_problems),
     });
     if let Some(Shard { index, count }) = shard {
         report["shard"] = json!({"index": index, "count": count, "of": key});
@@ -159,16 +162,34 @@ fn print_report(report: &Value, is_json: bool) {
         return print(&format!("{report}\n"));
     }
     let violation = &report["violation"];
+    let problems = known_problems(report);
     // The report of a shard from an earlier release has only `property`.
     let verdict = match violation["property_name"].as_str().or(violation["property"].as_str()) {
         Some(property) => styled(BAD, format!("seed {} violates {property}", violation["seed"])),
-        None => styled(GOOD, "no property violated"),
+        None if problems.is_empty() => styled(GOOD, "no property violated"),
+        None => styled(UNDECIDED, "no property violated, except by known problems"),
     };
     let seconds = report["seconds"].as_f64().unwrap_or_default();
     print(&format!("# {} runs ({} non-trivial) in {seconds:.1} s: {verdict}\n", report["runs"], report["counted"]));
+    for (name, count) in problems {
+        print(&format!("# runs with the known problem {name}: {count}\n"));
+    }
     if let Some(script) = violation["script"].as_str() {
         print(&format!("\n{script}"));
     }
+}
+
+/// Reads the counts of a report or a resume file. Those of earlier releases have none.
+fn known_problems(report: &Value) -> CountsByName {
+    serde_json::from_value(report["known_problems"].clone()).unwrap_or_default()
+}
+
+fn sum_counts(mut sums: CountsByName, counts: CountsByName) -> CountsByName {
+    for (name, count) in counts {
+        let sum = sums.entry(name).or_default();
+        *sum = sum.saturating_add(count);
+    }
+    sums
 }
 
 fn parse_seeds(text: &str) -> Result<(u64, u64), BadInput> {
@@ -221,6 +242,7 @@ struct Totals {
     meaningful_runs: u64,
     events: u64,
     seconds: f64,
+    known_problems: CountsByName,
 }
 
 /// Returns the next seed and the totals so far. A missing file means a fresh start.
@@ -240,6 +262,12 @@ fn load_resume_file(path: &str, resume_key: &str, from: u64) -> Result<(u64, Tot
     let events = state["events"].as_u64().unwrap_or_default();
     Ok((
         number("next")?.max(from),
-        Totals { runs: number("runs")?, meaningful_runs: number("counted")?, events, seconds },
+        Totals {
+            runs: number("runs")?,
+            meaningful_runs: number("counted")?,
+            events,
+            seconds,
+            known_problems: known_problems(&state),
+        },
     ))
 }

@@ -72,6 +72,7 @@ pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, Ba
             "virtual_ms": millis(playback.end.time.0),
             "actions": playback.engine.event_count() + playback.schedule.len() as u64,
             "violations": violations,
+            "known_problems": known_problems(&playback),
             "failures": playback.failures.iter().map(|(line, reason)| json!({"line": line, "says": reason})).collect::<Vec<_>>(),
             "trace_hash": format!("{:016x}", playback.engine.trace_hash()),
             "configuration": imported.map(|imported| imported.to_json(&playback.settings)),
@@ -85,6 +86,15 @@ pub fn play(PlayArgs { run, json, challenge }: &PlayArgs) -> Result<ExitCode, Ba
         anstream::eprintln!("{}:{line}: {}", run.script, styled(BAD, reason));
     }
     Ok(if playback.ok() { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+}
+
+fn known_problems(playback: &Playback) -> Vec<serde_json::Value> {
+    let problems = playback.engine.known_problems().into_iter();
+    problems
+        .map(|(property, problem)| {
+            json!({"name": problem.name, "property_name": property, "explanation": problem.explanation})
+        })
+        .collect()
 }
 
 /// Compares the run with the session that was recorded. Wording is part of the hash, so only the same release must
@@ -135,6 +145,7 @@ fn coloured(transcript: &str) -> String {
         match words.split([' ', ':']).next() {
             Some("expect") if words.ends_with(": ok") => styled(GOOD, line),
             Some("expect" | "violated") => styled(BAD, line),
+            Some("known") => styled(UNDECIDED, line),
             _ => line.to_owned(),
         }
     };

@@ -110,6 +110,7 @@ fn run_clean(fuzzer: &Fuzzer, args: &ScorecardArgs) -> CleanRuns {
     CleanRuns {
         runs: outcome.stats.runs,
         meaningful_runs: outcome.stats.meaningful_runs,
+        known_problems: outcome.stats.known_problems,
         violation: outcome.failure.map(|failure| (failure.seed, failure.property())),
     }
 }

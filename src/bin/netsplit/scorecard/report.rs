@@ -35,6 +35,7 @@ pub struct Attempt {
 pub struct CleanRuns {
     pub runs: u64,
     pub meaningful_runs: u64,
+    pub known_problems: worker_api::fuzz_stats::CountsByName,
     /// The failing seed, and the property that it violates.
     pub violation: Option<(u64, &'static str)>,
 }
@@ -162,7 +163,11 @@ impl BugScore {
 impl fmt::Display for CleanRuns {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Without a seeded bug: {} runs ({} non-trivial); ", self.runs, self.meaningful_runs)?;
+        for (name, count) in &self.known_problems {
+            write!(f, "{count} with the known problem `{name}`; ")?;
+        }
         match self.violation {
+            None if !self.known_problems.is_empty() => write!(f, "no other violation."),
             None => write!(f, "no property violated."),
             Some((seed, property)) => write!(f, "seed {seed} violates `{property}`."),
         }

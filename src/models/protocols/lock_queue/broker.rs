@@ -1,12 +1,12 @@
 //! The broker: a durable queue with at-least-once delivery, modelled on RabbitMQ.
 //!
 //! A delivered message stays queued until the consumer sends `CONSUMER_ACK`. It is redelivered when the consumer's
-//! connection ends: immediately if the connection was closed, otherwise after the heartbeat timeout. Newer messages do
-//! not wait for that and can overtake it.
+//! connection ends: immediately if the connection was closed, otherwise after two to three heartbeat timeouts. Newer
+//! messages do not wait for that and can overtake it.
 
 use std::collections::VecDeque;
 
-use sim::{DisconnectReason, Event, NodeId, Span, Time};
+use sim::{DisconnectReason, Event, NodeId, Span, Time, Unhashed};
 use text::Text;
 
 use super::delivery::BrokerLimits;
@@ -45,10 +45,21 @@ struct UnsyncedMessage {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Consumer {
     node: NodeId,
+    connected_at: Unhashed<Time>,
     /// The time of the last message from the consumer.
     last_heard: Time,
     /// The numbers and delivery times of the unacknowledged messages on this connection.
     unacked: VecDeque<(u64, Time)>,
+}
+
+impl Consumer {
+    /// Returns when the broker gives up the connection if it stays silent. RabbitMQ checks once per timeout, and needs two
+    /// checks in a row without new data (`rabbit_heartbeat:start_heartbeat_receiver`).
+    fn expires_at(&self, timeout: Span) -> Time {
+        let Unhashed(connected_at) = self.connected_at;
+        let last_check_with_data = self.last_heard.since(connected_at).0 / timeout.0 + 1;
+        connected_at + timeout.times(last_check_with_data + 2)
+    }
 }
 
 /// A dead connection that the broker has not noticed, with its unacknowledged messages.
@@ -116,7 +127,7 @@ impl Broker {
     fn record_heartbeat(&mut self, from: NodeId, ctx: &mut Ctx<'_>) {
         if let Some(consumer) = self.consumer.as_mut().filter(|consumer| consumer.node == from) {
             consumer.last_heard = ctx.monotonic();
-            ctx.set_timer(Timer::HeartbeatTimeout, self.limits.heartbeat);
+            ctx.set_timer(Timer::HeartbeatTimeout, consumer.expires_at(self.limits.heartbeat).since(ctx.monotonic()));
         }
     }
 
@@ -141,8 +152,10 @@ impl Broker {
         if self.consumer.is_some() {
             return;
         }
-        self.consumer = Some(Consumer { node: from, last_heard: ctx.monotonic(), unacked: VecDeque::new() });
-        ctx.set_timer(Timer::HeartbeatTimeout, self.limits.heartbeat);
+        let now = ctx.monotonic();
+        self.consumer =
+            Some(Consumer { node: from, connected_at: Unhashed(now), last_heard: now, unacked: VecDeque::new() });
+        self.record_heartbeat(from, ctx);
         match self.reset_connection.take() {
             Some(reset_connection) if reconnect => self.requeue(reset_connection.unacked, true, ctx),
             Some(reset_connection) => self.add_half_open(reset_connection, ctx),
@@ -198,12 +211,12 @@ impl Broker {
     /// A process that exits closes its connections, which the broker notices at once. It detects any other failure
     /// only by missed heartbeats, since TCP itself would take about 15 minutes.
     fn on_lost(&mut self, peer: NodeId, reason: DisconnectReason, ctx: &mut Ctx<'_>) {
-        let Some(Consumer { last_heard, unacked, .. }) = self.consumer.take_if(|consumer| consumer.node == peer) else {
+        let Some(consumer) = self.consumer.take_if(|consumer| consumer.node == peer) else {
             return;
         };
         self.cancel_consumer_timers(ctx);
-        let count = unacked.len() as u64;
-        let unacked = unacked.into_iter().map(|(number, _)| number).collect();
+        let count = consumer.unacked.len() as u64;
+        let unacked = consumer.unacked.iter().map(|(number, _)| *number).collect();
         if reason == DisconnectReason::Closed {
             ctx.note(
                 "{0} lost its consumer {1} (unacknowledged messages: {2})",
@@ -214,7 +227,7 @@ impl Broker {
         if count == 0 {
             return;
         }
-        let half_open = HalfOpenConnection { expires_at: last_heard + self.limits.heartbeat, unacked };
+        let half_open = HalfOpenConnection { expires_at: consumer.expires_at(self.limits.heartbeat), unacked };
         if reason == DisconnectReason::Reset {
             self.reset_connection = Some(half_open);
         } else {
@@ -260,7 +273,7 @@ impl Broker {
     fn note_heartbeats_missed(&self, ctx: &mut Ctx<'_>) {
         ctx.mark(config::HEARTBEATS_MISSED);
         ctx.note(
-            "{0} has received no heartbeat from its consumer for {1}",
+            "{0} has found no heartbeat from its consumer in two checks, {1} apart",
             [ctx.me().into(), self.limits.heartbeat.to_string().into()],
         );
     }

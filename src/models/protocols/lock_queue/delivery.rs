@@ -5,7 +5,7 @@ use sim::{OptionRange, OptionSpec, Settings, Span};
 pub const OPTIONS: &[OptionSpec] = &[
     OptionSpec {
         name: "heartbeat",
-        title: "Heartbeat timeout: the broker closes a consumer connection that is silent for this long",
+        title: "Heartbeat timeout: the broker closes a consumer connection after two to three times this much silence",
         default: "60s",
         range: OptionRange::Span { from: Span::seconds(1), to: Span::seconds(3_600) },
     },

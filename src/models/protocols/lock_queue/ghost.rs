@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use litemap::LiteMap;
 use machines::key_value::Word;
 use machines::lock_table::{EndReason, RequestId};
-use sim::{NodeId, Observation, Span, TraceEvent};
+use sim::{ChunkedMap, NodeId, Observation, Span, TraceEvent};
 use text::{Text, text};
 
 use super::LockQueue;
@@ -74,8 +74,7 @@ pub enum Output {
     },
 }
 
-/// Older requests are no longer checked for duplicates or late grants.
-const MAX_TRACKED_REQUESTS: usize = 256;
+const MAX_RECENT_REQUESTS: usize = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 struct RequestRecord {
@@ -89,6 +88,8 @@ struct RequestRecord {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
     requests: VecDeque<RequestRecord>,
+    /// A duplicate can be delayed for any time, so no request is forgotten.
+    earlier_requests: ChunkedMap<RequestId, RequestRecord>,
     /// The wait queue of each lock, in table order.
     wait_queues: LiteMap<Word, VecDeque<RequestId>>,
     /// Grants that have not ended.
@@ -162,10 +163,14 @@ impl Ghost {
 
     fn requests(&mut self, request: RequestId) -> &mut RequestRecord {
         let index = self.requests.iter().position(|requests| requests.request == request).unwrap_or_else(|| {
-            if self.requests.len() == MAX_TRACKED_REQUESTS {
-                self.requests.pop_front();
+            if self.requests.len() == MAX_RECENT_REQUESTS
+                && let Some(oldest) = self.requests.pop_front()
+            {
+                self.earlier_requests.insert(oldest.request, oldest);
             }
-            self.requests.push_back(RequestRecord { request, was_queued: false, token: None, was_ended: false });
+
+            let new = RequestRecord { request, was_queued: false, token: None, was_ended: false };
+            self.requests.push_back(self.earlier_requests.get(request).copied().unwrap_or(new));
             self.requests.len() - 1
         });
         &mut self.requests[index]
@@ -269,5 +274,23 @@ impl Ghost {
         } else {
             self.highest_accepted.insert(resource, (token, client));
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_duplicate_is_noticed_after_many_other_requests() {
+        let mut ghost = Ghost::default();
+        let request = |number| RequestId { client: 0, incarnation: 1, number };
+        for number in 0..1_000 {
+            ghost.on_enqueued(request(number), &"printer".into());
+        }
+        assert_eq!(ghost.served_twice, None);
+
+        ghost.on_enqueued(request(0), &"printer".into());
+        assert!(ghost.served_twice.is_some());
     }
 }

@@ -34,7 +34,7 @@
 //! # The broker
 //! The broker follows RabbitMQ, with its limits and defaults ([`delivery`]). When the server's process exits, its host
 //! closes the connection, and unacknowledged messages go to the next consumer. After a power loss or a link failure the
-//! broker notices only after the `heartbeat` timeout of one minute. Meanwhile the server may reconnect and receive
+//! broker notices only after two to three `heartbeat` timeouts. Meanwhile the server may reconnect and receive
 //! newer commands first. A live consumer that does not acknowledge is disconnected after `consumer_timeout`, and a
 //! message that exceeds `delivery_limit` is dropped. None of this loses a lock, because clients retry.
 //!

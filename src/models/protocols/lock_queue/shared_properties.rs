@@ -149,10 +149,8 @@ fn two_clients_believe_they_hold_a_lock<S: LeasedLocks>(world: &World<S>) -> Pro
 }
 
 fn every_waiter_is_served<S: LeasedLocks>(world: &World<S>) -> PropertyResult {
-    if !world.roster().ids().all(|id| world.host(id).is_up()) {
-        return PropertyResult::Vacuous;
-    }
     match starved_waiter(world) {
+        Some(_) if !world.present_nodes().all(|id| world.host(id).is_up()) => PropertyResult::NEEDS_ALL_NODES,
         Some((id, resource)) => {
             let message = text!(
                 "{client} is waiting for lock \"{resource}\", which no client holds",

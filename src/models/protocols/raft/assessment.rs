@@ -8,6 +8,8 @@ use crate::config::ELECTED;
 
 pub const PROFILE: AssessmentProfile = AssessmentProfile {
     system: "raft",
+    // The transport timeout stays short, because this client has no other way to leave a silent server.
+    defaults: &[("start_time", "1s")],
     workloads: &[SteadyWorkload::replicated("writes", None)],
     fixed_options: &[("spares", "0")],
     elected: ELECTED,

@@ -42,9 +42,14 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Whether this server may become leader: it is a voter and is not installing a snapshot.
+    /// Whether this server may become leader: it knows that it is a voter, and is not installing a snapshot.
     pub fn is_promotable(&self) -> bool {
-        self.members.is_voter(self.me) && !self.is_installing()
+        self.has_configuration() && self.members.is_voter(self.me) && !self.is_installing()
+    }
+
+    /// Whether the server has been bootstrapped, or has learned the configuration from a leader.
+    pub fn has_configuration(&self) -> bool {
+        !self.needs_bootstrap || self.log.last_index() > 0
     }
 
     /// Campaigns, unless a committed membership change is still to be applied (`raft.hup`).

@@ -80,15 +80,19 @@ pub fn replica_digests<P: RaftSystem>(world: &World<P>) -> Vec<u64> {
     servers(world).map(|server| server.machine.digest()).collect()
 }
 
-/// The leader of the highest term, unless it has crashed or stepped down.
+/// The leader of the highest term, unless it has crashed or stepped down. Servers that have lost their disks can elect
+/// a leader in a term that was already used.
 pub fn leader<P: RaftSystem>(world: &World<P>) -> Option<&Server<P::Machine>> {
-    if !world.has_ghost() {
-        // A deposed leader does not count once another server follows a later one.
-        let term = servers(world).filter(|server| server.lead.is_some()).map(|server| server.term).max()?;
-        return servers(world).find(|server| server.is_leader() && server.term == term);
+    let latest = P::raft_ghost(world.ghost()).latest_leadership().and_then(|latest| {
+        server(world, latest.leader).filter(|server| server.is_leader() && server.term == latest.term)
+    });
+    if latest.is_some() || world.has_ghost() && !world.has_lost_disk() {
+        return latest;
     }
-    let latest = P::raft_ghost(world.ghost()).latest_leadership()?;
-    server(world, latest.leader).filter(|server| server.is_leader() && server.term == latest.term)
+
+    // A deposed leader does not count once another server follows a later one.
+    let term = servers(world).filter(|server| server.lead.is_some()).map(|server| server.term).max()?;
+    servers(world).find(|server| server.is_leader() && server.term == term)
 }
 
 /// The voters according to the server that has applied the most, or the initial voters if no server is running.

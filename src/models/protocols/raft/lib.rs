@@ -42,6 +42,7 @@ mod error;
 mod follower;
 mod ghost;
 mod input;
+pub mod known_problems;
 pub mod leader;
 pub mod log;
 mod machine;
@@ -219,6 +220,7 @@ impl Protocol for Raft {
     const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const KNOWN_PROBLEMS: &'static [&'static sim::KnownProblem] = known_problems::ALL;
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         Config::new(settings).validate()

@@ -6,6 +6,7 @@ use text::{Text, text};
 
 use super::embedding::{RaftSystem, leader, server, servers};
 use super::ghost::Invariant;
+use super::known_problems::{MEMBER_IN_LATER_TERM, blocked_election, is_kept_in_later_terms};
 use super::log::EntryId;
 use super::server::Server;
 use super::{Raft, Rules, Stable};
@@ -101,7 +102,7 @@ pub const fn properties<P: RaftSystem>() -> [Property<P>; PROPERTY_COUNT] {
         .with_inputs(digest_of_checks),
         Property::eventually(
             "all_servers_catch_up",
-            "After faults heal, there is a leader and every member catches up with it, unless a non-voter with a newer log blocks the election, or a server with an outdated configuration blocks the election or makes a member ignore the leader",
+            "After faults heal, there is a leader and every member catches up with it",
             all_servers_catch_up,
         ),
     ]
@@ -299,63 +300,23 @@ fn acks_are_durable<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     }
 }
 
-/// Whether campaigns that leave out `sender` keep `receiver` in later terms, so that it ignores `sender`'s vote requests.
-///
-/// The campaigns are those of a server with an outdated configuration, which may be `receiver`. Without PreVote,
-/// etcd-io/raft does not answer a request from an earlier term (`Step`), so `sender` never learns of the later ones.
-/// Without CheckQuorum too, the same holds for a leader's heartbeats and appends.
-fn is_kept_in_later_terms<P: RaftSystem>(
-    world: &World<P>,
-    receiver: &Server<P::Machine>,
-    sender: &Server<P::Machine>,
-) -> bool {
-    let asks_for_vote =
-        |from: &Server<P::Machine>, to: NodeId| from.members.is_voter(from.me) && from.members.is_voter(to);
-    sender.config.rules == Rules::Etcd
-        && !sender.config.pre_vote
-        && receiver.term > sender.term
-        && !asks_for_vote(receiver, sender.me)
-        && servers(world).any(|rival| asks_for_vote(rival, receiver.me) && !asks_for_vote(rival, sender.me))
-}
-
-/// Whether an unfinished membership change keeps every voter from winning an election, as it does upstream. A voter needs
-/// the vote of a server that refuses it for one of three reasons:
-///
-/// - The server has a more up-to-date log, and is no longer a voter. The dissertation lets it campaign (§4.2.2);
-///   etcd-io/raft (`promotable`) and hashicorp/raft (`runFollower`) do not.
-/// - The server has only part of the log, and the candidate is not a voter in its configuration (`requestVote`).
-/// - The server is kept in later terms (`is_kept_in_later_terms`).
-pub fn is_election_blocked<P: RaftSystem>(world: &World<P>) -> bool {
-    let voters = || servers(world).filter(|server| server.members.is_voter(server.me));
-    let is_ahead = |other: &Server<P::Machine>, voter: &Server<P::Machine>| other.log.last() > voter.log.last();
-    let withholds_vote = |other: &Server<P::Machine>, voter: &Server<P::Machine>| {
-        other.refuses_as_non_member(voter.me, voter.config.pre_vote)
-            || other.refuses_as_non_voter(voter.me)
-            || is_kept_in_later_terms(world, other, voter)
-    };
-    let can_win = |voter: &Server<P::Machine>| {
-        let grants =
-            |id| server(world, id).is_some_and(|other| !is_ahead(other, voter) && !withholds_vote(other, voter));
-        voter.members.has_quorum(&grants)
-    };
-    let blocks = |other: &Server<P::Machine>| {
-        voters().filter(|voter| voter.members.is_voter(other.me)).any(|voter| {
-            if is_ahead(other, voter) { !other.members.is_voter(other.me) } else { withholds_vote(other, voter) }
-        })
-    };
-    leader(world).is_none() && !voters().any(can_win) && servers(world).any(blocks)
-}
-
 fn all_servers_catch_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
     let Some(leader) = leader(world) else {
-        let is_exempt = is_election_blocked(world);
-        return if is_exempt { PropertyResult::Vacuous } else { violated(text!("there is no leader"), Vec::new()) };
+        let unexplained = || violated(text!("there is no leader"), Vec::new());
+        return blocked_election(world).map_or_else(unexplained, PropertyResult::KnownProblem);
     };
     let ignores_leader = |id: &NodeId| {
         !leader.config.check_quorum
             && server(world, *id).is_some_and(|member| is_kept_in_later_terms(world, member, leader))
     };
-    for id in leader.members.all_members().into_iter().filter(|id| !ignores_leader(id)) {
+
+    let mut result = PropertyResult::Holds;
+    for id in leader.members.all_members() {
+        if ignores_leader(&id) {
+            result = PropertyResult::KnownProblem(MEMBER_IN_LATER_TERM);
+            continue;
+        }
+
         let applied = server(world, id).map_or(0, |server| server.applied);
         if applied != leader.applied {
             let name = world.roster().name(id);
@@ -370,7 +331,7 @@ fn all_servers_catch_up<P: RaftSystem>(world: &World<P>) -> PropertyResult {
             return logs_differ(applied, id, leader.me);
         }
     }
-    PropertyResult::Holds
+    result
 }
 
 /// Whether the leader is certain to refill `id` after it loses its disk, with no committed entry at risk.

@@ -70,6 +70,8 @@ pub struct Server<M: Machine = KeyValue> {
     /// The leader's commit index was beyond the entries of its latest append.
     pub(crate) is_catching_up: bool,
     pub(crate) was_removed: bool,
+    /// Set by a product that was started without the initial voters. It cannot campaign until it has a log.
+    pub needs_bootstrap: bool,
     /// An orderly shutdown is waiting for the leadership transfer.
     pub(crate) is_stopping: bool,
     /// The seeded bug `applied_ahead`: the index of the entry that is skipped after a restart.
@@ -129,6 +131,7 @@ impl<M: Machine> Server<M> {
             outgoing_snapshots: LiteMap::new(),
             is_catching_up: false,
             was_removed: false,
+            needs_bootstrap: false,
             is_stopping: false,
             skipped_index: Some(hard_state.commit).filter(|_| config.bugs.applied_ahead),
             tla_events: Vec::new(),

@@ -133,7 +133,7 @@ fn backups_catch_up(world: &World<Replication>) -> PropertyResult {
     let Some(primary) =
         server(newest.primary).filter(|primary| all_up && matches!(primary.role, ServerRole::Primary(_)))
     else {
-        return PropertyResult::Vacuous;
+        return if all_up { PropertyResult::NEEDS_LEADER } else { PropertyResult::NEEDS_ALL_NODES };
     };
     // Equal positions imply equal states, unless a primary has lost its disk and used the positions again.
     let has_caught_up = |id: &NodeId| {

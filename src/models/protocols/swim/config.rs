@@ -278,6 +278,13 @@ impl Config {
         self.outsiders.iter().any(|(first, count)| (*first..first + count).contains(&id.0))
     }
 
+    /// The agents that `id` joins through: the first ones of its cluster, including those that start later.
+    pub fn seed_ids(&self, id: NodeId) -> impl Iterator<Item = NodeId> {
+        let is_in_cluster =
+            move |other: &NodeId| !self.outsiders_form_cluster || self.is_outsider(*other) == self.is_outsider(id);
+        (0..self.agents).map(NodeId).filter(is_in_cluster).take(self.seeds.into())
+    }
+
     /// The members of the initial cluster that `me` belongs to or joins.
     pub fn initial_members(&self, me: NodeId) -> impl Iterator<Item = NodeId> + use<> {
         let (config, is_second_cluster) = (*self, self.outsiders_form_cluster && self.is_outsider(me));

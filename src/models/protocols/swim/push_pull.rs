@@ -44,7 +44,7 @@ impl Agent {
     pub(super) fn join_seeds(&mut self, ctx: &mut Context<'_, Swim>) {
         let is_new = |seed: NodeId| self.lifecycle == Lifecycle::Joining || !self.peer(seed).is_listed();
         let is_wanted = |seed: &NodeId| *seed != self.me && is_new(*seed);
-        let seeds = self.config.initial_members(self.me).take(self.config.seeds.into());
+        let seeds = self.config.seed_ids(self.me);
         let unknown_seeds: Vec<NodeId> = seeds.filter(is_wanted).collect();
         let is_incomplete =
             self.config.joins_all_seeds && self.lifecycle == Lifecycle::Member && !unknown_seeds.is_empty();

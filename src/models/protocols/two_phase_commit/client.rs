@@ -69,6 +69,11 @@ impl Client {
             Event::Message { body: Message::WorkResult { number, readings }, .. } => {
                 self.on_work_result(number, readings, ctx)
             }
+            Event::Message { body: Message::Unknown { tx }, .. } => {
+                if self.pending.as_ref().is_some_and(|pending| pending.tx == tx) {
+                    self.finish(Completion::Indeterminate("no response to a one-phase commit"), ctx);
+                }
+            }
             Event::Message { .. } => ctx.expect(false, "a client received a message meant for servers"),
             Event::Connected { peer, .. } => {
                 self.connected_peers.insert(peer);

@@ -1,7 +1,7 @@
 //! Options, seeded bugs and milestones.
 
 use machines::bank::Account;
-use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span};
+use sim::{Milestone, NodeId, OptionRange, OptionSpec, SeededBug, Settings, Span, Unhashed};
 
 const fn span_option(name: &'static str, title: &'static str, default: &'static str) -> OptionSpec {
     OptionSpec { name, title, default, range: OptionRange::Span { from: Span::millis(1), to: Span::seconds(3_600) } }
@@ -31,6 +31,30 @@ pub const OPTIONS: &[OptionSpec] = &[
     span_option("inquiry", "Delay before an in-doubt participant first asks for the outcome", "500ms"),
     span_option("resend", "Delay before the coordinator first resends an unacknowledged commit", "500ms"),
     span_option("request_timeout", "Client request timeout", "10s"),
+    OptionSpec::choice(
+        "statements",
+        "parallel",
+        "Whether a transaction requests all its locks at once, or runs its statements in order, as with SQL",
+        &["parallel", "sequential"],
+    ),
+    OptionSpec::choice(
+        "one_phase",
+        "on",
+        "Commit a transaction with only one participant in one phase",
+        &["on", "off"],
+    ),
+    OptionSpec::choice(
+        "recovery",
+        "scan",
+        "Whether a restarted coordinator contacts all participants (scan), or waits for their next inquiry",
+        &["scan", "inquiry"],
+    ),
+    OptionSpec {
+        name: "transaction_timeout",
+        title: "Timeout of an open transaction that is not prepared; 0s for none",
+        default: "60s",
+        range: OptionRange::Span { from: Span::ZERO, to: Span::seconds(3_600) },
+    },
 ];
 
 pub const SEEDED_BUGS: &[SeededBug] = &[
@@ -148,6 +172,16 @@ pub struct Config {
     pub resend: Span,
     pub request_timeout: Span,
     pub bugs: Bugs,
+    variant: Unhashed<Variant>,
+}
+
+/// The choices in which XA transaction managers differ from the textbook.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Variant {
+    pub is_sequential: bool,
+    pub allows_one_phase: bool,
+    pub scans_at_start: bool,
+    pub transaction_timeout: Option<Span>,
 }
 
 /// The server that only coordinates. The participants follow it in the roster.
@@ -164,6 +198,12 @@ impl Config {
             inquiry: settings.span("inquiry"),
             resend: settings.span("resend"),
             request_timeout: settings.span("request_timeout"),
+            variant: Unhashed(Variant {
+                is_sequential: settings.is("statements", "sequential"),
+                allows_one_phase: settings.is("one_phase", "on"),
+                scans_at_start: settings.is("recovery", "scan"),
+                transaction_timeout: Some(settings.span("transaction_timeout")).filter(|span| *span > Span::ZERO),
+            }),
             bugs: Bugs {
                 majority: settings.has_bug("majority"),
                 decision_not_forced: settings.has_bug("decision_not_forced"),
@@ -174,6 +214,10 @@ impl Config {
                 late_yes_revives: settings.has_bug("late_yes_revives"),
             },
         }
+    }
+
+    pub(crate) fn variant(&self) -> Variant {
+        self.variant.0
     }
 
     /// Returns the servers that store accounts.

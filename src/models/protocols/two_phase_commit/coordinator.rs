@@ -5,21 +5,18 @@
 
 use std::sync::Arc;
 
-use litemap::LiteMap;
-use machines::bank::{Account, Step, Transaction};
-use sim::NodeId;
+use machines::bank::{Account, Step};
+use sim::{NodeId, Time, Unhashed};
 use text::Text;
 
 use super::Timer;
-use super::config::{DECIDED_ABORT, DECIDED_COMMIT, FORGOTTEN, STARTED, UNANIMOUS};
+use super::config::{DECIDED_ABORT, DECIDED_COMMIT, FORGOTTEN, UNANIMOUS};
 use super::disk::{LOG, Record, Stable};
+use super::execution::Execution;
 use super::ghost::Output;
 use super::message::{Ballot, Goal, Message, Reading, TxId};
 use super::node::{Ctx, ForcedWrite, Server, back_off};
 use super::reason::AbortReason;
-
-/// Beyond this many transactions in memory, each new one evicts the oldest that has ended.
-const MAX_RETAINED_TRANSACTIONS: usize = 32;
 
 /// A transaction as its coordinator sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -31,6 +28,7 @@ pub struct GlobalTransaction {
     pub phase: Phase,
     pub branches: Vec<Branch>,
     resends: u8,
+    pub execution: Unhashed<Execution>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -49,16 +47,18 @@ pub enum Phase {
     Forgotten,
     /// Every participant has responded to the commit, but at least one has not committed.
     Heuristic,
+    /// The only participant has been asked to commit in one phase, so the decision is its own.
+    Delegated,
 }
 
 /// One participant's part of a transaction, as the coordinator sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Branch {
     pub node: NodeId,
-    steps: Arc<[(Account, Step)]>,
-    sent: bool,
+    pub steps: Arc<[(Account, Step)]>,
+    pub sent: bool,
     pub done: bool,
-    readings: Vec<Reading>,
+    pub readings: Vec<Reading>,
     pub vote: Option<Ballot>,
     /// Its yes vote arrived after the abort.
     pub late: bool,
@@ -68,7 +68,7 @@ pub struct Branch {
 }
 
 impl Branch {
-    fn new(node: NodeId, steps: Arc<[(Account, Step)]>) -> Branch {
+    pub fn new(node: NodeId, steps: Arc<[(Account, Step)]>) -> Branch {
         Branch {
             node,
             steps,
@@ -82,7 +82,7 @@ impl Branch {
         }
     }
 
-    fn writes(&self) -> bool {
+    pub fn writes(&self) -> bool {
         self.steps.iter().any(|(_, step)| *step != Step::Get)
     }
 
@@ -93,6 +93,10 @@ impl Branch {
 }
 
 impl GlobalTransaction {
+    pub fn new(client: Option<(NodeId, u64)>, goal: Goal, phase: Phase) -> GlobalTransaction {
+        GlobalTransaction { client, goal, phase, branches: Vec::new(), resends: 0, execution: Unhashed::default() }
+    }
+
     pub fn is_undecided(&self) -> bool {
         matches!(self.phase, Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared)
     }
@@ -123,69 +127,33 @@ impl Server {
                 sent: true,
                 ..Branch::new(*node, Arc::default())
             });
-            let (goal, phase) = (Goal::Commit, Phase::Committed);
-            let global = GlobalTransaction { client: None, goal, phase, branches: branches.collect(), resends: 0 };
+            let mut global = GlobalTransaction::new(None, Goal::Commit, Phase::Committed);
+            global.branches = branches.collect();
             self.coordinated.insert(tx, global);
             self.note("{0} recovers the commit record of {1} and resends the decision", tx, ctx);
             self.send_commit(tx, ctx);
         }
     }
 
-    pub fn on_begin(&mut self, client: (NodeId, u64), tx: TxId, order: &Transaction, goal: Goal, ctx: &mut Ctx<'_>) {
-        if self.coordinated.contains_key(&tx) {
-            self.note("{0} ignores a duplicate request for {1}", tx, ctx);
-            return;
-        }
-        let mut steps: LiteMap<NodeId, Vec<(Account, Step)>> = LiteMap::new();
-        for (account, step) in order.steps() {
-            steps.entry(self.config.participant_of(account)).or_default().push((account, step));
-        }
-        let branches = steps.into_iter().map(|(node, steps)| Branch::new(node, steps.into())).collect();
-        let global = GlobalTransaction { client: Some(client), goal, phase: Phase::Working, branches, resends: 0 };
-        self.evict_ended_transaction();
-        self.coordinated.insert(tx, global);
-        ctx.mark_as(STARTED, "tx{0} started", [tx.0.into()]);
-        ctx.set_timer(Timer::VoteTimeout(tx), self.config.vote_timeout);
-        self.send_work(tx, ctx);
-    }
-
-    fn evict_ended_transaction(&mut self) {
-        if self.coordinated.len() >= MAX_RETAINED_TRANSACTIONS
-            && let Some((&tx, _)) = self.coordinated.iter().find(|(_, global)| global.has_ended())
-        {
-            self.coordinated.remove(&tx);
+    /// After a restart, connects to every participant, which then reports its prepared transactions (`xa_recover`).
+    pub fn scan_participants(&self, ctx: &mut Ctx<'_>) {
+        if self.config.variant().scans_at_start && ctx.monotonic() > Time::ZERO {
+            self.config.participant_ids().filter(|id| *id != self.me).for_each(|id| ctx.connect(id, 0));
         }
     }
 
-    fn send_work(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
-        let Some(global) = self.coordinated.get(&tx) else { return };
-        let is_open = global.goal == Goal::Work;
-        let waiting = global.branches.iter().enumerate().filter(|(_, branch)| !branch.sent);
-        let waiting: Vec<_> = waiting.map(|(index, branch)| (index, branch.node, Arc::clone(&branch.steps))).collect();
-        for (index, node, steps) in waiting {
-            let is_sent = self.send_or_connect(node, Message::Work { tx, steps, is_open }, ctx);
-            if let Some(global) = self.coordinated.get_mut(&tx) {
-                global.branches[index].sent = is_sent;
-            }
-        }
-    }
-
-    pub fn on_done(&mut self, from: NodeId, tx: TxId, readings: Vec<Reading>, ctx: &mut Ctx<'_>) {
-        let Some(global) = self.coordinated.get_mut(&tx).filter(|global| global.phase == Phase::Working) else {
-            return;
-        };
-        let Some(branch) = global.branch_mut(from).filter(|branch| !branch.done) else { return };
-        branch.done = true;
-        branch.readings = readings;
-        if global.branches.iter().any(|branch| !branch.done) {
-            return;
-        }
-        if global.goal == Goal::Work { self.keep_open(tx, ctx) } else { self.send_prepare(tx, ctx) }
-    }
-
+    /// Starts phase one, unless one phase is enough.
     pub fn send_prepare(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
         let me = self.me;
         let Some(global) = self.coordinated.get_mut(&tx) else { return };
+        if let [only] = &global.branches[..]
+            && only.writes()
+            && global.goal == Goal::Commit
+            && self.config.variant().allows_one_phase
+        {
+            return self.delegate_commit(tx, ctx);
+        }
+
         global.phase = Phase::Voting;
         ctx.note("{0} asks the participants of {1} to prepare", [me.into(), tx.to_string().into()]);
         let all: Vec<NodeId> = global.branches.iter().map(|branch| branch.node).collect();
@@ -210,6 +178,14 @@ impl Server {
             Phase::Working | Phase::Open | Phase::Voting => {
                 branch.vote = Some(vote);
                 self.tally_votes(tx, ctx);
+            }
+            // The participant has aborted, which is the only way in which it votes on a one-phase commit.
+            Phase::Delegated => {
+                branch.vote = Some(vote);
+                global.phase = Phase::Voting;
+                if let Ballot::No(reason) = vote {
+                    self.abort(tx, reason, ctx);
+                }
             }
             Phase::Aborted(_) if vote == Ballot::Yes => {
                 branch.vote = Some(vote);
@@ -354,6 +330,7 @@ impl Server {
     }
 
     pub fn on_ack(&mut self, from: NodeId, tx: TxId, ctx: &mut Ctx<'_>) {
+        self.finish_delegated(tx, ctx);
         let Some(global) = self.coordinated.get_mut(&tx).filter(|global| global.phase == Phase::Committed) else {
             return;
         };
@@ -371,6 +348,7 @@ impl Server {
     }
 
     pub fn on_vote_timeout(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
+        self.abandon_delegated(tx, ctx);
         self.abort(tx, AbortReason::VoteTimeout, ctx);
     }
 
@@ -401,6 +379,7 @@ impl Server {
             global.branches.iter().filter(|branch| branch.sent && matches!(branch.vote, None | Some(Ballot::Yes)));
         let recipients: Vec<NodeId> = recipients.map(|branch| branch.node).collect();
         ctx.cancel_timer(Timer::VoteTimeout(tx));
+        ctx.cancel_timer(Timer::Transaction(tx));
         ctx.mark_as(DECIDED_ABORT, "decided to abort tx{0}", [tx.0.into()]);
         ctx.note("{0} aborts {1}: {2}", [self.me.into(), tx.to_string().into(), Text::from(reason.message()).into()]);
         ctx.output(Output::Decided { tx, commit: false, unanimous, participants });
@@ -425,6 +404,7 @@ impl Server {
                     }
                 }
                 Phase::Open
+                | Phase::Delegated
                 | Phase::Voting
                 | Phase::Prepared
                 | Phase::Deciding

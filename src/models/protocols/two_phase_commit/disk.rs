@@ -1,10 +1,10 @@
 //! The write-ahead log and the state recovered from it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use machines::bank::{Bank, Change};
-use sim::{ChangeCount, NodeId};
+use sim::{ChangeCount, ChunkedMap, NodeId, Unhashed};
 use text::Inspect;
 
 use super::message::TxId;
@@ -46,6 +46,8 @@ pub enum Record {
     HeuristicDecision { tx: TxId, decision: HeuristicDecision },
     /// Participant: it has learned the real outcome after a heuristic decision. Forced before it responds to a commit.
     OutcomeLearned { tx: TxId },
+    /// The only participant: forced before the acknowledgement.
+    CommittedInOnePhase { tx: TxId, changes: Arc<[Change]> },
 }
 
 /// The way a transaction ended on one participant.
@@ -72,8 +74,10 @@ impl Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Outcomes {
     known: BTreeMap<TxId, Outcome>,
-    /// The highest id that has been dropped.
-    floor: Option<TxId>,
+    /// The keys of `known`, by the time at which they ended. Ids say nothing about that: each client has its own.
+    order: Unhashed<VecDeque<TxId>>,
+    /// One bit for each id whose outcome has been dropped.
+    dropped: Option<ChunkedMap<u32, u64>>,
 }
 
 /// The state that survives a crash.
@@ -99,28 +103,35 @@ impl Outcomes {
         self.known.get(&tx).copied()
     }
 
-    /// Whether `tx` is newer than every dropped outcome, so that its absence means that it never ended here.
-    pub fn covers(&self, tx: TxId) -> bool {
-        self.floor.is_none_or(|floor| tx > floor)
+    /// Whether no outcome of `tx` has been dropped, so that its absence means that it never ended here.
+    pub fn covers(&self, TxId(id): TxId) -> bool {
+        let bits = self.dropped.as_ref().and_then(|dropped| dropped.get(id / 64));
+        bits.is_none_or(|bits| bits >> (id % 64) & 1 == 0)
     }
 
     pub fn insert(&mut self, tx: TxId, outcome: Outcome) {
-        self.known.insert(tx, outcome);
+        if self.known.insert(tx, outcome).is_none() {
+            self.order.0.push_back(tx);
+        }
+
         if self.known.len() > MAX_OUTCOMES
-            && let Some((oldest, _)) = self.known.pop_first()
+            && let Some(TxId(id)) = self.order.0.pop_front()
         {
-            self.floor = self.floor.max(Some(oldest));
+            self.known.remove(&TxId(id));
+            let dropped = self.dropped.get_or_insert_default();
+            let bits = dropped.get(id / 64).copied().unwrap_or_default();
+            dropped.insert(id / 64, bits | 1 << (id % 64));
         }
     }
 
     /// Returns the newest `count` outcomes, oldest first.
     pub fn latest(&self, count: usize) -> impl Iterator<Item = (TxId, Outcome)> + '_ {
         let skipped = self.known.len().saturating_sub(count);
-        self.known.iter().skip(skipped).map(|(tx, outcome)| (*tx, *outcome))
+        self.order.0.iter().skip(skipped).map(|tx| (*tx, self.known[tx]))
     }
 
     pub fn last(&self) -> Option<(TxId, Outcome)> {
-        self.known.last_key_value().map(|(tx, outcome)| (*tx, *outcome))
+        self.latest(1).next()
     }
 }
 
@@ -133,6 +144,10 @@ impl Stable {
             }
             Record::Committed { tx } => {
                 self.apply_prepared(*tx);
+                self.outcomes.insert(*tx, Outcome::Committed);
+            }
+            Record::CommittedInOnePhase { tx, changes } => {
+                self.apply(changes);
                 self.outcomes.insert(*tx, Outcome::Committed);
             }
             Record::Aborted { tx } => {
@@ -161,7 +176,11 @@ impl Stable {
 
     fn apply_prepared(&mut self, tx: TxId) {
         let Some(prepared) = self.prepared.remove(&tx) else { return };
-        for change in prepared.changes.iter() {
+        self.apply(&prepared.changes);
+    }
+
+    fn apply(&mut self, changes: &[Change]) {
+        for change in changes {
             self.bank.apply(change);
             self.written += if change.moves { 0 } else { change.by };
         }

@@ -1,21 +1,21 @@
-//! Ghost state: the history that properties need and that no single state contains. For recent transactions it records
+//! Ghost state: the history that properties need and that no single state contains. For each transaction it records
 //! votes, decisions and outcomes, whether each was durable before it was sent, and the versions that readers saw.
 
 use std::collections::BTreeMap;
-use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
 use litemap::LiteMap;
 use machines::bank::Account;
-use sim::{ChangeCount, NodeId, Observation, TraceEvent};
+use sim::{ChangeCount, ChunkedMap, NodeId, Observation, Time, TraceEvent, Unhashed};
 use text::Inspect;
 
 use super::TwoPhaseCommit;
 use super::disk::Record;
+use super::isolation::Isolation;
 use super::message::{Ballot, Message, Reading, TxId};
 
-/// The limit applies separately to transactions, readers and writers.
-const MAX_TRACKED_TRANSACTIONS: usize = 48;
+/// Beyond this many, finished transactions are archived, so that a check takes the same time in a long run.
+const MAX_CHECKED_TRANSACTIONS: usize = 48;
 
 /// Events that nodes report to the ghost state.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Inspect)]
@@ -72,26 +72,6 @@ impl FromIterator<NodeId> for NodeSet {
     }
 }
 
-/// A set of transactions, as one bit per id. It adds nothing to a fingerprint while it is empty.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct TxSet(LiteMap<u32, u64>);
-
-impl TxSet {
-    fn insert(&mut self, TxId(id): TxId) {
-        *self.0.entry(id / 64).or_insert(0) |= 1 << (id % 64);
-    }
-
-    fn contains(&self, TxId(id): TxId) -> bool {
-        self.0.get(&(id / 64)).is_some_and(|bits| bits >> (id % 64) & 1 == 1)
-    }
-}
-
-impl Hash for TxSet {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.iter().for_each(|word| word.hash(state));
-    }
-}
-
 /// The history of one transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct TransactionRecord {
@@ -107,7 +87,7 @@ pub struct TransactionRecord {
     /// A coordinator aborted although it had received every yes vote.
     pub aborted_despite_all_yes: bool,
     /// The nodes with a durable prepare record, and those with a durable commit record.
-    prepare_durable: NodeSet,
+    pub prepare_durable: NodeSet,
     decision_durable: NodeSet,
     /// The first node that sent a yes vote, or a commit decision, before its record was durable.
     pub early_yes: Option<NodeId>,
@@ -115,6 +95,14 @@ pub struct TransactionRecord {
     /// Whether any yes vote, or any commit decision, has been sent.
     pub sent_yes: bool,
     pub sent_commit: bool,
+    changed_at: Unhashed<Time>,
+}
+
+impl TransactionRecord {
+    /// Whether every participant that voted yes has ended the transaction. Only another event can then violate a property.
+    fn is_finished(&self) -> bool {
+        self.yes.difference(self.committed.union(self.aborted)).is_empty()
+    }
 }
 
 /// The number of records that a server has written since boot, and its unsynced prepare and commit records.
@@ -128,15 +116,13 @@ struct LogTail {
 /// The ghost state of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
+    /// The transactions that the properties check: all unfinished ones, and those that changed last.
     pub transactions: BTreeMap<TxId, TransactionRecord>,
-    /// The transactions whose records were dropped. A new record would lack their earlier votes and writes.
-    untracked: TxSet,
+    /// Finished transactions that have not changed since they were checked.
+    archive: ChunkedMap<TxId, TransactionRecord>,
     tails: LiteMap<NodeId, LogTail>,
-    changes: Vec<(TxId, Vec<(Account, u32)>)>,
-    reads: Vec<(TxId, Vec<Reading>)>,
-    pub multi_account_reads: u64,
-    /// A reader, and a transaction of which it saw only some writes.
-    pub fractured_read: Option<(TxId, TxId)>,
+    pub isolation: Isolation,
+    now: Unhashed<Time>,
     pub versions: Versions,
 }
 
@@ -148,13 +134,14 @@ pub struct Versions {
     pub outcomes: ChangeCount,
     /// Yes votes and commit decisions that were sent.
     pub announcements: ChangeCount,
-    /// Records that were added, and so also those that were dropped.
+    /// Records that were added, and so also those that were archived.
     pub records: ChangeCount,
 }
 
 impl Ghost {
     pub fn observe(&mut self, observation: &Observation<'_, TwoPhaseCommit>) {
         let node = observation.node;
+        self.now = Unhashed(observation.now);
         match observation.event {
             TraceEvent::Output { output } => self.on_output(node, output),
             TraceEvent::Wrote { record, .. } => self.on_wrote(node, record),
@@ -167,27 +154,41 @@ impl Ghost {
         }
     }
 
-    /// Returns `None` for a transaction that is no longer tracked.
-    fn record(&mut self, tx: TxId) -> Option<&mut TransactionRecord> {
-        if self.untracked.contains(tx) {
-            return None;
-        }
+    pub fn transaction(&self, tx: TxId) -> Option<&TransactionRecord> {
+        self.transactions.get(&tx).or_else(|| self.archive.get(tx))
+    }
+
+    /// Returns a record for a change. An archived one is brought back, so that it is checked again.
+    fn record(&mut self, tx: TxId) -> &mut TransactionRecord {
         if !self.transactions.contains_key(&tx) {
             self.versions.records.increment();
-            if self.transactions.len() >= MAX_TRACKED_TRANSACTIONS
-                && let Some((oldest, _)) = self.transactions.pop_first()
-            {
-                self.untracked.insert(oldest);
-            }
+            self.archive_oldest();
         }
-        Some(self.transactions.entry(tx).or_default())
+
+        let record = self.transactions.entry(tx).or_insert_with(|| self.archive.get(tx).cloned().unwrap_or_default());
+        record.changed_at = self.now;
+        record
+    }
+
+    /// Makes room for another record. One that changed at this instant may not have been checked yet, so it stays.
+    fn archive_oldest(&mut self) {
+        while self.transactions.len() >= MAX_CHECKED_TRANSACTIONS {
+            let checked = self.transactions.iter().filter(|(_, it)| it.is_finished() && it.changed_at != self.now);
+            let Some((&tx, record)) = checked.min_by_key(|(_, record)| record.changed_at.0) else { return };
+            self.archive.insert(tx, record.clone());
+            self.transactions.remove(&tx);
+        }
+    }
+
+    fn shorten_isolation(&mut self) {
+        self.isolation.shorten(&|tx| self.transactions.get(&tx).is_none_or(TransactionRecord::is_finished));
     }
 
     fn on_output(&mut self, node: NodeId, output: &Output) {
         match output {
             Output::Voted { tx, vote } => {
                 self.versions.votes.increment();
-                let Some(record) = self.record(*tx) else { return };
+                let record = self.record(*tx);
                 match vote {
                     Ballot::Yes => record.yes.insert(node),
                     Ballot::No(_) => record.no.insert(node),
@@ -196,7 +197,7 @@ impl Ghost {
             }
             Output::Decided { tx, commit, unanimous, participants } => {
                 self.versions.decisions.increment();
-                let Some(record) = self.record(*tx) else { return };
+                let record = self.record(*tx);
                 if *commit {
                     record.decided_commit.insert(node);
                     let lacking = participants.iter().find(|participant| {
@@ -210,24 +211,16 @@ impl Ghost {
             }
             Output::Ended { tx, commit } => {
                 self.versions.outcomes.increment();
-                let Some(record) = self.record(*tx) else { return };
+                let record = self.record(*tx);
                 if *commit { record.committed.insert(node) } else { record.aborted.insert(node) }
             }
             Output::Changed { tx, versions } => {
-                match self.changes.iter_mut().find(|(known, _)| known == tx) {
-                    Some((_, known)) => known.extend(versions.iter().copied()),
-                    None => self.changes.push((*tx, versions.clone())),
-                }
-                drop_oldest(&mut self.changes);
-                let changed = self.changes.iter().filter(|(writer, _)| writer == tx);
-                self.fractured_read = self.fractured_read.or_else(|| find_fractured_read(&self.reads, changed));
+                self.isolation.record_write(*tx, versions);
+                self.shorten_isolation();
             }
             Output::Read { tx, readings } if readings.len() > 1 => {
-                self.multi_account_reads += 1;
-                let read = [(*tx, readings.clone())];
-                self.fractured_read = self.fractured_read.or_else(|| find_fractured_read(&read, self.changes.iter()));
-                self.reads.extend(read);
-                drop_oldest(&mut self.reads);
+                self.isolation.record_read(*tx, readings);
+                self.shorten_isolation();
             }
             Output::Read { .. } => {}
         }
@@ -240,6 +233,7 @@ impl Ghost {
             Record::Prepared { tx, .. } => tail.unsynced.push((tail.written, *tx, false)),
             Record::Decided { tx, .. } => tail.unsynced.push((tail.written, *tx, true)),
             Record::Committed { .. }
+            | Record::CommittedInOnePhase { .. }
             | Record::Aborted { .. }
             | Record::Forgotten { .. }
             | Record::HeuristicDecision { .. }
@@ -251,7 +245,7 @@ impl Ghost {
         let Some(tail) = self.tails.get_mut(&node) else { return };
         let durable: Vec<_> = tail.unsynced.extract_if(.., |(record, _, _)| *record <= upto).collect();
         for (_, tx, is_decision) in durable {
-            let Some(record) = self.record(tx) else { continue };
+            let record = self.record(tx);
             if is_decision { record.decision_durable.insert(node) } else { record.prepare_durable.insert(node) }
         }
     }
@@ -260,7 +254,7 @@ impl Ghost {
         match body {
             Message::Vote { tx, vote: Ballot::Yes } => {
                 self.versions.announcements.increment();
-                let Some(record) = self.record(*tx) else { return };
+                let record = self.record(*tx);
                 record.sent_yes = true;
                 if !record.prepare_durable.contains(node) && record.early_yes.is_none() {
                     record.early_yes = Some(node);
@@ -269,7 +263,7 @@ impl Ghost {
             // Only the decider needs a commit record; peers merely relay the decision.
             Message::Decision { tx, commit: true } => {
                 self.versions.announcements.increment();
-                let Some(record) = self.record(*tx) else { return };
+                let record = self.record(*tx);
                 record.sent_commit = true;
                 if record.decided_commit.contains(node)
                     && !record.decision_durable.contains(node)
@@ -280,27 +274,5 @@ impl Ghost {
             }
             _ => {}
         }
-    }
-}
-
-/// Returns a reader that saw a transaction's write to one account but not to another, and that transaction.
-fn find_fractured_read<'a>(
-    reads: &[(TxId, Vec<Reading>)],
-    changes: impl Iterator<Item = &'a (TxId, Vec<(Account, u32)>)> + Clone,
-) -> Option<(TxId, TxId)> {
-    reads.iter().find_map(|(reader, readings)| {
-        let (writer, _) = changes.clone().find(|(_, versions)| {
-            let mut seen = readings.iter().filter_map(|(account, _, version)| {
-                versions.iter().find(|(changed, _)| changed == account).map(|(_, after)| version >= after)
-            });
-            seen.next().is_some_and(|first| seen.any(|other| other != first))
-        })?;
-        Some((*reader, *writer))
-    })
-}
-
-fn drop_oldest<T>(list: &mut Vec<T>) {
-    if list.len() > MAX_TRACKED_TRANSACTIONS {
-        list.remove(0);
     }
 }

@@ -10,7 +10,7 @@ use super::node::{Ctx, Server};
 use super::reason::AbortReason;
 
 impl Server {
-    /// Sends the client the result of the work. All locks stay held until it proceeds.
+    /// Sends the client the result of the work. All locks stay held until it proceeds or times out.
     pub fn keep_open(&mut self, tx: TxId, ctx: &mut Ctx<'_>) {
         let Some(global) = self.coordinated.get_mut(&tx) else { return };
         global.phase = Phase::Open;
@@ -25,6 +25,7 @@ impl Server {
     pub fn on_proceed(&mut self, tx: TxId, goal: Goal, ctx: &mut Ctx<'_>) {
         let Some(global) = self.coordinated.get_mut(&tx).filter(|global| global.is_undecided()) else { return };
         global.goal = global.goal.max(goal);
+        ctx.cancel_timer(Timer::Transaction(tx));
         match global.phase {
             Phase::Open if global.goal > Goal::Work => {
                 ctx.set_timer(Timer::VoteTimeout(tx), self.config.vote_timeout);

@@ -58,13 +58,16 @@ mod config;
 mod coordinator;
 mod describe;
 mod disk;
+mod execution;
 mod ghost;
 mod heuristic;
 mod input;
 mod interactive;
+mod isolation;
 mod message;
 mod node;
 mod numbering;
+mod one_phase;
 mod participant;
 mod projection;
 mod properties;
@@ -114,6 +117,8 @@ pub enum Timer {
     Inquiry(TxId),
     /// Client: the request timeout.
     Request,
+    /// Coordinator: the timeout of an open transaction.
+    Transaction(TxId),
 }
 
 impl ProtocolTypes for TwoPhaseCommit {
@@ -145,6 +150,7 @@ impl ProtocolTypes for TwoPhaseCommit {
             Timer::Resend(tx) => format!("resend {tx}"),
             Timer::WorkTimeout(tx) => format!("work timeout {tx}"),
             Timer::Inquiry(tx) => format!("inquiry {tx}"),
+            Timer::Transaction(tx) => format!("transaction timeout {tx}"),
             Timer::Request => "request".to_owned(),
         }
     }
@@ -167,6 +173,7 @@ impl Protocol for TwoPhaseCommit {
     const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const NEW_CLUSTER_OPTIONS: &'static str = "option statements sequential\n";
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)

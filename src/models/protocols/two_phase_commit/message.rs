@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use machines::bank::{Account, Step, Transaction};
-use sim::NodeId;
+use sim::{NodeId, Unhashed};
 use text::Inspect;
 
 use super::reason::AbortReason;
@@ -36,8 +36,8 @@ pub enum Message {
         order: Transaction,
         goal: Goal,
     },
-    /// Coordinator to participant: lock these accounts and compute the changes. If `is_open`, the participant then
-    /// waits for `Prepare` without a timeout.
+    /// Coordinator to participant: lock these accounts and compute the changes. It repeats the steps of any earlier
+    /// `Work`. If `is_open`, the participant then waits for `Prepare` until the transaction timeout.
     Work {
         tx: TxId,
         steps: Arc<[(Account, Step)]>,
@@ -46,6 +46,7 @@ pub enum Message {
     /// Participant to coordinator: the work is executed.
     Done {
         tx: TxId,
+        steps: Unhashed<u32>,
         readings: Vec<Reading>,
     },
     /// Coordinator to participant: phase one. `writers` are the peers to ask in the termination protocol.
@@ -76,7 +77,8 @@ pub enum Message {
         tx: TxId,
         coordinator: NodeId,
     },
-    /// The response to an `Inquiry` from a peer that does not know the outcome either.
+    /// The response to an `Inquiry` from a peer that does not know the outcome either. To a client: the result of a
+    /// one-phase commit was lost.
     Unknown {
         tx: TxId,
     },
@@ -98,6 +100,10 @@ pub enum Message {
     Outcome {
         number: u64,
         outcome: Result<Vec<Reading>, AbortReason>,
+    },
+    /// Coordinator to the only participant: decide alone. The response is `Ack` or a no vote.
+    CommitOnePhase {
+        tx: TxId,
     },
 }
 
@@ -125,6 +131,7 @@ pub const MESSAGES: &[&str] = &[
     "RESULT",
     "PROCEED",
     "ROLLBACK",
+    "COMMIT",
 ];
 
 impl Message {
@@ -144,6 +151,7 @@ impl Message {
             Message::WorkResult { .. } => 11,
             Message::Proceed { .. } => 12,
             Message::Rollback { .. } => 13,
+            Message::CommitOnePhase { .. } => 14,
         }
     }
 

@@ -14,6 +14,7 @@ use super::coordinator::GlobalTransaction;
 use super::disk::{HeuristicDecision, Outcomes, Stable};
 use super::message::{Message, TxId};
 use super::participant::LocalBranch;
+use super::reason::AbortReason;
 use super::{Input, Role, Timer, TwoPhaseCommit};
 
 pub type Ctx<'a> = Context<'a, TwoPhaseCommit>;
@@ -95,6 +96,7 @@ impl Server {
         server.recover_decisions(stable, ctx);
         server.recover_prepared(stable, ctx);
         server.recover_heuristics(stable, ctx);
+        server.scan_participants(ctx);
         server.drain_loopback(ctx);
         server
     }
@@ -106,6 +108,7 @@ impl Server {
             Event::Timer(Timer::Resend(tx)) => self.on_resend(tx, ctx),
             Event::Timer(Timer::WorkTimeout(tx)) => self.on_work_timeout(tx, ctx),
             Event::Timer(Timer::Inquiry(tx)) => self.on_inquiry_timer(tx, ctx),
+            Event::Timer(Timer::Transaction(tx)) => self.abort(tx, AbortReason::TransactionTimeout, ctx),
             Event::Timer(Timer::Request) => {}
             Event::Input(Input::VoteNo) => self.on_vote_no(ctx),
             Event::Input(Input::Abort) => self.on_operator_abort(ctx),
@@ -124,10 +127,11 @@ impl Server {
         match body {
             Message::Begin { tx, number, order, goal } => self.on_begin((from, number), tx, &order, goal, ctx),
             Message::Work { tx, steps, is_open } => self.on_work(from, tx, &steps, is_open, ctx),
-            Message::Done { tx, readings } => self.on_done(from, tx, readings, ctx),
+            Message::Done { tx, steps, readings } => self.on_done(from, tx, steps.0 as usize, readings, ctx),
             Message::Prepare { tx, writers } => self.on_prepare(from, tx, writers, ctx),
             Message::Vote { tx, vote } => self.on_vote(from, tx, vote, ctx),
             Message::Decision { tx, commit } => self.on_decision(from, tx, commit, ctx),
+            Message::CommitOnePhase { tx } => self.on_commit_one_phase(from, tx, ctx),
             Message::Ack { tx } => self.on_ack(from, tx, ctx),
             Message::Heuristic { tx, commit } => self.on_heuristic(from, tx, commit, ctx),
             Message::Inquiry { tx, coordinator } => self.on_inquiry(from, tx, coordinator, ctx),
@@ -163,6 +167,7 @@ impl Server {
         self.connected_peers.remove(&peer);
         self.on_participant_lost(peer, ctx);
         self.on_coordinator_lost(peer, ctx);
+        self.on_only_participant_lost(peer, ctx);
         self.on_client_lost(peer, ctx);
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::strict_locks::LockMode;
 use machines::bank::{Account, Change, Step};
-use sim::{NodeId, Time};
+use sim::{NodeId, Time, Unhashed};
 use text::Text;
 
 use super::Timer;
@@ -21,7 +21,7 @@ pub struct LocalBranch {
     pub coordinator: NodeId,
     pub state: BranchState,
     pub steps: Arc<[(Account, Step)]>,
-    /// The transaction is interactive, so there is no timeout after the work.
+    /// The transaction is interactive or has further statements, so only its own timeout applies after the work.
     is_open: bool,
     pub changes: Arc<[Change]>,
     /// The participants with writes; known from `Prepare` on.
@@ -87,7 +87,9 @@ impl Server {
         is_open: bool,
         ctx: &mut Ctx<'_>,
     ) {
-        if self.active.contains_key(&tx) || self.outcomes.get(tx).is_some() {
+        let is_repeated =
+            |active: &LocalBranch| active.state != BranchState::Working || steps.len() <= active.steps.len();
+        if self.active.get(&tx).is_some_and(is_repeated) || self.outcomes.get(tx).is_some() {
             self.note("{0} ignores a duplicate request for {1}", tx, ctx);
             return;
         }
@@ -133,11 +135,13 @@ impl Server {
         active.changes = changes;
         active.state = BranchState::Working;
         active.since = ctx.monotonic();
-        if active.is_open {
-            ctx.cancel_timer(Timer::WorkTimeout(tx));
-        } else {
-            ctx.set_timer(Timer::WorkTimeout(tx), self.config.work_timeout);
+        let timeout =
+            if active.is_open { self.config.variant().transaction_timeout } else { Some(self.config.work_timeout) };
+        match timeout {
+            Some(timeout) => ctx.set_timer(Timer::WorkTimeout(tx), timeout),
+            None => ctx.cancel_timer(Timer::WorkTimeout(tx)),
         }
+
         let read = active.steps.iter().filter(|(_, step)| *step == Step::Get);
         let readings: Vec<Reading> = read
             .map(|(account, _)| {
@@ -146,17 +150,13 @@ impl Server {
             })
             .collect();
         let coordinator = active.coordinator;
-        self.send_or_connect(coordinator, Message::Done { tx, readings }, ctx);
+        let steps = Unhashed(active.steps.len() as u32);
+        self.send_or_connect(coordinator, Message::Done { tx, steps, readings }, ctx);
     }
 
     pub fn on_prepare(&mut self, from: NodeId, tx: TxId, writers: Arc<[NodeId]>, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get_mut(&tx) else {
-            if self.outcomes.get(tx).is_none() {
-                self.note("{0} has lost the uncommitted changes of {1} and votes no", tx, ctx);
-                self.vote(from, tx, Ballot::No(AbortReason::WorkLost), ctx);
-                self.outcomes.insert(tx, Outcome::Aborted);
-            }
-            return;
+            return self.reject_lost_work(from, tx, ctx);
         };
         match active.state {
             BranchState::Working if self.votes_no_next => {
@@ -186,6 +186,15 @@ impl Server {
             | BranchState::Preparing
             | BranchState::Committing
             | BranchState::ResolvingHeuristically => {}
+        }
+    }
+
+    /// Votes no on a transaction that is not active, unless it has already ended here.
+    pub fn reject_lost_work(&mut self, from: NodeId, tx: TxId, ctx: &mut Ctx<'_>) {
+        if self.outcomes.get(tx).is_none() {
+            self.note("{0} has lost the uncommitted changes of {1} and votes no", tx, ctx);
+            self.vote(from, tx, Ballot::No(AbortReason::WorkLost), ctx);
+            self.outcomes.insert(tx, Outcome::Aborted);
         }
     }
 

@@ -83,9 +83,10 @@ impl TwoPhaseState {
             coordinator: match coordinated.map(|decided| decided.phase) {
                 Some(Phase::Committed | Phase::Forgotten | Phase::Heuristic) => TmState::Committed,
                 Some(Phase::Aborted(_)) => TmState::Aborted,
-                Some(Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared | Phase::Deciding) | None => {
-                    TmState::Init
-                }
+                Some(
+                    Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared | Phase::Deciding | Phase::Delegated,
+                )
+                | None => TmState::Init,
             },
             received: bits(&|id| branch(id).is_some_and(|branch| branch.vote == Some(Ballot::Yes))),
             late: bits(&|id| branch(id).is_some_and(|branch| branch.late)),

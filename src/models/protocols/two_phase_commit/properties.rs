@@ -157,7 +157,9 @@ fn lost(world: &TwoPhaseWorld, tx: TxId, record: &TransactionRecord) -> NodeSet 
         let stable = world.host(*id).disk.stable();
         let is_on_disk = stable.outcomes.get(tx).is_some() || stable.prepared.contains_key(&tx);
         let is_open = || matches!(world.node(*id), Some(Node::Server(server)) if server.active.contains_key(&tx));
-        !is_on_disk && !is_open() && stable.outcomes.covers(tx)
+        // A participant drops old outcomes, but it cannot have committed without a prepare record.
+        let may_have_ended = record.prepare_durable.contains(*id) && !stable.outcomes.covers(tx);
+        !is_on_disk && !is_open() && !may_have_ended
     };
     record.yes.iter().filter(has_lost).collect()
 }
@@ -265,7 +267,7 @@ fn commit_is_durable_before_send(world: &TwoPhaseWorld) -> PropertyResult {
     )
 }
 
-/// Sums the durable balances as if every decided commit had reached all of its participants.
+/// Sums the durable balances as if every decided commit had reached the participants that are still in doubt.
 fn total_balance_is_preserved(world: &TwoPhaseWorld) -> PropertyResult {
     let config = world.config();
     let accounts = || (0..26).map(Account);
@@ -278,7 +280,7 @@ fn total_balance_is_preserved(world: &TwoPhaseWorld) -> PropertyResult {
             stable
                 .prepared
                 .keys()
-                .filter(|tx| world.ghost().transactions.get(tx).is_some_and(|record| !record.committed.is_empty())),
+                .filter(|tx| world.ghost().transaction(**tx).is_some_and(|record| !record.committed.is_empty())),
         );
     }
     let (mut sum, mut written, mut changed) = (0, 0, false);
@@ -289,7 +291,10 @@ fn total_balance_is_preserved(world: &TwoPhaseWorld) -> PropertyResult {
             sum += cell.balance;
             changed |= cell.version > 0;
         }
-        for (_, prepared) in stable.prepared.iter().filter(|(tx, _)| committed.contains(tx)) {
+
+        // An abort record is not forced, so the prepare record of an aborted branch can still be on disk.
+        let has_aborted = |tx| world.ghost().transaction(tx).is_some_and(|record| record.aborted.contains(id));
+        for (_, prepared) in stable.prepared.iter().filter(|(tx, _)| committed.contains(tx) && !has_aborted(**tx)) {
             sum += prepared.changes.iter().filter(|change| change.moves).map(|change| change.by).sum::<i64>();
             changed = true;
         }
@@ -306,13 +311,13 @@ fn total_balance_is_preserved(world: &TwoPhaseWorld) -> PropertyResult {
 }
 
 fn no_fractured_reads(world: &TwoPhaseWorld) -> PropertyResult {
-    let ghost = world.ghost();
-    match ghost.fractured_read {
+    let isolation = &world.ghost().isolation;
+    match isolation.fractured_read {
         Some((reader, writer)) => PropertyResult::Violated {
             message: text!("{reader} read only some of the writes of {writer}"),
             nodes: Vec::new(),
         },
-        None if ghost.multi_account_reads == 0 => PropertyResult::Vacuous,
+        None if isolation.multi_account_reads == 0 => PropertyResult::Vacuous,
         None => PropertyResult::Holds,
     }
 }

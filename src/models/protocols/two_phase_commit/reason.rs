@@ -17,6 +17,7 @@ pub enum AbortReason {
     VotedNo,
     LockWaitTimeout,
     PrepareTimeout,
+    TransactionTimeout,
 }
 
 impl AbortReason {
@@ -34,6 +35,7 @@ impl AbortReason {
             AbortReason::VotedNo => "a participant was told to vote no",
             AbortReason::LockWaitTimeout => "lock wait timeout",
             AbortReason::PrepareTimeout => "a participant timed out waiting for PREPARE",
+            AbortReason::TransactionTimeout => "transaction timeout",
         }
     }
 }
@@ -53,6 +55,7 @@ impl Hash for AbortReason {
             AbortReason::VotedNo => "a participant was told to vote no",
             AbortReason::LockWaitTimeout => "a lock did not come free in time",
             AbortReason::PrepareTimeout => "a participant was not asked to vote in time",
+            AbortReason::TransactionTimeout => "transaction timeout",
         };
         key.hash(state);
     }

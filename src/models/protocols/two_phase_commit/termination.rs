@@ -76,9 +76,9 @@ impl Server {
     fn outcome_as_coordinator(&self, tx: TxId) -> InquiryResult {
         match self.coordinated.get(&tx).map(|global| global.phase) {
             Some(Phase::Committed) => InquiryResult::Commit,
-            Some(Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared | Phase::Deciding) => {
-                InquiryResult::Undecided
-            }
+            Some(
+                Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared | Phase::Deciding | Phase::Delegated,
+            ) => InquiryResult::Undecided,
             Some(Phase::Aborted(_) | Phase::Forgotten | Phase::Heuristic) | None => InquiryResult::Abort,
         }
     }
@@ -104,7 +104,7 @@ impl Server {
 
     pub fn on_unknown(&mut self, from: NodeId, tx: TxId, ctx: &mut Ctx<'_>) {
         let Some(active) = self.active.get(&tx).filter(|active| active.state == BranchState::Prepared) else { return };
-        ctx.mark_as(PEER_IN_DOUBT, "peer {1} is also in doubt about tx{0}", [tx.0.into(), from.into()]);
+        ctx.mark_as(PEER_IN_DOUBT, "peer {1} does not know the outcome of tx{0}", [tx.0.into(), from.into()]);
         if active.inquiries <= 2 {
             ctx.note("{0} does not know the outcome of {1} either", [from.into(), tx.to_string().into()]);
         }

@@ -1,6 +1,6 @@
 //! The facts for a resilience report.
 
-use describe::assessment::{AssessmentProfile, SteadyWorkload, Tuning};
+use describe::assessment::{AssessmentProfile, LINUX_TRANSPORT_TIMEOUT, SteadyWorkload, Tuning};
 use sim::Settings;
 use text::{Text, text};
 
@@ -12,6 +12,8 @@ const MAX_SESSION_TICKS: u64 = 20;
 
 pub const PROFILE: AssessmentProfile = AssessmentProfile {
     system: "zab",
+    // Measured on ZooKeeper 3.8.0 with an almost empty tree.
+    defaults: &[("start_time", "2700ms"), LINUX_TRANSPORT_TIMEOUT],
     workloads: &[SteadyWorkload::replicated("writes", None)],
     fixed_options: &[("spares", "0")],
     elected: ESTABLISHED,

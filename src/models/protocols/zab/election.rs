@@ -15,6 +15,10 @@ use super::message::{ELECTION_CHANNEL, Message};
 use super::server::{Ctx, Phase, Server};
 use super::zxid::Zxid;
 
+/// The time to process a notification whose reply will be answered in turn. CPU time is otherwise not modelled, but here
+/// nothing else limits the rate. ZooKeeper 3.8.0 made about 4,000 such round trips in 30 s.
+const ECHO_DELAY: Span = Span(6_500);
+
 /// A candidate, and how recent its history is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]
 pub struct Vote {
@@ -199,9 +203,10 @@ impl<M: Machine> Server<M> {
         }
         if !self.journal.quorum_configs().is_voter(from) {
             // A non-voter gets a reply, but its vote is ignored.
-            let reply = self.own_notification();
-            self.send_notification(from, reply, ctx);
-            return;
+            let is_behind =
+                is_looking && (self.round < notification.round || notification.state != ServerState::Looking);
+            let may_echo = is_behind || !notification.members.is_voter(self.me);
+            return if may_echo { ctx.set_timer(Timer::Reply(from), ECHO_DELAY) } else { self.reply_to(from, ctx) };
         }
         let round = self.round;
         match &mut self.phase {
@@ -210,17 +215,19 @@ impl<M: Machine> Server<M> {
             }
             Phase::Looking(_) => {
                 if notification.state == ServerState::Looking && notification.round < round {
-                    let reply = self.own_notification();
-                    self.send_notification(from, reply, ctx);
+                    self.reply_to(from, ctx);
                 }
                 self.process_notification(from, notification, ctx);
             }
             _ if notification.state == ServerState::Looking => {
-                let reply = self.own_notification();
-                self.send_notification(from, reply, ctx);
+                self.reply_to(from, ctx);
             }
             _ => {}
         }
+    }
+
+    pub fn reply_to(&mut self, peer: NodeId, ctx: &mut Ctx<'_, M>) {
+        self.send_notification(peer, self.own_notification(), ctx);
     }
 
     fn process_notification(&mut self, from: NodeId, notification: Notification, ctx: &mut Ctx<'_, M>) {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use sim::{NodeId, Protocol, World};
 
 use super::machine::KeyValue;
-use super::server::{Node, Phase, Server};
+use super::server::{Node, Server};
 use super::{Config, Machine, Members, Stable, Zab};
 
 /// A system that runs Zab.
@@ -62,37 +62,4 @@ pub fn survives_disk_loss<P: ZabSystem>(world: &World<P>, id: NodeId) -> bool {
         && members.is_voter(id)
         && members.has_quorum(&|other| other != id)
         && config.server_ids().all(|other| state(other) == state(id))
-}
-
-/// Whether servers may answer each other without a pause, as they do in ZooKeeper.
-///
-/// After a reconfig, two non-voters answer each other's notifications (`validVoter(response.sid)` in
-/// `FastLeaderElection`). A server whose `acceptedEpoch` is above the leader's epoch keeps joining and leaving that leader.
-pub fn may_send_endlessly<P: ZabSystem>(world: &World<P>) -> bool {
-    let config = P::zab_config(world.config());
-    let servers = || config.server_ids().filter_map(|id| P::zab_server(world.node(id)?));
-    let leader_epochs = servers().filter_map(|server| match &server.phase {
-        Phase::Leading(leader) if leader.is_established() => Some(leader.epoch),
-        _ => None,
-    });
-    *active_members(world) != Members::initial(config)
-        || leader_epochs.max().is_some_and(|epoch| servers().any(|server| server.journal.accepted_epoch() > epoch))
-}
-
-/// Whether every candidate needs the vote of a server that has missed the reconfig which adds it, and is in a later round.
-/// That server ignores votes of earlier rounds. It has no vote of its own, so the candidates ignore its notifications and
-/// never reach its round (`validVoter(n.leader)` in `FastLeaderElection.lookForLeader`).
-pub fn is_blocked_by_reconfig<P: ZabSystem>(world: &World<P>) -> bool {
-    let server = |id: NodeId| P::zab_server(world.node(id)?);
-    let has_vote =
-        |server: &Server<P::Machine>| !matches!(&server.phase, Phase::Looking(looking) if looking.proposal.is_none());
-    let can_win = |candidate: &Server<P::Machine>| {
-        let ignores = |id| server(id).is_some_and(|other| !has_vote(other) && other.round > candidate.round);
-        candidate.journal.quorum_configs().has_quorum(&|id| !ignores(id))
-    };
-    // A removed server can also have a vote, but the voters ignore its notifications.
-    let is_candidate =
-        |server: &&Server<P::Machine>| has_vote(server) && server.journal.quorum_configs().is_voter(server.me);
-    let candidates = || P::zab_config(world.config()).server_ids().filter_map(server).filter(is_candidate);
-    candidates().next().is_some() && !candidates().any(can_win)
 }

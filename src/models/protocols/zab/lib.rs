@@ -60,6 +60,7 @@ mod election;
 pub mod embedding;
 mod ghost;
 mod input;
+pub mod known_problems;
 pub mod leader;
 pub mod learner;
 pub mod log;
@@ -164,6 +165,8 @@ pub enum Timer {
     Request,
     /// Client: try the next server.
     Retry,
+    /// The reply to this non-voter's notification is ready.
+    Reply(NodeId),
 }
 
 impl<M: Machine> ProtocolTypes for Zab<M> {
@@ -198,9 +201,14 @@ impl<M: Machine> ProtocolTypes for Zab<M> {
         record.file()
     }
 
+    fn is_processing_delay(timer: &Timer) -> bool {
+        matches!(timer, Timer::Reply(_))
+    }
+
     fn timer_name(timer: &Timer) -> String {
         let name = match timer {
             Timer::Elect(leader) => return format!("elect n{}", leader.0 + 1),
+            Timer::Reply(peer) => return format!("reply n{}", peer.0 + 1),
             Timer::Notify => "notify",
             Timer::Finalize => "finalize",
             Timer::Read => "read",
@@ -231,6 +239,7 @@ impl Protocol for Zab {
     const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const KNOWN_PROBLEMS: &'static [&'static sim::KnownProblem] = known_problems::ALL;
 
     fn validate(settings: &Settings) -> Result<(), InvalidSetting> {
         Config::new(settings).validate()

@@ -6,8 +6,9 @@ use sim::{NodeId, Property, PropertyResult, World};
 use text::{Text, text};
 
 use super::Zab;
-use super::embedding::{ZabSystem, active_members, is_blocked_by_reconfig};
+use super::embedding::{ZabSystem, active_members};
 use super::ghost::Invariant;
+use super::known_problems::{EPOCH_AHEAD, blocked_election};
 use super::leader::LeaderPhase;
 use super::server::{Phase, Server};
 use super::zxid::Zxid;
@@ -94,14 +95,12 @@ pub const PROPERTIES: &[Property<Zab>] = &[
     .with_inputs(ghost_version),
     Property::eventually(
         "leader_has_a_quorum",
-        "Once faults have healed, a leader is established and a quorum follows it, unless an unfinished reconfig blocks \
-         the election",
+        "Once faults have healed, a leader is established and a quorum follows it",
         leader_has_a_quorum,
     ),
     Property::eventually(
         "all_servers_catch_up",
-        "Once faults have healed, every server catches up with the leader, unless its acceptedEpoch is higher than the \
-         leader's epoch or an unfinished reconfig blocks the election",
+        "Once faults have healed, every server catches up with the leader",
         all_servers_catch_up,
     ),
 ];
@@ -198,14 +197,11 @@ fn leadership(world: &World<Zab>) -> PropertyResult {
     if leaders.is_empty() { PropertyResult::Vacuous } else { PropertyResult::Holds }
 }
 
-/// The number of recent epochs that are checked.
-const CHECKED_EPOCHS: usize = 6;
-
 /// Checks only the last transaction of each epoch. By `zxids_contiguous`, a log that has it also has the earlier ones.
 fn committed_on_a_quorum(world: &World<Zab>) -> PropertyResult {
     let mut result = PropertyResult::Vacuous;
     let members = active_members(world);
-    for (_, zxid) in world.ghost().last_of_epoch.iter().rev().take(CHECKED_EPOCHS) {
+    for (_, zxid) in world.ghost().last_of_epoch.iter().rev() {
         result = PropertyResult::Holds;
         if !members.has_quorum(&|id| is_on_disk(world, id, *zxid)) {
             let voters = members.voters.len();
@@ -290,6 +286,11 @@ fn log_is_contiguous(world: &World<Zab>, id: NodeId) -> PropertyResult {
 
 /// The leader of the highest epoch, if it still leads.
 pub fn established_leader(world: &World<Zab>) -> Option<(NodeId, u32)> {
+    if world.has_lost_disk() {
+        let leaders = servers(world).filter_map(|id| acting_leader(world, id)).filter(|leader| leader.is_established);
+        return leaders.map(|leader| (leader.id, leader.epoch)).max_by_key(|(_, epoch)| *epoch);
+    }
+
     let newest = world.ghost().latest_leadership()?;
     match &server(world, newest.leader)?.phase {
         Phase::Leading(leader) if leader.is_established() && leader.epoch == newest.epoch => {
@@ -308,17 +309,16 @@ fn is_following(world: &World<Zab>, id: NodeId, leader: NodeId) -> bool {
 
 /// The result of a liveness property while there is no leader.
 fn result_without_leader(world: &World<Zab>) -> PropertyResult {
-    if is_blocked_by_reconfig(world) {
-        PropertyResult::Vacuous
-    } else {
-        violated(text!("there is no leader"), Vec::new())
-    }
+    let unexplained = || violated(text!("there is no leader"), Vec::new());
+    blocked_election(world).map_or_else(unexplained, PropertyResult::KnownProblem)
 }
 
-/// Does not apply with an oracle, which may name different leaders to different servers forever.
+/// An oracle may name different leaders to different servers forever.
+const WITH_ORACLE: PropertyResult = PropertyResult::Unchecked("not checked with an election oracle");
+
 fn leader_has_a_quorum(world: &World<Zab>) -> PropertyResult {
     if world.config().uses_oracle {
-        return PropertyResult::Vacuous;
+        return WITH_ORACLE;
     }
     let Some((leader, _)) = established_leader(world) else { return result_without_leader(world) };
     let members = active_members(world);
@@ -336,13 +336,16 @@ fn leader_has_a_quorum(world: &World<Zab>) -> PropertyResult {
 
 fn all_servers_catch_up(world: &World<Zab>) -> PropertyResult {
     if world.config().uses_oracle {
-        return PropertyResult::Vacuous;
+        return WITH_ORACLE;
     }
     let Some((leader, epoch)) = established_leader(world) else { return result_without_leader(world) };
     let committed = server(world, leader).map_or(Zxid::ZERO, |server| server.applied.zxid);
+
+    let mut result = PropertyResult::Holds;
     for id in servers(world) {
         let Some(server) = server(world, id) else { continue };
         if server.journal.accepted_epoch() > epoch {
+            result = PropertyResult::KnownProblem(EPOCH_AHEAD);
             continue;
         }
         if !is_following(world, id, leader) || server.applied.zxid != committed {
@@ -354,5 +357,5 @@ fn all_servers_catch_up(world: &World<Zab>) -> PropertyResult {
             return violated(message, vec![id]);
         }
     }
-    PropertyResult::Holds
+    result
 }

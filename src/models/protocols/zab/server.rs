@@ -202,6 +202,7 @@ impl<M: Machine> Server<M> {
     fn on_timer(&mut self, timer: Timer, ctx: &mut Ctx<'_, M>) {
         match timer {
             Timer::Notify => self.on_notification_timeout(ctx),
+            Timer::Reply(peer) => self.reply_to(peer, ctx),
             Timer::Finalize => self.on_finalize_timeout(ctx),
             Timer::Elect(leader) => self.on_oracle(leader, ctx),
             Timer::Read => self.return_to_looking("the connection to the leader timed out", ctx),

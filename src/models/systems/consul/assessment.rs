@@ -1,6 +1,6 @@
 //! The facts for a resilience report.
 
-use describe::assessment::{AssessmentProfile, Guidance, Risk, SteadyWorkload, Tuning};
+use describe::assessment::{AssessmentProfile, Guidance, LINUX_TRANSPORT_TIMEOUT, Risk, SteadyWorkload, Tuning};
 use sim::{Settings, Span};
 use text::text;
 
@@ -11,6 +11,7 @@ const MAX_RTT: Span = Span::millis(50);
 
 pub const PROFILE: AssessmentProfile = AssessmentProfile {
     system: "consul",
+    defaults: &[("start_time", "1s"), LINUX_TRANSPORT_TIMEOUT],
     workloads: &[SteadyWorkload::replicated("writes", Some("session locks"))],
     fixed_options: &[("datacenters", "1"), ("spares", "0"), ("instances", "0"), ("standby", "0"), ("callers", "0")],
     failure_timeout: |settings| Config::new(settings).raft.election_timeout,

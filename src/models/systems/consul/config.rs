@@ -10,7 +10,7 @@ use crate::rpc::Datacenter;
 use crate::{Ctx, Output};
 
 const OWN_OPTIONS: &[OptionSpec] = &[
-    OptionSpec::number("servers", "3", 3, 7, "Number of servers"),
+    OptionSpec::number("servers", "3", 1, 7, "Number of servers"),
     OptionSpec::number("spares", "0", 0, 3, "Number of spare servers, which start powered off"),
     OptionSpec::number("clients", "3", 0, 30, "Number of client agents, not counting service instances and callers"),
     OptionSpec::number(
@@ -350,6 +350,13 @@ impl Config {
 
     pub fn datacenter(&self, id: NodeId) -> Datacenter {
         if self.raft.has_two_clusters && self.lan.is_outsider(id) { Datacenter::Dc2 } else { Datacenter::Dc1 }
+    }
+
+    /// A restarted server also joins the members in its Serf snapshot, which the spares stand for. That matters only
+    /// if they can outlast all initial servers.
+    pub fn server_lan(&self, is_restart: bool) -> swim::Config {
+        let joins_spares = is_restart && self.raft.voters < 3 && !self.raft.has_two_clusters;
+        if joins_spares { swim::Config { seeds: self.raft.server_count(), ..self.lan } } else { self.lan }
     }
 
     /// Whether a server starts powered off.

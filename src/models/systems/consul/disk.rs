@@ -30,11 +30,13 @@ pub struct Stable {
     pub resource: StoredFence,
     /// `None` if the file has been deleted.
     pub node_id: Option<u64>,
+    /// Whether Raft's files, which have the configuration of the first bootstrap, have ever been deleted.
+    pub has_lost_raft_data: bool,
 }
 
 impl Default for Stable {
     fn default() -> Stable {
-        Stable { node_id: Some(INITIAL_NODE_ID), ..Stable::wiped() }
+        Stable { node_id: Some(INITIAL_NODE_ID), has_lost_raft_data: false, ..Stable::wiped() }
     }
 }
 
@@ -59,7 +61,13 @@ impl From<AcceptedWrite> for Record {
 impl Stable {
     /// An empty data directory.
     pub fn wiped() -> Stable {
-        Stable { raft: raft::Stable::default(), services: Vec::new(), resource: StoredFence::default(), node_id: None }
+        Stable {
+            raft: raft::Stable::default(),
+            services: Vec::new(),
+            resource: StoredFence::default(),
+            node_id: None,
+            has_lost_raft_data: true,
+        }
     }
 
     /// Applies a record that has become durable.
@@ -78,7 +86,10 @@ impl Stable {
             SERVICES_FILE => self.services.clear(),
             RESOURCE_FILE => self.resource = StoredFence::default(),
             NODE_ID_FILE => self.node_id = None,
-            _ => self.raft = raft::Stable::default(),
+            _ => {
+                self.raft = raft::Stable::default();
+                self.has_lost_raft_data = true;
+            }
         }
     }
 }

@@ -119,6 +119,8 @@ pub enum Timer {
     Watchdog(u64),
     /// Agent: the timeout of a write to the resource.
     Write(u64),
+    /// Empty server: asks the others again whether they have a configuration.
+    Bootstrap,
 }
 
 /// An operation in a client's history.
@@ -245,6 +247,7 @@ impl ProtocolTypes for Consul {
             Timer::SessionExpiry(_) => "session expiry".to_owned(),
             Timer::ServerHealth => "server health".to_owned(),
             Timer::Autopilot => "autopilot".to_owned(),
+            Timer::Bootstrap => "bootstrap".to_owned(),
             Timer::Shutdown => "shutdown".to_owned(),
             Timer::AntiEntropy => "anti-entropy".to_owned(),
             Timer::Watch(_) => "watch backoff".to_owned(),
@@ -294,6 +297,8 @@ impl Protocol for Consul {
     const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const KNOWN_PROBLEMS: &'static [&'static sim::KnownProblem] =
+        &[raft::known_problems::ELECTION_BLOCKED, properties::STUCK_LEAVING, properties::WATCH_STALLED];
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
     const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
     const RECOVERY_MILESTONES: &'static [&'static str] =

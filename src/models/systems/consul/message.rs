@@ -34,6 +34,11 @@ pub enum Message {
         id: u64,
         is_accepted: bool,
     },
+    /// `Status.Peers`, from a server that may bootstrap.
+    GetPeers,
+    Peers {
+        has_configuration: bool,
+    },
 }
 
 /// A message on a yamux session.
@@ -90,6 +95,8 @@ impl Message {
                 Frame::Ping => 3,
                 Frame::Pong => 4,
             },
+            Message::GetPeers => 0,
+            Message::Peers { .. } => 1,
             Message::Write { .. } => 7,
             Message::Written { .. } => 8,
         };
@@ -107,7 +114,11 @@ impl Message {
             Message::WanGossip(message) => shifted(message, gossip::WAN_CHANNEL),
             Message::Service(message) => <services::Services as ProtocolTypes>::route(message),
             Message::Rpc { channel, .. } => Route::Stream(*channel),
-            Message::NodeId(_) | Message::Write { .. } | Message::Written { .. } => Route::Datagram,
+            Message::NodeId(_)
+            | Message::GetPeers
+            | Message::Peers { .. }
+            | Message::Write { .. }
+            | Message::Written { .. } => Route::Datagram,
         }
     }
 
@@ -130,7 +141,11 @@ impl Message {
                 Frame::Error { .. } => false,
                 Frame::Ping | Frame::Pong => true,
             },
-            Message::NodeId(_) | Message::Write { .. } | Message::Written { .. } => false,
+            Message::NodeId(_)
+            | Message::GetPeers
+            | Message::Peers { .. }
+            | Message::Write { .. }
+            | Message::Written { .. } => false,
         }
     }
 }

@@ -113,7 +113,7 @@ impl ServiceSystem for Consul {
         &ghost.services
     }
 
-    fn is_election_blocked(world: &World<Consul>) -> bool {
-        raft::properties::is_election_blocked(world)
+    fn blocked_election(world: &World<Consul>) -> Option<&'static sim::KnownProblem> {
+        raft::known_problems::blocked_election(world)
     }
 }

@@ -4,7 +4,7 @@
 use machines::Machine;
 use raft::embedding::{leader, servers};
 use sim::random::mix;
-use sim::{NodeId, Property, PropertyResult, Span, World, concat_slices};
+use sim::{KnownProblem, NodeId, Property, PropertyResult, Span, World, concat_slices};
 use text::{Text, text};
 
 use super::client::Client;
@@ -14,6 +14,22 @@ use super::rpc::Datacenter;
 use super::server::{CallState, Replica};
 use super::store::StoreReply;
 use super::{Consul, Node};
+
+/// Serf's `handleNodeJoin`.
+pub const STUCK_LEAVING: &KnownProblem = &KnownProblem {
+    name: "member_stuck_leaving",
+    summary: "a running member is missing from the catalog",
+    explanation: "The leader heard of a forced leave before it saw the member join, so it lists the member as \
+        leaving and does not register it. That lasts until the member joins again.",
+};
+
+/// `canRetry`, and `ErrNotFound` in a blocking query.
+pub const WATCH_STALLED: &KnownProblem = &KnownProblem {
+    name: "watch_waits_for_timeout",
+    summary: "a watch is outdated until its query times out",
+    explanation: "The query waits on a server that has been removed, or from a higher index than the store's, as \
+        after a snapshot restore. The server keeps it until its wait time ends.",
+};
 
 fn clients(world: &World<Consul>) -> impl Iterator<Item = (NodeId, &Client)> {
     world.roster().ids().filter_map(|id| match world.node(id) {
@@ -27,7 +43,8 @@ fn violated(message: Text, node: NodeId) -> PropertyResult {
 }
 
 fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
-    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let Some(leader) = leader(world) else { return PropertyResult::NEEDS_LEADER };
+    let mut result = PropertyResult::Holds;
     for id in world.roster().ids() {
         let name = world.roster().name(id);
         if world.config().datacenter(id) == Datacenter::Dc2 || world.node(id).is_some_and(|node| node.lan().is_none()) {
@@ -36,11 +53,13 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
         // Serf lists a new member as leaving if it has buffered a leave intent for it (`handleNodeJoin`). Unless the
         // member sends a later join intent, that lasts, and the leader does not reconcile it.
         let status = world.node(leader.me).and_then(Node::lan).map(|lan| lan.peer(id).status);
-        if status == Some(swim::Status::Leaving) && world.host(id).is_up() {
-            continue;
-        }
         let listed = leader.machine.catalog.nodes.get(name).is_some_and(|node| node.is_alive);
-        if listed != world.host(id).is_up() {
+        if !listed && status == Some(swim::Status::Leaving) && world.host(id).is_up() {
+            let own_status = world.node(id).and_then(Node::lan).map(|lan| lan.peer(id).status);
+            if own_status == Some(swim::Status::Alive) {
+                result = PropertyResult::KnownProblem(STUCK_LEAVING);
+            }
+        } else if listed != world.host(id).is_up() {
             let message = match listed {
                 true => text!("the catalog lists {name} as alive, but it is down"),
                 false => text!("the catalog does not list {name} as alive, but it is running"),
@@ -48,11 +67,11 @@ fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
             return violated(message, id);
         }
     }
-    PropertyResult::Holds
+    result
 }
 
 fn catalog_matches_local_services(world: &World<Consul>) -> PropertyResult {
-    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let Some(leader) = leader(world) else { return PropertyResult::NEEDS_LEADER };
     let mut result = PropertyResult::Vacuous;
     for (id, client) in clients(world) {
         let name = world.roster().name(id);
@@ -102,10 +121,19 @@ fn check_watches(world: &World<Consul>, is_due: &dyn Fn(&Watch, &StoreReply, &Re
 }
 
 fn watches_converge(world: &World<Consul>) -> PropertyResult {
-    check_watches(world, &|watch, current, leader| {
+    if leader(world).is_none() {
+        return PropertyResult::NEEDS_LEADER;
+    }
+    let is_stalled = |watch: &Watch, current: &StoreReply, leader: &Replica| {
         let is_rewound = leader.machine.restores > 0 && watch.index > current.index;
-        !is_rewound && !awaits_query_timeout(world, watch, current, leader)
-    })
+        is_rewound || awaits_query_timeout(world, watch, current, leader)
+    };
+
+    let stalled = match check_watches(world, &is_stalled) {
+        PropertyResult::Violated { .. } => PropertyResult::KnownProblem(WATCH_STALLED),
+        result => result,
+    };
+    PropertyResult::all([check_watches(world, &|watch, current, leader| !is_stalled(watch, current, leader)), stalled])
 }
 
 /// Whether a server keeps the watch's query until its wait time ends, as Consul does in two cases:
@@ -165,7 +193,7 @@ fn holders_have_sessions(world: &World<Consul>) -> PropertyResult {
 
 /// A session is orphaned when its agent has restarted or has given up the lock.
 fn no_lock_is_orphaned(world: &World<Consul>) -> PropertyResult {
-    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let Some(leader) = leader(world) else { return PropertyResult::NEEDS_LEADER };
     let mut result = PropertyResult::Vacuous;
     for (key, session) in leader.machine.keys.iter().filter_map(|(key, entry)| Some((key, entry.session?))) {
         result = PropertyResult::Holds;
@@ -258,7 +286,7 @@ const OWN_PROPERTIES: &[Property<Consul>] = &[
     ),
     Property::eventually(
         "watches_converge",
-        "After faults heal, every watch has the store's current result, unless its query waits on a removed server or blocks from a higher index than its result had",
+        "After faults heal, every watch has the store's current result",
         watches_converge,
     ),
 ];

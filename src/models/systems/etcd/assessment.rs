@@ -1,6 +1,6 @@
 //! The facts for a resilience report.
 
-use describe::assessment::{AssessmentProfile, Guidance, SteadyWorkload, Tuning};
+use describe::assessment::{AssessmentProfile, Guidance, LINUX_TRANSPORT_TIMEOUT, SteadyWorkload, Tuning};
 use sim::{Settings, Span};
 use text::text;
 
@@ -8,6 +8,7 @@ use crate::config::Config;
 
 pub const PROFILE: AssessmentProfile = AssessmentProfile {
     system: "etcd",
+    defaults: &[("start_time", "1s"), LINUX_TRANSPORT_TIMEOUT],
     workloads: &[SteadyWorkload::replicated("writes", Some("leases and their locks"))],
     fixed_options: &[("spares", "0"), ("instances", "0"), ("standby", "0"), ("callers", "0")],
     voters_option: "members",
@@ -41,6 +42,7 @@ pub const PROFILE: AssessmentProfile = AssessmentProfile {
     evidence: "systems/etcd#conformance",
     assumptions: &[
         "Clients behave like clientv3: they spread requests over their endpoints, and never repeat a write that was sent",
+        "gRPC keepalive is on, as in Kubernetes' client. A plain clientv3 has none, and keeps using a silent member until TCP gives up",
     ],
     ..raft::assessment::PROFILE
 };

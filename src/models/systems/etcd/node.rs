@@ -132,8 +132,8 @@ impl ServiceSystem for Etcd {
         &ghost.services
     }
 
-    fn is_election_blocked(world: &World<Etcd>) -> bool {
-        raft::properties::is_election_blocked(world)
+    fn blocked_election(world: &World<Etcd>) -> Option<&'static sim::KnownProblem> {
+        raft::known_problems::blocked_election(world)
     }
 
     /// A put that timed out can be applied after the put of the next session. The key then expires with the old lease.

@@ -31,7 +31,7 @@ fn healthy_clients_keep_leases(world: &World<Etcd>) -> PropertyResult {
 }
 
 fn caches_converge(world: &World<Etcd>) -> PropertyResult {
-    let Some(leader) = leader(world) else { return PropertyResult::Vacuous };
+    let Some(leader) = leader(world) else { return PropertyResult::NEEDS_LEADER };
     let mut result = PropertyResult::Vacuous;
     for id in world.roster().ids() {
         let Some(Node::Client(client)) = world.node(id) else { continue };

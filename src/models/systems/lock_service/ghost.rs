@@ -1,8 +1,6 @@
 //! Ghost state: that of `lock_queue`, fed in log order, and the digests of the table's replicas.
 
-use std::collections::BTreeMap;
-
-use sim::{NodeId, Observation, TraceEvent};
+use sim::{ChunkedMap, NodeId, Observation, TraceEvent};
 use text::{Text, text};
 use zab::Zxid;
 
@@ -19,8 +17,6 @@ pub enum Output {
     Lock { at: Option<Zxid>, output: lock_queue::Output },
 }
 
-const MAX_TRACKED_DIGESTS: usize = 256;
-
 /// The ghost state of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ghost {
@@ -29,14 +25,15 @@ pub struct Ghost {
     leader: Option<(u32, NodeId)>,
     /// The zxid at which the newest leader took over. Lock events up to it are late reports from a former leader.
     leader_start_zxid: Zxid,
-    digests: BTreeMap<Zxid, u64>,
+    /// A replica can lag by any number of operations, so none is forgotten.
+    digests: ChunkedMap<Zxid, u64>,
     pub diverged: Option<Text>,
 }
 
 impl Ghost {
-    /// Whether a replica has applied `zxid` as committed. Only recent zxids are tracked.
+    /// Whether a replica has applied `zxid` as committed.
     pub fn is_committed(&self, zxid: Zxid) -> bool {
-        zxid == Zxid::ZERO || self.digests.contains_key(&zxid)
+        zxid == Zxid::ZERO || self.digests.get(zxid).is_some()
     }
 
     pub fn observe(&mut self, observation: &Observation<'_, LockService>) {
@@ -58,16 +55,30 @@ impl Ghost {
     }
 
     fn compare_digest(&mut self, zxid: Zxid, digest: u64) {
-        let known = *self.digests.entry(zxid).or_insert(digest);
+        let Some(&known) = self.digests.get(zxid) else { return self.digests.insert(zxid, digest) };
         if known != digest && self.diverged.is_none() {
             self.diverged = Some(text!("two replicas of the lock table differ after zxid {zxid}"));
-        }
-        if self.digests.len() > MAX_TRACKED_DIGESTS {
-            self.digests.pop_first();
         }
     }
 
     pub fn has_applied(&self) -> bool {
-        !self.digests.is_empty()
+        self.digests.iter_from(Zxid::ZERO).next().is_some()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_replica_that_lags_far_behind_is_still_compared() {
+        let mut ghost = Ghost::default();
+        for counter in 1..1_000 {
+            ghost.compare_digest(Zxid { epoch: 1, counter }, 7);
+        }
+        assert_eq!(ghost.diverged, None);
+
+        ghost.compare_digest(Zxid { epoch: 1, counter: 1 }, 8);
+        assert!(ghost.diverged.is_some());
     }
 }

@@ -270,6 +270,7 @@ impl Protocol for LockService {
     const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const KNOWN_PROBLEMS: &'static [&'static sim::KnownProblem] = &[zab::known_problems::EPOCH_AHEAD];
 
     fn configure(settings: &Settings) -> Config {
         Config::new(settings)

@@ -1,6 +1,6 @@
 //! The facts for a resilience report.
 
-use describe::assessment::{AssessmentProfile, Guidance, Risk, SteadyWorkload, Tuning};
+use describe::assessment::{AssessmentProfile, Guidance, LINUX_TRANSPORT_TIMEOUT, Risk, SteadyWorkload, Tuning};
 use sim::{Settings, Span};
 use text::text;
 
@@ -9,6 +9,8 @@ const MIN_ELECTION_TIMEOUT: Span = Span::seconds(5);
 
 pub const PROFILE: AssessmentProfile = AssessmentProfile {
     system: "nacos",
+    // An assumption for a Spring Boot application.
+    defaults: &[("start_time", "20s"), LINUX_TRANSPORT_TIMEOUT],
     workloads: &[
         SteadyWorkload {
             title: "Persistent instances (Raft, CP)",

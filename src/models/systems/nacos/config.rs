@@ -44,7 +44,7 @@ const OWN_OPTIONS: &[OptionSpec] = &[
     OptionSpec::choice(
         "storage",
         "embedded",
-        "Where configurations are stored: in Raft (embedded) or in an external database",
+        "Where configurations are stored: in Raft (embedded), or in MySQL. A real cluster defaults to MySQL, where publishing needs no Raft majority",
         &["embedded", "mysql"],
     ),
     OptionSpec::span(

@@ -320,6 +320,8 @@ impl Protocol for Nacos {
     const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const KNOWN_PROBLEMS: &'static [&'static sim::KnownProblem] =
+        &[raft::known_problems::ELECTION_BLOCKED, services::properties::REGISTRATION_UNDONE];
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
     const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
     const RECOVERY_MILESTONES: &'static [&'static str] = &[

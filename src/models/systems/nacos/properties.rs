@@ -33,12 +33,20 @@ fn check_registrations(world: &World<Nacos>, filter: impl Fn(&Registration) -> b
 }
 
 fn registrations_are_kept(world: &World<Nacos>) -> PropertyResult {
-    check_registrations(world, |registration| {
-        // A delayed earlier deregistration may have removed a persistent instance. Then the log decides.
+    let leader = leader(world).filter(|leader| leader.applied == leader.log.last_index());
+    let is_confirmed = |registration: &Registration| registration.is_expected && registration.is_registered;
+    let is_missing_from_log = |registration: &Registration| {
         let key = (registration.service.clone(), registration.instance.address.clone());
-        let is_in_log = || leader(world).is_some_and(|leader| leader.machine.instances.contains_key(&key));
-        registration.is_expected && registration.is_registered && (!registration.is_persistent || is_in_log())
-    })
+        registration.is_persistent && leader.is_none_or(|leader| !leader.machine.instances.contains_key(&key))
+    };
+
+    // A delayed earlier deregistration can remove a persistent instance from the log.
+    let removed = match check_registrations(world, |it| is_confirmed(it) && is_missing_from_log(it)) {
+        PropertyResult::Violated { .. } if leader.is_none() => PropertyResult::NEEDS_LEADER,
+        PropertyResult::Violated { .. } => PropertyResult::KnownProblem(services::properties::REGISTRATION_UNDONE),
+        result => result,
+    };
+    PropertyResult::all([check_registrations(world, |it| is_confirmed(it) && !is_missing_from_log(it)), removed])
 }
 
 /// A persistent service keeps rejecting ephemeral instances, so they are exempt.
@@ -77,10 +85,14 @@ fn subscribers_converge(world: &World<Nacos>) -> PropertyResult {
 fn configurations_converge(world: &World<Nacos>) -> PropertyResult {
     let latest = match world.config().mysql.map(|id| world.node(id)) {
         Some(Some(Node::Mysql(mysql))) => Some(&mysql.rows),
-        Some(_) => None,
+        Some(_) => return PropertyResult::NEEDS_ALL_NODES,
         None => leader(world).map(|leader| &leader.machine.configurations),
     };
-    let Some(latest) = latest.filter(|latest| !latest.is_empty()) else { return PropertyResult::Vacuous };
+    let Some(latest) = latest else { return PropertyResult::NEEDS_LEADER };
+    if latest.is_empty() {
+        return PropertyResult::Vacuous;
+    }
+
     let stale_server = servers(world).find(|(_, server)| server.configurations != *latest).map(|(id, _)| id);
     let stale_client = clients(world).find(|(_, client)| {
         client.listeners.iter().any(|listener| latest.get(&listener.key) != listener.value.as_ref())

@@ -48,8 +48,8 @@ const OWN_OPTIONS: &[OptionSpec] = &[
     OptionSpec::choice(
         "suspended",
         "stop",
-        "What a lock holder does while disconnected: stop, or continue until it learns that its session has expired",
-        &["stop", "continue"],
+        "What a lock holder does while disconnected: stop, continue until its session has expired, or ignore even that, as Curator's mutex does without a listener",
+        &["stop", "continue", "ignore"],
     ),
     OptionSpec::number("heavy", "0", 0, 7, "Number of servers, starting at n1, whose vote has weight 2 (weight)"),
     OptionSpec::number(
@@ -268,6 +268,8 @@ pub struct Config {
     pub watches_all: bool,
     /// A lock holder keeps writing while it is disconnected.
     pub ignores_suspended: bool,
+    /// Whether a lock holder has a `ConnectionStateListener`. A leader latch always has its own.
+    pub has_lock_listener: bool,
     /// A server without a quorum serves reads.
     pub read_only: bool,
     /// Settings that affect how transactions are applied.
@@ -306,6 +308,7 @@ impl Config {
             client_expires: settings.is("client_release", "3.9.3"),
             watches_all: settings.is("waits_for", "everybody"),
             ignores_suspended: settings.is("suspended", "continue"),
+            has_lock_listener: !settings.is("suspended", "ignore"),
             read_only: settings.is("read_only", "on"),
             rules: Rules {
                 extended_types: settings.is("extended_types", "on"),

@@ -228,6 +228,10 @@ impl ProtocolTypes for ZooKeeper {
         record.file()
     }
 
+    fn is_processing_delay(timer: &Timer) -> bool {
+        matches!(timer, Timer::Zab(timer) if <TreeZab as ProtocolTypes>::is_processing_delay(timer))
+    }
+
     fn timer_name(timer: &Timer) -> String {
         match timer {
             Timer::Zab(timer) => <TreeZab as ProtocolTypes>::timer_name(timer),
@@ -312,6 +316,7 @@ impl Protocol for ZooKeeper {
     const SEEDED_BUGS: &'static [SeededBug] = config::SEEDED_BUGS;
     const MILESTONES: &'static [Milestone] = config::MILESTONES;
     const PROPERTIES: &'static [Property<Self>] = properties::PROPERTIES;
+    const KNOWN_PROBLEMS: &'static [&'static sim::KnownProblem] = zab::known_problems::ALL;
     const WORKLOADS: &'static [(&'static str, &'static str)] = input::WORKLOADS;
     const BACKGROUND_WORKLOAD: Option<BackgroundWorkload<Self>> = Some(background::WORKLOAD);
     const RECOVERY_MILESTONES: &'static [&'static str] =

@@ -2,7 +2,6 @@
 
 use services::{Application, ServiceSystem};
 use sim::{Event, World};
-use zab::embedding::is_blocked_by_reconfig;
 
 use super::client::Client;
 use super::properties::leader;
@@ -81,7 +80,7 @@ impl ServiceSystem for ZooKeeper {
         &ghost.services
     }
 
-    fn is_election_blocked(world: &World<ZooKeeper>) -> bool {
-        leader(world).is_none() && is_blocked_by_reconfig(world)
+    fn blocked_election(world: &World<ZooKeeper>) -> Option<&'static sim::KnownProblem> {
+        zab::known_problems::blocked_election(world).filter(|_| leader(world).is_none())
     }
 }

@@ -13,6 +13,8 @@ use crate::servers::{Server, node, started_count};
 use crate::setting::Setting;
 
 const OPTION: &str = "servers";
+/// A shorter list of addresses to join is more likely a seed or a DNS name than the whole cluster.
+const MIN_FAULT_TOLERANT: usize = 3;
 
 /// Sets the number of servers. `agents` are the servers whose files were given; there are none if only clients' were.
 pub fn import(draft: &mut Draft, agents: &[Agent]) -> Result<(), ImportError> {
@@ -24,7 +26,7 @@ pub fn import(draft: &mut Draft, agents: &[Agent]) -> Result<(), ImportError> {
     let expect = draft.all("bootstrap_expect").into_iter().max_by_key(number).filter(|expect| number(expect) > 0);
     let expected = expect.as_ref().map_or(0, number);
     let joined = joined_addresses(draft);
-    let minimum = draft.range(OPTION).0 as usize;
+    let minimum = MIN_FAULT_TOLERANT;
 
     let is_all_started = started >= expected.max(joined.len()).max(1) && (started > 1 || joined.is_empty());
     let servers = if is_all_started { started_servers(agents) } else { listed_servers(&joined, agents, expected) };
@@ -44,14 +46,11 @@ pub fn import(draft: &mut Draft, agents: &[Agent]) -> Result<(), ImportError> {
             draft.assume_size(text!("This agent is assumed not to be one of the addresses that it joins"));
         }
         (found, joined.first().filter(|_| !is_all_started))
-    } else if expected >= minimum {
+    } else if is_all_started {
+        (found, None)
+    } else if expected > 0 {
         draft.assume_size(text!("The cluster is assumed to have exactly as many servers as bootstrap_expect"));
         (expected, None)
-    } else if expected > 0 || is_all_started {
-        let place = expect.iter().chain(draft.all("server").first()).map(|setting| setting.place).next();
-        let message = text!("a Consul cluster of fewer than {minimum} servers cannot be simulated");
-        let hint = text!("it would not survive the loss of one server; try bootstrap_expect = 3");
-        return Err(place.unwrap_or_default().error(message, hint));
     } else {
         draft.assume_usual_size(OPTION);
         (USUAL_SIZE, None)

@@ -70,6 +70,9 @@ mod tests {
         let settings = parse(&Source::decode(0, text.as_bytes())).expect("valid properties");
 
         let found: Vec<_> = settings.iter().map(|it| (it.place.line, it.place.column, &*it.name, &*it.value)).collect();
-        assert_eq!(found, [(3, 2, "a", "1"), (4, 1, "b", "2,3"), (8, 1, "dir", "C:\\users\\数据"), (9, 1, "end", "\\")]);
+        assert_eq!(
+            found,
+            [(3, 2, "a", "1"), (4, 1, "b", "2,3"), (8, 1, "dir", "C:\\users\\数据"), (9, 1, "end", "\\")]
+        );
     }
 }

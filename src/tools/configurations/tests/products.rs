@@ -117,7 +117,6 @@ fn a_setting_that_the_product_rejects_is_reported_at_its_position() {
         ("server = true\nperformance {\n  raft_multiplier = 11\n}", 3, 3, "Must be between 1 and 10"),
         ("{\"server\": false,\n \"bootstrap_expect\": 3}", 2, 2, "requires 'server = true'"),
         ("bootstrap = true\nbootstrap_expect = 3", 2, 1, "mutually exclusive"),
-        ("server = true\nbootstrap_expect = 1", 2, 1, "fewer than 3 servers"),
         ("{\"bootstrap_expect\": 3,\n}", 2, 1, "invalid JSON"),
         ("server = true\nnode_name = \"a\n", 2, 13, "invalid HCL"),
         ("MODE=cluster\nNACOS_SERVERS=a:8848 b:port", 2, 1, "invalid value for NACOS_SERVERS"),

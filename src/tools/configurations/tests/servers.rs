@@ -29,6 +29,8 @@ fn a_size_that_the_files_do_not_determine_is_marked() {
         ("apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\netcd: {}", 3, false),
         (MEMBER_LIST, 2, true),
         (&format!("{MEMBER_LIST}1f, unstarted, , http://10.0.0.4:2380, , false"), 3, false),
+        ("server = true\nbootstrap_expect = 1", 1, false),
+        ("server = true\nbootstrap_expect = 2", 2, false),
         ("server = true\nbootstrap_expect = 5", 5, false),
         ("bootstrap_expect = 3\nretry_join = [\"a\", \"b\", \"c\", \"d\", \"e\"]", 5, true),
         ("server = true\nnode_name = \"s1\"\nretry_join = [\"s2\", \"s3\", \"s4\", \"s5\"]", 5, true),

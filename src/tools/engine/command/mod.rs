@@ -233,6 +233,7 @@ impl Command {
         matches!(
             self,
             Command::Cut(_)
+                | Command::Reset { .. }
                 | Command::HealLink(_)
                 | Command::Slow { .. }
                 | Command::Lose { .. }

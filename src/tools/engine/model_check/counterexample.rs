@@ -109,7 +109,9 @@ fn action_line<P: Describe>(world: &World<P>, action: &Action<P>) -> String {
             format!("reset {} {}", name(*node), name(*peer))
         }
         Action::Input { node, input } => format!("{} {input}", name(*node)),
-        Action::Fault(Fault::Restart { node }) => format!("restart {}", name(*node)),
+        Action::Fault(Fault::Restart { node }) | Action::Queued(QueuedEvent::Start { node }) => {
+            format!("restart {}", name(*node))
+        }
         Action::Fault(Fault::Crash { node, .. }) => format!("crash {}", name(*node)),
         Action::Fault(Fault::Reset { a, b }) => format!("reset {} {}", name(*a), name(*b)),
         Action::Fault(fault) => format!("# {}", describe_fault(fault, &NameTable::of::<P>(world.roster()))),

@@ -16,6 +16,8 @@ pub struct OperationLog {
     /// itself.
     pub counts: LiteMap<NodeId, OutcomeCounts>,
     sent_to: LiteMap<NodeId, NodeId>,
+    /// The clients that were down or paused when they got their latest command.
+    missed_requests: Vec<NodeId>,
     /// Outcomes over the whole run.
     pub totals: OutcomeCounts,
     /// The number of operations that have failed or timed out since the last successful one.
@@ -37,7 +39,18 @@ const MAX_RECENT_OPERATIONS: usize = 3;
 
 impl OperationLog {
     pub fn record_invoked(&mut self, frame: OperationFrame) {
+        self.set_missed_request(frame.id.client, false);
         self.pending.push(frame);
+    }
+
+    pub fn set_missed_request(&mut self, client: NodeId, is_missed: bool) {
+        self.missed_requests.retain(|other| *other != client);
+        self.missed_requests.extend(is_missed.then_some(client));
+    }
+
+    /// Whether [`OperationLog::last`] is older than the client's latest command, which it has not executed.
+    pub fn has_missed_request(&self, client: NodeId) -> bool {
+        self.missed_requests.contains(&client)
     }
 
     /// Records the server to which the client's next outcomes are attributed.

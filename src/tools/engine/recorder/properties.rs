@@ -80,7 +80,7 @@ impl PropertyLog {
                 self.first_violated.get_or_insert(name);
                 return Some(message);
             }
-            PropertyResult::Vacuous | PropertyResult::Violated { .. } => {}
+            _ => {}
         }
         None
     }
@@ -91,7 +91,7 @@ impl PropertyLog {
         let holds = self.states[checked.index].holds_since.is_some();
         match checked.result {
             PropertyResult::Holds => holds,
-            PropertyResult::Vacuous => !holds,
+            PropertyResult::Vacuous | PropertyResult::Unchecked(_) | PropertyResult::KnownProblem(_) => !holds,
             PropertyResult::Violated { .. } => !holds && checked.expectation != Expectation::Always,
         }
     }

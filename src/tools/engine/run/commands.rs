@@ -50,6 +50,13 @@ impl<P: Describe> Run<P> {
     fn inject_all(&mut self, faults: Vec<Fault>) -> Result<(), NoEffect> {
         let mut outcome = Err(NoEffect(text!("there is nothing to change")));
         for fault in faults {
+            // A resumed client executes the commands that it got meanwhile.
+            if let Fault::Resume { node } = fault
+                && self.world.host(node).health == Health::Paused
+            {
+                self.recorder.operations.set_missed_request(node, false);
+            }
+
             let is_redundant = self.is_redundant_fault(&fault);
             let result = self.apply(Action::Fault(fault));
             let result = if is_redundant { Err(NoEffect(text!("it already has that value"))) } else { result };
@@ -285,6 +292,9 @@ impl<P: Describe> Run<P> {
                     Self::parse_input(&self.resolve_arguments(text, Self::parse_input)?).map_err(NoEffect)
                 })?;
                 self.require_known_servers(node, text)?;
+                if !self.world.host(node).is_up() {
+                    self.recorder.operations.set_missed_request(node, true);
+                }
                 self.submit_user_input(node, input, text)
             }
             Command::Workload { node, kind, every, until } => {

@@ -9,7 +9,7 @@ use super::Run;
 use super::validation::require_known;
 use crate::command::NodeSelector;
 use crate::lexer::{example, unknown_name};
-use crate::play::format_condition;
+use crate::play::{format_condition, known_problem_text};
 use crate::quoting::is_same_result;
 use crate::script::{Condition, ExpectedOutcome};
 use crate::trace_text::operation_line;
@@ -36,6 +36,9 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             Condition::Property { name, .. } | Condition::Unchecked { name } => {
                 require_known("property", self.property_name(name).unwrap_or(name), self.property_names())
             }
+            Condition::KnownProblem { name } => {
+                require_known("problem", name, P::KNOWN_PROBLEMS.iter().map(|problem| problem.name))
+            }
             Condition::Leader { node } => self.validate_selector(node).map_err(|error| {
                 // If the word is a milestone, as in `until leader elected`, suggest waiting for that.
                 let milestone = self.legacy.milestone(P::MILESTONES, &node.0);
@@ -59,8 +62,12 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             Condition::Milestone { .. } => false,
             Condition::Property { name, holds: true } => self.property_status(name) == Some(PropertyStatus::Holds),
             Condition::Property { name, holds: false } => {
-                matches!(self.property_status(name), Some(PropertyStatus::Violated(_)))
+                matches!(
+                    self.property_status(name),
+                    Some(PropertyStatus::Violated(_) | PropertyStatus::KnownProblem(_))
+                )
             }
+            Condition::KnownProblem { name } => self.known_problems().iter().any(|(_, problem)| problem.name == name),
             Condition::Unchecked { name } => matches!(self.property_status(name), Some(PropertyStatus::Unchecked(_))),
             Condition::State { node, label: words, expected } => {
                 let words = P::migrate_label(words).to_lowercase();
@@ -76,6 +83,11 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
                 let Ok(id) = self.resolve_node(client) else { return false };
                 let Some(last) = self.recorder.operations.last(id) else { return *outcome == ExpectedOutcome::Idle };
                 let outcome_matches = match outcome {
+                    ExpectedOutcome::Ok | ExpectedOutcome::Failed | ExpectedOutcome::Indeterminate
+                        if self.recorder.operations.has_missed_request(id) =>
+                    {
+                        false
+                    }
                     ExpectedOutcome::Ok => last.outcome == Outcome::Ok,
                     ExpectedOutcome::Failed => last.outcome == Outcome::Failed,
                     ExpectedOutcome::Indeterminate => last.outcome == Outcome::Indeterminate,
@@ -106,8 +118,10 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
             Condition::Property { name, .. } | Condition::Unchecked { name } => match self.property_status(name) {
                 Some(PropertyStatus::Violated(description)) => text!("violated: {description}"),
                 Some(PropertyStatus::Unchecked(description)) => description,
+                Some(PropertyStatus::KnownProblem(problem)) => known_problem_text(problem),
                 _ => text!("it holds"),
             },
+            Condition::KnownProblem { .. } => text!("the run does not show that problem"),
             Condition::State { node, label, .. } => self.explain_each(node, &|node, id| {
                 text!("{node} is {label}", label = self.describe_state(id, &label.to_lowercase()))
             }),
@@ -124,6 +138,9 @@ impl<P: Describe> ConditionEvaluation for Run<P> {
                 }
             }),
             Condition::LastOperation { client, .. } => {
+                if self.resolve_node(client).is_ok_and(|id| self.recorder.operations.has_missed_request(id)) {
+                    return text!("{client} was not running, and has not sent its latest request");
+                }
                 let last = self.resolve_node(client).ok().and_then(|id| self.recorder.operations.last(id));
                 last.map_or_else(
                     || text!("{client} has not sent a request yet"),

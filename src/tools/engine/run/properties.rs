@@ -1,7 +1,7 @@
 //! Checks a run's properties and its guarantee to clients.
 
 use describe::{ConsistencyModel, Describe, Guarantee};
-use sim::{Expectation, NodeId, NodeKind, PropertyResult, Time};
+use sim::{Expectation, KnownProblem, NodeId, NodeKind, PropertyResult, Time};
 use text::{Text, text};
 use worker_api::frame::Violation;
 
@@ -12,9 +12,11 @@ use crate::trace_text::labelled;
 use crate::{PropertyChecking, PropertyReport, PropertyStatus};
 
 /// Traffic counts as endless if it continues for this many deliveries and syncs without a timer, with at most
-/// [`MAX_DATAGRAMS_PER_LINK`] in flight. Both numbers are also in [`traffic_description`].
+/// [`MAX_DATAGRAMS_PER_LINK`] in flight. Both numbers are also in [`TRAFFIC_DESCRIPTION`].
 const MAX_EVENTS_WITHOUT_TIMERS: u64 = 10_000;
 const MAX_DATAGRAMS_PER_LINK: usize = 8;
+/// With a known cause, fewer events are evidence enough. Every frame runs this check.
+const KNOWN_FLOOD_EVENTS: u64 = 1_000;
 
 /// The name and description of the property that stands for a consistency model.
 pub fn consistency_property(model: ConsistencyModel) -> (&'static str, &'static str) {
@@ -30,18 +32,9 @@ pub fn consistency_property(model: ConsistencyModel) -> (&'static str, &'static 
     }
 }
 
-/// The description of `traffic_is_bounded`, with the system's exemption.
-pub fn traffic_description<P: Describe>() -> &'static str {
-    if P::FUZZ_TRAFFIC {
-        "After faults heal, traffic is bounded: without timers and client requests, and with at most 8 datagrams in flight \
-         per link, it ends within 10,000 deliveries and disk syncs. Heartbeats and retries need timers, so they do not count"
-    } else {
-        "After faults heal, traffic is bounded: without timers and client requests, and with at most 8 datagrams in flight \
-         per link, it ends within 10,000 deliveries and disk syncs. Heartbeats and retries need timers, so they do not count. \
-         The fuzzer requires this only after a lost disk, and not with another known cause of endless traffic, \
-         such as a membership change"
-    }
-}
+pub const TRAFFIC_DESCRIPTION: &str = "After faults heal, traffic is bounded: without timers and client requests, and with \
+    at most 8 datagrams in flight per link, it ends within 10,000 deliveries and disk syncs. Heartbeats and retries need \
+    timers, so they do not count";
 
 impl<P: Describe> PropertyChecking for Run<P> {
     fn properties(&self) -> Vec<PropertyReport> {
@@ -63,10 +56,7 @@ impl<P: Describe> PropertyChecking for Run<P> {
                 Some(ended) => ended.violation.clone(),
                 None => self.history_violation(),
             },
-            unchecked_reason: self
-                .history_checking_ended()
-                .filter(|ended| ended.violation.is_none())
-                .map(|ended| ended.reason.clone()),
+            unchecked_reason: self.history_unchecked_reason(),
         });
         let assertions = self.recorder.properties.assertion_failure.iter().map(|violation| PropertyReport {
             name: ASSERTIONS_PROPERTY,
@@ -78,7 +68,7 @@ impl<P: Describe> PropertyChecking for Run<P> {
         });
         let traffic = PropertyReport {
             name: TRAFFIC_PROPERTY,
-            description: traffic_description::<P>(),
+            description: TRAFFIC_DESCRIPTION,
             expectation: Expectation::Eventually,
             times_exercised: 0,
             violation: None,
@@ -103,15 +93,33 @@ impl<P: Describe> PropertyChecking for Run<P> {
         let mut liveness = P::PROPERTIES.iter().filter(|property| property.expectation == Expectation::Eventually);
         let violated = liveness.find_map(|property| match (property.check)(&self.world) {
             PropertyResult::Violated { message, .. } => Some((property.name, message)),
-            PropertyResult::Holds | PropertyResult::Vacuous => None,
+            _ => None,
         });
         violated.or_else(|| self.violated_traffic_bound())
     }
 
     fn violated_traffic_bound(&self) -> Option<(&'static str, Text)> {
-        let is_required =
-            (P::FUZZ_TRAFFIC || self.recorder.properties.disk_lost.is_some()) && !P::may_send_endlessly(&self.world);
-        Some(TRAFFIC_PROPERTY).zip(is_required.then(|| self.endless_traffic()).flatten())
+        match self.traffic_status() {
+            PropertyStatus::Violated(message) => Some((TRAFFIC_PROPERTY, message)),
+            _ => None,
+        }
+    }
+
+    fn known_problems(&self) -> Vec<(&'static str, &'static KnownProblem)> {
+        let mut problems = Vec::new();
+        if P::KNOWN_PROBLEMS.is_empty() {
+            return problems;
+        }
+
+        for property in P::PROPERTIES.iter().filter(|property| property.expectation == Expectation::Eventually) {
+            if let PropertyResult::KnownProblem(problem) = (property.check)(&self.world)
+                && self.all_repairs().is_empty()
+            {
+                problems.push((property.name, problem));
+            }
+        }
+        problems.extend(self.known_flood().map(|problem| (TRAFFIC_PROPERTY, problem)));
+        problems
     }
 
     fn expendable_disks(&self) -> Vec<NodeId> {
@@ -132,18 +140,19 @@ impl<P: Describe> PropertyChecking for Run<P> {
             return Some(status_of(self.recorder.properties.assertion_failure.clone()));
         }
         if name == TRAFFIC_PROPERTY {
-            return Some(self.endless_traffic().map_or(PropertyStatus::Holds, PropertyStatus::Violated));
+            return Some(self.traffic_status());
         }
         let index = P::PROPERTIES.iter().position(|property| property.name == name);
         let own_violation = index.and_then(|index| self.recorder.properties.states[index].violation.clone());
         // A protocol's own property may share its name with the guarantee. The name is then violated if either is.
         if self.guarantee_property().is_some_and(|(guaranteed, _)| guaranteed == name) {
-            return Some(match self.history_checking_ended() {
-                Some(CheckingEnded { violation: None, reason }) if own_violation.is_none() => {
-                    PropertyStatus::Unchecked(reason.clone())
-                }
-                Some(ended) => status_of(ended.violation.clone().or(own_violation)),
-                None => status_of(self.history_violation().or(own_violation)),
+            let violation = match self.history_checking_ended() {
+                Some(ended) => ended.violation.clone(),
+                None => self.history_violation(),
+            };
+            return Some(match (violation.or(own_violation), self.history_unchecked_reason()) {
+                (None, Some(reason)) => PropertyStatus::Unchecked(reason),
+                (violation, _) => status_of(violation),
             });
         }
         if own_violation.is_some() {
@@ -161,6 +170,8 @@ impl<P: Describe> PropertyChecking for Run<P> {
             Expectation::Sometimes | Expectation::Always => PropertyStatus::Holds,
             Expectation::Eventually => match (property.check)(&self.world) {
                 PropertyResult::Violated { message, .. } => PropertyStatus::Violated(message),
+                PropertyResult::KnownProblem(problem) => PropertyStatus::KnownProblem(problem),
+                PropertyResult::Unchecked(reason) => PropertyStatus::Unchecked(reason.into()),
                 PropertyResult::Holds | PropertyResult::Vacuous => PropertyStatus::Holds,
             },
         })
@@ -203,11 +214,23 @@ impl<P: Describe> Run<P> {
         }
     }
 
-    /// The message of `traffic_is_bounded`, if it does not hold now.
-    fn endless_traffic(&self) -> Option<Text> {
+    fn traffic_status(&self) -> PropertyStatus {
+        if let Some(problem) = self.known_flood() {
+            return PropertyStatus::KnownProblem(problem);
+        }
+
         let count = MAX_EVENTS_WITHOUT_TIMERS;
-        let message = || text!("nodes keep answering each other: the traffic outlasts {count} events without a timer");
-        (!self.world.drains_within(count, MAX_DATAGRAMS_PER_LINK)).then(message)
+        if self.world.drains_within(count, MAX_DATAGRAMS_PER_LINK) {
+            return PropertyStatus::Holds;
+        }
+        PropertyStatus::Violated(text!(
+            "nodes keep answering each other: the traffic outlasts {count} events without a timer"
+        ))
+    }
+
+    fn known_flood(&self) -> Option<&'static KnownProblem> {
+        let problem = P::cause_of_endless_traffic(&self.world)?;
+        (!self.world.drains_within(KNOWN_FLOOD_EVENTS, MAX_DATAGRAMS_PER_LINK)).then_some(problem)
     }
 
     fn check_property(&self, index: usize) -> CheckedProperty {
@@ -245,6 +268,15 @@ impl<P: Describe> Run<P> {
 
     fn history_checking_ended(&self) -> Option<&CheckingEnded> {
         self.recorder.properties.guarantee_voided.as_ref().or(self.recorder.properties.disk_lost.as_ref())
+    }
+
+    /// Says why the latest check of the client history has no verdict.
+    fn history_unchecked_reason(&self) -> Option<Text> {
+        if let Some(ended) = self.history_checking_ended() {
+            return ended.violation.is_none().then(|| ended.reason.clone());
+        }
+        let is_undecided = self.history_monitor.borrow().is_undecided();
+        is_undecided.then(|| text!("not checked: the history has too many possible orders"))
     }
 
     /// Invariants assume that disks keep their data, so they are unchecked after a wipe.

@@ -25,6 +25,10 @@ pub enum Condition {
     Unchecked {
         name: String,
     },
+    /// The run shows this known problem of the product now.
+    KnownProblem {
+        name: String,
+    },
     /// Whether a node is in the state that `label` names equals `expected`. For a zone, this must hold of every member.
     State {
         node: NodeSelector,
@@ -109,6 +113,7 @@ impl Condition {
             [name, "unchecked" | "over"] if !AMBIGUOUS_MILESTONES.contains(name) => {
                 Condition::Unchecked { name: (*name).to_owned() }
             }
+            ["known", "problem", name] => Condition::KnownProblem { name: (*name).to_owned() },
             ["no", "leader"] => Condition::NoLeader,
             ["leader", node] => Condition::Leader { node: NodeSelector((*node).to_owned()) },
             ["kept", _] => Condition::KeptWrites(count(1)?),

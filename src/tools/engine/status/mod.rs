@@ -77,7 +77,8 @@ fn build(cluster: &Cluster<'_>) -> ClusterStatus {
         summary.take_if(|summary| summary.level == StatusLevel::Healthy);
     }
     let traffic = service::failing_traffic(cluster, faults.are_minor() && !is_absorbed && problem.is_none());
-    let clauses = [harm::clause(cluster), faults.clause(), deposed, summary, problem, lock, clients, traffic];
+    let known = known_problem(cluster);
+    let clauses = [harm::clause(cluster), faults.clause(), deposed, summary, known, problem, lock, clients, traffic];
     let mut clauses: Vec<Clause> = clauses.into_iter().flatten().collect();
 
     let level = clauses.iter().map(|clause| clause.level).fold(service::level(cluster), Ord::max);
@@ -90,4 +91,10 @@ fn build(cluster: &Cluster<'_>) -> ClusterStatus {
     let notable = clauses.into_iter().max_by_key(|clause| (clause.topic.clone(), clause.level));
     let Clause { text: finding, topic, .. } = notable.unwrap_or_else(|| Clause::normal(Text::default()));
     ClusterStatus { level, topic, finding, sentence: text!("{sentence}."), sides: sides::walled_sides(cluster) }
+}
+
+fn known_problem(cluster: &Cluster<'_>) -> Option<Clause> {
+    let problem = cluster.frame.properties.iter().find_map(|property| property.known_problem.as_ref())?;
+    let text = text!("known problem: {summary}", summary = problem.summary.clone());
+    Some(Clause::problem(StatusLevel::Degraded, text))
 }

@@ -13,7 +13,7 @@ use crate::Engine;
 use crate::legacy_spellings::LegacySpellings;
 use crate::model_check::{self, Limits, ModelCheckReport};
 use crate::recorder::properties::TRAFFIC_PROPERTY;
-use crate::run::properties::{consistency_property, traffic_description};
+use crate::run::properties::{TRAFFIC_DESCRIPTION, consistency_property};
 use crate::run::{Run, nodes_with_fixed_role};
 
 /// Looks up a model's checker among those that the binary links.
@@ -57,6 +57,14 @@ impl<P: Describe> System for SystemAdapter<P> {
 
     fn sample_input(&self) -> &'static str {
         P::SAMPLE_INPUT
+    }
+
+    fn new_cluster_options(&self) -> &'static str {
+        P::NEW_CLUSTER_OPTIONS
+    }
+
+    fn known_problems(&self) -> &'static [&'static sim::KnownProblem] {
+        P::KNOWN_PROBLEMS
     }
 
     fn options(&self) -> &'static [OptionSpec] {
@@ -144,7 +152,7 @@ impl<P: Describe> System for SystemAdapter<P> {
 
     fn property_description(&self, property: &str) -> Option<&'static str> {
         let own = P::PROPERTIES.iter().find(|known| known.name == property).map(|known| known.description);
-        own.or((property == TRAFFIC_PROPERTY).then_some(traffic_description::<P>()))
+        own.or((property == TRAFFIC_PROPERTY).then_some(TRAFFIC_DESCRIPTION))
     }
 
     fn election_rule(&self) -> &'static str {
@@ -172,7 +180,7 @@ impl<P: Describe> System for SystemAdapter<P> {
         }
         let guarantee = P::guarantee(&world).map(|guarantee| consistency_property(guarantee.consistency));
         let own = P::PROPERTIES.iter().map(|property| (property.name, property.description));
-        let properties = own.chain([(TRAFFIC_PROPERTY, traffic_description::<P>())]).chain(guarantee);
+        let properties = own.chain([(TRAFFIC_PROPERTY, TRAFFIC_DESCRIPTION)]).chain(guarantee);
         let options = P::OPTIONS.iter().chain(NETWORK_OPTIONS);
         Vocabulary {
             actions,

@@ -36,6 +36,9 @@ pub trait System: Sync {
     fn summary(&self) -> &'static str;
     fn sample_input(&self) -> &'static str;
     fn options(&self) -> &'static [OptionSpec];
+    /// See [`sim::Protocol::NEW_CLUSTER_OPTIONS`].
+    fn new_cluster_options(&self) -> &'static str;
+    fn known_problems(&self) -> &'static [&'static sim::KnownProblem];
     /// The names of the five options that matter most.
     fn main_options(&self) -> Vec<&'static str>;
     fn seeded_bugs(&self) -> &'static [SeededBug];

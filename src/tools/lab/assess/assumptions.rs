@@ -57,9 +57,10 @@ impl Report<'_> {
         let (rtt, fsync) = (duration(cluster.longest_rtt()), duration(settings.span("disk")));
         let (length, limit, step) = (duration(timing.duration), duration(timing.limit()), duration(timing.step));
         let (downtime, timeout) = (duration(RESTART_DOWNTIME), duration(settings.span("transport_timeout")));
+        let start = duration(settings.span("start_time"));
         let mut texts = vec![
             text!(
-                "These are simulated runs of a re-implementation, not measurements of your servers. CPU time, data size and load are not modelled, so a restart takes no time to load data."
+                "These are simulated runs of a re-implementation, not measurements of your servers. CPU time, data size and load are not modelled. A server is assumed to start in {start} (option start_time)."
             ),
             text!(
                 "The longest round trip between voters is {rtt}, and an fsync takes {fsync} (medians). A silent connection breaks after {timeout}."
@@ -75,7 +76,7 @@ impl Report<'_> {
         }
         texts.extend([
             text!("A failure lasts {length}, or up to {limit} while the cluster may still recover, and is then repaired. Recovery is full if requests no longer fail before the repair, and partial if only some succeed. Failed requests and latency cover the first {length}."),
-            text!("In a rolling restart, each server is down for {downtime}, and the next one follows {step} after there is a leader again."),
+            text!("In a rolling restart, each server is restarted after {downtime}, and the next one follows {step} after it runs and there is a leader."),
             text!("A run's outage is the longest time from any client's request until that or a later request of the client succeeds. It is accurate to {interval}, and includes disruptions by the repair."),
         ]);
         if self.seeds_done() < RUNS_FOR_P99 {

@@ -24,6 +24,25 @@ pub fn base_settings(systems: Systems, script: &Script) -> Result<(&'static dyn 
     Ok((system, settings))
 }
 
+/// Like [`base_settings`], with production values in place of the defaults that keep lessons short.
+///
+/// # Errors
+/// The script's set-up is invalid.
+pub fn report_settings(
+    profiles: &[AssessmentProfile],
+    systems: Systems,
+    script: &Script,
+) -> Result<(&'static dyn System, Settings), Diagnostic> {
+    let (system, mut settings) = base_settings(systems, script)?;
+    let profile = profiles.iter().find(|profile| profile.system == system.name());
+    for &(option, value) in profile.into_iter().flat_map(|profile| profile.defaults) {
+        if !script.options.iter().any(|(name, _)| name.text == option) {
+            system::set_option(system, &mut settings, option, value)?;
+        }
+    }
+    Ok((system, settings))
+}
+
 /// Where a report is requested, which decides whether it names flags or controls.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Interface {

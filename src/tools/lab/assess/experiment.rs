@@ -106,6 +106,7 @@ impl Experiment<'_> {
         let repaired_at = self.runner.now();
         if let Some(fault) = &fault {
             fault.repair.lines().try_for_each(|line| self.runner.execute(line))?;
+            self.wait_for_start();
             // A node that returns can disrupt the cluster a second time.
             self.run_for(timing.step);
         }
@@ -149,8 +150,16 @@ impl Experiment<'_> {
             }
             self.run_for(RESTART_DOWNTIME);
             self.runner.execute(&format!("restart {name}"));
+            self.wait_for_start();
             self.runner.wait_for_leader(timing.limit());
             self.run_for(timing.step);
+        }
+    }
+
+    /// Gives the servers that were just restarted their time to start.
+    fn wait_for_start(&mut self) {
+        if self.cluster.servers().any(|id| self.runner.engine.node_frame(id).health.is_down()) {
+            self.run_for(self.cluster.settings.span("start_time"));
         }
     }
 

@@ -312,7 +312,10 @@ impl<'a> Report<'a> {
             text!(
                 "{failure}: clients waited up to {worst} (median {median}), the longest of the failures that always ended without an operator"
             ),
-            text!("The timeout for a silent leader is {timeout}, and a restart takes no time to load data"),
+            text!(
+                "The timeout for a silent leader is {timeout}, and a server starts in {start}",
+                start = duration(self.cluster().settings.span("start_time"))
+            ),
             Text::sentences([text!("Make sure that applications can wait {worst}"), self.compare_values()]),
         ))
     }

@@ -33,7 +33,7 @@ use serde::{Deserialize, Serialize};
 use worker_api::Diagnostic;
 use worker_api::assess::{AssessSpec, Job};
 
-pub use self::cluster::{Cluster, Interface, base_settings};
+pub use self::cluster::{Cluster, Interface, base_settings, report_settings};
 pub use self::experiment::Measurement;
 pub use self::failure::Failure;
 pub use self::findings::{Finding, Severity};
@@ -78,7 +78,7 @@ impl Assessment {
         spec: &AssessSpec,
     ) -> Result<Assessment, Diagnostic> {
         let script = Script::parse(&spec.script)?;
-        let (system, settings) = base_settings(systems, &script)?;
+        let (system, settings) = report_settings(profiles, systems, &script)?;
         let cluster = Cluster::new(profiles, system, settings, &script, spec.answers, Interface::Page)?;
         let sweep = spec.sweep.as_ref().map(|sweep| Sweep::new(&cluster, sweep)).transpose()?;
         Ok(Assessment::new(cluster, spec.seeds, sweep))

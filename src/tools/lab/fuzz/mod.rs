@@ -137,6 +137,9 @@ impl Fuzzer {
                 *stats.faults.entry(step.command.fault_name()).or_default() += 1;
             }
         }
+        for name in &result.known_problems {
+            count_run(&mut stats.known_problems, name, true);
+        }
         for name in self.system.milestone_names() {
             count_run(&mut stats.milestones, name, result.milestone_counts.count(name) > 0);
         }

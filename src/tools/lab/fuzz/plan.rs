@@ -54,6 +54,8 @@ pub struct RunResult {
     pub milestone_counts: MilestoneCounts,
     /// The kinds of the messages that were delivered.
     pub delivered_kinds: BTreeSet<u8>,
+    /// The names of the known problems that the run ended with.
+    pub known_problems: BTreeSet<&'static str>,
     /// See [`engine::PropertyChecking::first_stale`].
     pub first_stale: Option<&'static str>,
 }
@@ -187,12 +189,14 @@ pub(super) fn tolerates_disk_loss(engine: &dyn Engine, crash: &Command) -> bool 
     let Command::Crash { node, .. } = crash else { return false };
     engine.expendable_disks().into_iter().any(|id| engine.node_name(id) == node.0)
         && engine.violated_liveness().is_none()
+        && engine.known_problems().is_empty()
 }
 
 impl RunResult {
     pub(super) fn with_coverage(mut self, engine: &dyn Engine) -> RunResult {
         self.events = engine.event_count();
         self.milestone_counts = engine.milestone_counts();
+        self.known_problems = engine.known_problems().iter().map(|(_, problem)| problem.name).collect();
         self.delivered_kinds = engine.delivered_kinds().into_iter().collect();
         self
     }

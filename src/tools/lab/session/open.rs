@@ -28,8 +28,12 @@ impl OpenRun {
         let is_free_play = matches!(source, RunSource::FreePlay { .. });
         let (text, scenario, resume) = match source {
             RunSource::Scenario { system, name } | RunSource::FreePlay { system, name } if name == NEW_CLUSTER => {
-                let system = system::find(systems, &system)?.name();
-                (format!("# {NEW_CLUSTER_TITLE}\n\nsystem {system}\n"), name, None)
+                let system = system::find(systems, &system)?;
+                (
+                    format!("# {NEW_CLUSTER_TITLE}\n\nsystem {}\n{}", system.name(), system.new_cluster_options()),
+                    name,
+                    None,
+                )
             }
             RunSource::Scenario { system, name } | RunSource::FreePlay { system, name } => {
                 (system::scenario(system::find(systems, &system)?, &name)?.to_owned(), name, None)

@@ -151,7 +151,7 @@ impl Controls for LockQueue {
         ("redelivery", "Messages that are unacknowledged when the consumer's connection closes are delivered again"),
         (
             "heartbeat",
-            "Any traffic from the consumer counts; after the heartbeat timeout the broker considers the connection dead",
+            "Any traffic from the consumer counts; after two to three heartbeat timeouts the broker considers the connection dead",
         ),
         ("publisher confirm", "The broker's acknowledgement to a client that its message is on disk"),
         ("stale", "From a client that has lost the lock and may not know it yet"),

@@ -42,7 +42,7 @@ fn power_loss_delays_redelivery_and_newer_messages_overtake() {
     run.run_for(Span::seconds(30));
     run.restart(SERVER);
     run.input(1, "use printer for 10ms");
-    run.run_for(Span::seconds(29));
+    run.run_for(Span::seconds(149));
     run.assert_completed(1, Completion::Ok(Response::Granted(1)));
     assert_eq!(run.milestone_count(config::REDELIVERED), 0, "{run}");
     run.run_for(Span::seconds(2));
@@ -51,11 +51,11 @@ fn power_loss_delays_redelivery_and_newer_messages_overtake() {
 }
 
 #[test]
-fn a_paused_consumer_is_dropped_after_the_heartbeat_timeout() {
+fn a_paused_consumer_is_dropped_after_two_empty_heartbeat_checks() {
     let mut run = start(&[("heartbeat", "10s")]);
     run.fault(Fault::Pause { node: NodeId(SERVER) });
     run.input(0, "lock printer");
-    run.run_for(Span::seconds(8));
+    run.run_for(Span::seconds(28));
     assert_eq!(run.milestone_count(config::HEARTBEATS_MISSED), 0, "{run}");
     run.run_for(Span::seconds(2));
     run.assert_milestone(config::HEARTBEATS_MISSED);

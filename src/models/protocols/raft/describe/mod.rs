@@ -122,6 +122,7 @@ impl Controls for Raft {
         "applied_ahead",
         "change_before_own_commit",
         "read_without_quorum",
+        "election_blocked_by_membership_change",
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[STORE_COMMANDS, CLUSTER_COMMANDS];
     const START_FLAGS: &'static [(&'static str, &'static str)] = &[

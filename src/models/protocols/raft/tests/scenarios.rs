@@ -131,7 +131,7 @@ expect all_servers_catch_up holds
 
 /// Only n1 has the entry that removes it, so it does not campaign, and it refuses n2 its vote.
 #[test]
-fn liveness_is_not_required_while_a_removed_server_blocks_every_election() {
+fn a_known_problem_is_reported_while_a_removed_server_blocks_every_election() {
     let script = "\
 system raft
 option members appended
@@ -146,14 +146,14 @@ restart n1
 restart n2
 run 10s
 expect no leader
-expect all_servers_catch_up holds
+expect known problem election_blocked_by_membership_change
 ";
     lab::testing::play(SYSTEM, script);
 }
 
 /// n2 has only the first entries, in which n1 is the only member. It refuses n3, which needs its vote.
 #[test]
-fn liveness_is_not_required_while_a_joining_server_refuses_the_only_candidate() {
+fn a_known_problem_is_reported_while_a_joining_server_refuses_the_only_candidate() {
     let script = "\
 system raft
 option rules hashicorp
@@ -174,7 +174,7 @@ until stepped down
 resume n2
 run 30s
 expect no leader
-expect all_servers_catch_up holds
+expect known problem election_blocked_by_membership_change
 ";
     lab::testing::play(SYSTEM, script);
 }
@@ -231,31 +231,33 @@ fn a_read_from_a_stale_index_violates_linearizable_whatever_it_returns() {
 
 /// n2 has missed that n3 was added, and campaigns to n1 alone. n3 needs n2's vote, but stays many terms behind.
 #[test]
-fn a_candidate_that_never_learns_a_later_term_is_exempt_from_liveness() {
+fn a_candidate_that_never_learns_a_later_term_is_a_known_problem() {
     let script = "system raft\noption members appended\noption pre_vote off\noption spares 2\noption voters 1\n\
                   run 10s\nc1 member add n2\nrun 20ms\ncrash n2\nc1 member add n3\nrun 10s\n\
                   c2 member remove n1\nisolate n2\nrestart n2\nrun 30s\nheal\nrun 60s\n";
     let engine = lab::testing::play(SYSTEM, script).engine;
     assert_eq!((engine.leader(), engine.violated_liveness()), (None, None));
+    assert_eq!(engine.known_problems(), [("all_servers_catch_up", raft::known_problems::ELECTION_BLOCKED)]);
 }
 
 /// n2 needs the vote of the removed n1. n3 has missed its own removal, and its campaigns keep n1 many terms ahead of n2.
 #[test]
-fn a_candidate_that_a_removed_server_keeps_behind_in_terms_is_exempt_from_liveness() {
+fn a_candidate_that_a_removed_server_keeps_behind_in_terms_is_a_known_problem() {
     let script = "system raft\noption members appended\noption pre_vote off\noption spares 2\noption voters 1\n\
                   run 10s\nc1 member add n3\nrun 1s\nc2 member remove n3\nrun 10s\nc2 member add n2\nrun 2s\n\
                   c2 member remove n1\nrun 1s\ncrash n1\nrun 10s\nc1 member add n1\nrestart n1\nrun 60s\n";
     let engine = lab::testing::play(SYSTEM, script).engine;
     assert_eq!((engine.leader(), engine.violated_liveness()), (None, None));
+    assert_eq!(engine.known_problems(), [("all_servers_catch_up", raft::known_problems::ELECTION_BLOCKED)]);
 }
 
 /// n3 has missed its removal, and its campaigns keep n1 many terms ahead of the leader n2, which has added n1 again.
 #[test]
-fn a_member_that_a_removed_server_keeps_ahead_of_the_leaders_term_is_exempt_from_liveness() {
+fn a_member_that_a_removed_server_keeps_ahead_of_the_leaders_term_is_a_known_problem() {
     let script = "system raft\noption check_quorum off\noption members appended\noption pre_vote off\n\
                   option spares 2\noption voters 1\n\
                   run 4.6s\nc1 member add n3\nrun 700ms\nc2 member remove n3\nrun 5s\nc2 member add n2\nrun 2s\n\
                   c2 member remove n1\nrun 1s\nhold n1 -> n2\ncrash n1\nrun 3s\nrestart n1\nc1 member add n1\n\
-                  run 1s\nheal\nrun 60s\nexpect n2 is leader\n";
+                  run 1s\nheal\nrun 60s\nexpect n2 is leader\nexpect known problem member_kept_in_later_term\n";
     assert_eq!(lab::testing::play(SYSTEM, script).engine.violated_liveness(), None);
 }

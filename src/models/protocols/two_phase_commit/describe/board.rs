@@ -48,7 +48,7 @@ fn server(world: &TwoPhaseWorld, id: NodeId) -> Option<&Server> {
 /// Returns the coordinator's row, then one per participant. Votes come from the ghost state, so they outlive crashes.
 fn transaction_rows(world: &TwoPhaseWorld, tx: TxId) -> Vec<TableRow> {
     let unknown = TransactionRecord::default();
-    let record = world.ghost().transactions.get(&tx).unwrap_or(&unknown);
+    let record = world.ghost().transaction(tx).unwrap_or(&unknown);
     let global = servers(world).find_map(|server| Some((server.me, server.coordinated.get(&tx)?)));
     let coordinator = global
         .map(|(id, _)| id)
@@ -83,7 +83,9 @@ fn transaction_rows(world: &TwoPhaseWorld, tx: TxId) -> Vec<TableRow> {
 
 fn phase_status(phase: Phase) -> Status {
     match phase {
-        Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared | Phase::Deciding => Status::Pending,
+        Phase::Working | Phase::Open | Phase::Voting | Phase::Prepared | Phase::Deciding | Phase::Delegated => {
+            Status::Pending
+        }
         Phase::Committed | Phase::Forgotten => Status::Ok,
         Phase::Aborted(_) => Status::Critical,
         Phase::Heuristic => Status::Warning,

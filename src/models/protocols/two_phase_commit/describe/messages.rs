@@ -16,6 +16,7 @@ pub fn message_view(body: &Message) -> MessageView {
         | Message::Work { tx, .. }
         | Message::Done { tx, .. }
         | Message::Prepare { tx, .. }
+        | Message::CommitOnePhase { tx }
         | Message::Ack { tx }
         | Message::Inquiry { tx, .. }
         | Message::Rollback { tx }
@@ -46,7 +47,7 @@ fn label_and_style(body: &Message) -> (&'static str, Shape, Fill) {
         Message::Done { .. } | Message::WorkResult { .. } => ("", Shape::Proposal, reply(true)),
         Message::Proceed { goal: Goal::Commit, .. } => ("commit", Shape::Decision, Fill::Request),
         Message::Proceed { .. } => ("prepare", Shape::Election, Fill::Request),
-        Message::Rollback { .. } => ("", Shape::Decision, Fill::Request),
+        Message::Rollback { .. } | Message::CommitOnePhase { .. } => ("", Shape::Decision, Fill::Request),
         Message::Prepare { .. } => ("", Shape::Election, Fill::Request),
         Message::Vote { vote: Ballot::Yes, .. } => ("yes", Shape::Election, reply(true)),
         Message::Vote { vote: Ballot::ReadOnly, .. } => ("read-only", Shape::Election, reply(true)),

@@ -186,7 +186,8 @@ impl FuzzHints for TwoPhaseCommit {}
 impl ModelCheckHints for TwoPhaseCommit {
     const PROJECTIONS: &'static [&'static str] = &["twophase"];
     /// One transaction across all participants, in a network that keeps every message ever sent.
-    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] = &[("delivery", "set"), ("clients", "1")];
+    const MODEL_CHECK_OPTIONS: &'static [(&'static str, &'static str)] =
+        &[("delivery", "set"), ("clients", "1"), ("one_phase", "off")];
 
     fn projection(_name: &str) -> Option<fn(&World<Self>) -> u64> {
         Some(projection::code)

@@ -95,6 +95,7 @@ pub fn phase_text(phase: Phase) -> Text {
         Phase::Open => "open",
         Phase::Voting => "collecting votes",
         Phase::Prepared => "prepared, awaiting client",
+        Phase::Delegated => "committing",
         Phase::Deciding => "logging commit",
         Phase::Committed => "committed, awaiting ACKs",
         Phase::Aborted(_) => "aborted",
@@ -228,6 +229,7 @@ fn gauges(world: &TwoPhaseWorld, id: NodeId) -> Vec<Gauge> {
                 Timer::Resend(tx) => text!("{tx} resend"),
                 Timer::WorkTimeout(tx) => text!("{tx} work timeout"),
                 Timer::Inquiry(tx) => text!("{tx} inquiry"),
+                Timer::Transaction(tx) => text!("{tx} timeout"),
                 Timer::Request => Text::default(),
             },
             ends_at: pending.fires_at,
@@ -275,6 +277,7 @@ fn log_view(world: &TwoPhaseWorld, id: NodeId) -> LogView {
         let (tx, kind, title) = match record {
             Record::Prepared { tx, .. } => (*tx, RecordKind::Prepare, text!("{tx} prepared")),
             Record::Committed { tx }
+            | Record::CommittedInOnePhase { tx, .. }
             | Record::HeuristicDecision { tx, decision: HeuristicDecision { commit: true, .. } } => {
                 (*tx, RecordKind::Commit, text!("{tx} committed"))
             }

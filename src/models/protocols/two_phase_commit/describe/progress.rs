@@ -58,6 +58,7 @@ fn state(world: &TwoPhaseWorld, tx: TxId) -> (Text, Certainty) {
         Some(Phase::Open) => (text!("open"), Certainty::InProgress),
         Some(Phase::Prepared) => (text!("prepared"), Certainty::InProgress),
         Some(Phase::Voting) => (text!("voting"), Certainty::InProgress),
+        Some(Phase::Delegated) => (text!("committing"), Certainty::InProgress),
         Some(Phase::Deciding) => (text!("logging commit"), Certainty::InProgress),
         Some(Phase::Committed | Phase::Forgotten) => (text!("committed"), Certainty::Settled),
         Some(Phase::Heuristic) => (text!("heuristic outcome"), Certainty::Rejected),
@@ -129,6 +130,9 @@ pub fn badge(world: &TwoPhaseWorld, server: &Server) -> Option<Badge> {
             label: text!("{tx} {state}", state = Text::from(label)),
             since: None,
             detail: match outcome {
+                Outcome::Committed if world.ghost().transaction(tx).is_some_and(|record| record.yes.is_empty()) => {
+                    text!("in one phase")
+                }
                 Outcome::Committed | Outcome::Heuristic { .. } => text!("voted yes"),
                 Outcome::ReadOnly => text!("voted read-only"),
                 Outcome::Aborted => vote_text(world, tx, server.me),
@@ -174,6 +178,7 @@ pub fn coordinator_badge(server: &Server) -> Option<Badge> {
         Phase::Working | Phase::Open => (Certainty::InProgress, text!("working")),
         Phase::Voting => (Certainty::InProgress, text!("voting")),
         Phase::Prepared => (Certainty::InProgress, text!("prepared")),
+        Phase::Delegated => (Certainty::InProgress, text!("committing")),
         Phase::Deciding => (Certainty::InProgress, text!("logging commit")),
         Phase::Committed | Phase::Forgotten => (Certainty::Settled, text!("committed")),
         Phase::Aborted(_) => (Certainty::Rejected, text!("aborted")),

@@ -80,6 +80,7 @@ pub fn timer_purpose(timer: &Timer) -> Option<TimerPurpose> {
         Timer::Resend(tx) => TimerPurpose::fixed(text!("resends the decision for {tx}")),
         Timer::WorkTimeout(tx) => TimerPurpose::fixed(text!("aborts {tx} (work timeout)")),
         Timer::Inquiry(tx) => TimerPurpose::fixed(text!("asks for the outcome of {tx} again")),
+        Timer::Transaction(tx) => TimerPurpose::fixed(text!("aborts {tx} (transaction timeout)")),
         Timer::Request => TimerPurpose::fixed("times out its request"),
     })
 }

@@ -13,6 +13,7 @@ fn start(participants: &str) -> World<TwoPhaseCommit> {
     let options = [
         ("participants", participants),
         ("clients", "1"),
+        ("one_phase", "off"),
         ("delivery", "set"),
         ("chance", "lowest"),
         ("connections", "given"),

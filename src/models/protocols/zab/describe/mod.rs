@@ -128,6 +128,8 @@ impl Controls for Zab {
         "commit_without_quorum",
         "accepted_epoch_not_persisted",
         "new_members_alone",
+        "election_blocked_by_reconfig",
+        "notification_flood",
     ];
     const COMMANDS: &'static [&'static [(&'static str, &'static str)]] = &[input::COMMANDS, input::RECONFIG_COMMANDS];
     const GLOSSARY: &'static [(&'static str, &'static str)] = &[
@@ -196,15 +198,12 @@ impl Translation for Zab {
 }
 
 impl FuzzHints for Zab {
-    /// A server whose `acceptedEpoch` is above the leader's epoch joins and leaves that leader without a pause.
-    const FUZZ_TRAFFIC: bool = false;
-
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         crate::embedding::survives_disk_loss(world, server)
     }
 
-    fn may_send_endlessly(world: &World<Self>) -> bool {
-        crate::embedding::may_send_endlessly(world)
+    fn cause_of_endless_traffic(world: &World<Self>) -> Option<&'static sim::KnownProblem> {
+        crate::known_problems::cause_of_endless_traffic(world)
     }
 
     /// Earlier releases have known bugs, so the fuzzer does not choose them.

@@ -59,7 +59,7 @@ pub fn gauge_label(timer: &Timer) -> Option<&'static str> {
         Timer::Init => Some("initLimit"),
         Timer::Request => Some("request timeout"),
         // A looking server shows only the `finalizeWait` timer.
-        Timer::Notify | Timer::Elect(_) | Timer::Reconnect | Timer::Retry => None,
+        Timer::Notify | Timer::Reply(_) | Timer::Elect(_) | Timer::Reconnect | Timer::Retry => None,
     }
 }
 

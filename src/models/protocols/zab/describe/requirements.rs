@@ -27,6 +27,6 @@ pub fn timer_purpose(timer: &Timer) -> Option<TimerPurpose> {
         Timer::Init => TimerPurpose::new("initLimit expires", "init_limit"),
         Timer::Request => TimerPurpose::new("the request times out", "session_timeout"),
         Timer::Retry => TimerPurpose::fixed("the next server is tried"),
-        Timer::Elect(_) | Timer::Tick => return None,
+        Timer::Elect(_) | Timer::Reply(_) | Timer::Tick => return None,
     })
 }

@@ -37,8 +37,8 @@ fn only_one_of_two_leaders_of_an_epoch_is_established_after_a_reconfig() {
 }
 
 #[test]
-fn election_that_an_unfinished_reconfig_blocks_is_exempt_and_ends_with_a_restart() {
-    let mut engine = play(SYSTEM, include_str!("election_blocked_by_reconfig.txt")).engine;
+fn election_that_an_unfinished_reconfig_blocks_ends_with_a_restart() {
+    let mut engine = play(SYSTEM, include_str!("../scenarios/election_blocked_by_reconfig.txt")).engine;
     assert_eq!(engine.violated_liveness(), None);
     let established = |engine: &dyn lab::testing::Engine| engine.milestone_counts().count("established");
     let before = established(engine.as_ref());

@@ -17,6 +17,10 @@ pub fn message_view(world: &World<Consul>, body: &Message) -> MessageView {
         Message::Raft(body) => return raft_messages::message_view(body),
         Message::Gossip(body) | Message::WanGossip(body) => return swim::describe::messages::message_view(world, body),
         Message::NodeId(_) => ("NodeID".to_owned(), Shape::Proposal, Fill::Request),
+        Message::GetPeers => ("Status.Peers".to_owned(), Shape::Proposal, Fill::Request),
+        Message::Peers { has_configuration } => {
+            ("Peers".to_owned(), Shape::Decision, Fill::Reply { positive: *has_configuration })
+        }
         Message::Service(body) => return services::describe::message_view(body),
         Message::Rpc { frame, .. } => match frame {
             Frame::Request { rpc, .. } => {

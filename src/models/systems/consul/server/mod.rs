@@ -1,6 +1,7 @@
 //! A server agent: a Raft peer and gossip member that serves RPCs.
 
 mod autopilot;
+mod bootstrap;
 mod endpoints;
 mod forwarding;
 mod leader;
@@ -56,6 +57,8 @@ pub struct Server {
     pub leader: Option<LeaderState>,
     pub lock_delays: LockDelays,
     leave: Option<LeavePhase>,
+    /// While this server may bootstrap: the servers that have yet to report that they are empty.
+    unconfirmed_peers: Option<Vec<NodeId>>,
     /// The store's index when blocking queries and session timers were last updated.
     processed_index: u64,
     /// The healthy instances of the demo service, as last reported to the ghost.
@@ -94,7 +97,7 @@ impl Server {
             config,
             node_id: stable.node_id.unwrap_or_else(|| node_id::generate(ctx)),
             raft,
-            lan: gossip::boot(Pool::Lan, config.lan, ctx),
+            lan: gossip::boot(Pool::Lan, config.server_lan(ctx.monotonic() > Time::ZERO), ctx),
             wan: config.wan.map(|wan| gossip::boot(Pool::Wan, wan, ctx)),
             remote_servers: ServerList::default(),
             pool: ConnPool::new(config.request_timeout),
@@ -105,10 +108,14 @@ impl Server {
             leader: None,
             lock_delays: LockDelays::default(),
             leave: None,
+            unconfirmed_peers: None,
             processed_index: 0,
             healthy_instances: Vec::new(),
         };
         config.raft.server_ids().for_each(|id| server.update_route(id));
+        if stable.has_lost_raft_data {
+            server.start_bootstrap(ctx);
+        }
         server
     }
 
@@ -147,6 +154,13 @@ impl Server {
                 ctx.send(from, Message::Rpc { channel, frame: Frame::Pong });
             }
             Event::Message { from, body: Message::NodeId(node_id) } => self.on_node_id(from, node_id, ctx),
+            Event::Message { from, body: Message::GetPeers } => {
+                ctx.send(from, Message::Peers { has_configuration: self.raft.has_configuration() });
+            }
+            Event::Message { from, body: Message::Peers { has_configuration } } => {
+                self.on_peers(from, has_configuration, ctx)
+            }
+            Event::Timer(Timer::Bootstrap) => self.try_bootstrap(ctx),
             Event::Durable { file: NODE_ID_FILE, .. } => {}
             Event::Connected { peer, channel } if channel == dial_channel(peer, me) => {}
             Event::Disconnected { peer, channel, .. } if channel == dial_channel(peer, me) => {

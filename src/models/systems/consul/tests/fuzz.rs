@@ -36,7 +36,7 @@ fn a_restarted_resource_rejects_a_lower_token() {
 }
 
 #[test]
-fn a_watch_need_not_converge_before_its_query_times_out() {
+fn a_watch_that_waits_for_its_query_timeout_is_a_known_problem() {
     play(SYSTEM, include_str!("watch_after_restore.txt"));
     play(SYSTEM, include_str!("watch_on_removed_server.txt"));
 }

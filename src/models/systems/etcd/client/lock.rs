@@ -170,9 +170,11 @@ impl Client {
     }
 
     /// Ends an attempt with an error. As in `Mutex.Lock`, the key is deleted if waiting failed, but not if creating it
-    /// did.
+    /// did. `Election.Campaign` resigns only if it is cancelled, so its key stays and blocks later candidates.
     pub(super) fn fail_lock(&mut self, id: u64, failure: Completion<Outcome>, ctx: &mut Ctx<'_>) {
-        if let Some(lock) = self.remove_lock(id, failure, ctx).filter(|lock| lock.phase == Phase::Waiting) {
+        if let Some(lock) =
+            self.remove_lock(id, failure, ctx).filter(|lock| lock.phase == Phase::Waiting && !lock.is_election)
+        {
             self.request(Request::delete(Keys::exact(lock.key)), Purpose::Deletion, ctx);
         }
     }

@@ -55,7 +55,7 @@ run 3s
 heal
 resume n2
 run 30s
-expect instance_lists_converge holds
+expect known problem registration_undone
 c1 call
 until c1 failed
 ";

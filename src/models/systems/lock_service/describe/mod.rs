@@ -162,14 +162,12 @@ impl Translation for LockService {
 }
 
 impl FuzzHints for LockService {
-    const FUZZ_TRAFFIC: bool = zab::Zab::FUZZ_TRAFFIC;
-
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         zab::embedding::survives_disk_loss(world, server)
     }
 
-    fn may_send_endlessly(world: &World<Self>) -> bool {
-        zab::embedding::may_send_endlessly(world)
+    fn cause_of_endless_traffic(world: &World<Self>) -> Option<&'static sim::KnownProblem> {
+        zab::known_problems::cause_of_endless_traffic(world)
     }
 }
 

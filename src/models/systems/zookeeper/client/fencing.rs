@@ -4,7 +4,6 @@ use machines::key_value::Word;
 use sim::{Completion, OperationId, Span};
 
 use super::Client;
-use super::recipe::Recipe;
 use crate::message::Message;
 use crate::{Ctx, Operation, Outcome, Timer};
 
@@ -13,11 +12,12 @@ const WRITE_TIMEOUT: Span = Span::seconds(5);
 impl Client {
     pub(super) fn write(&mut self, lock: Word, value: Word, ctx: &mut Ctx<'_>) {
         let operation = ctx.invoke(Operation::Write { lock: lock.clone(), value: value.clone() });
-        let Some(token) = self.recipes.iter().filter(|recipe| recipe.name == lock).find_map(Recipe::token) else {
+        let mut recipes = self.recipes.iter().filter(|recipe| recipe.name == lock);
+        let Some((recipe, token)) = recipes.find_map(|recipe| Some((recipe, recipe.token()?))) else {
             ctx.complete(operation, Completion::Failed("lock not held"));
             return;
         };
-        if !self.session.is_connected() && !self.config.ignores_suspended {
+        if !self.session.is_connected() && !self.config.ignores_suspended && recipe.has_listener(&self.config) {
             ctx.complete(operation, Completion::Failed("disconnected, so the lock may be lost"));
             return;
         }

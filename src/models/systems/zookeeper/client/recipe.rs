@@ -12,7 +12,7 @@ use super::barrier::LeaveStep;
 use super::queue::Origin;
 use crate::input::absolute_path;
 use crate::tree::{CreateMode, DataTree, ErrorCode, Request, Response, parent};
-use crate::{Ctx, Operation, Outcome, Timer, config};
+use crate::{Config, Ctx, Operation, Outcome, Timer, config};
 
 /// The length of a sequential znode's suffix.
 const SEQUENCE_DIGITS: usize = 10;
@@ -83,6 +83,11 @@ impl Recipe {
     /// The fencing token, while the client believes that it holds the lock.
     pub fn token(&self) -> Option<Zxid> {
         self.znode.as_ref().filter(|_| self.phase == Phase::Held).map(|(_, zxid)| *zxid)
+    }
+
+    /// Whether the holder learns of a lost connection or session. `InterProcessMutex` itself does not listen for them.
+    pub(super) fn has_listener(&self, config: &Config) -> bool {
+        config.has_lock_listener || !matches!(self.kind, RecipeKind::Lock | RecipeKind::ReadLock)
     }
 
     /// The path whose watch event the client is waiting for.
@@ -383,7 +388,8 @@ impl Client {
             Some(predecessor) => {
                 let path = recipe.child_path(predecessor);
                 recipe.phase = Phase::Waiting(path.clone());
-                self.submit(Request::Exists { path, watch: true }, Origin::Recipe(id), ctx);
+                // Unlike `exists`, this leaves no watch behind if the predecessor is already gone.
+                self.submit(Request::Get { path, watch: true }, Origin::Recipe(id), ctx);
             }
         }
     }

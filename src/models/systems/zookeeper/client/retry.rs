@@ -86,10 +86,16 @@ impl Client {
     }
 
     /// Handles Curator's LOST. Locks and memberships are gone. Waiters start again with a new znode
-    /// (`LockInternals.attemptLock`), and so does a leader latch (`LeaderLatch.reset`).
+    /// (`LockInternals.attemptLock`), and so does a leader latch (`LeaderLatch.reset`). A holder without a listener
+    /// still believes that it has its lock.
     pub(super) fn on_session_lost(&mut self) {
-        self.recipes.retain(|recipe| recipe.phase != Phase::Held || recipe.kind == RecipeKind::LeaderLatch);
-        let is_acquiring = |recipe: &&mut Recipe| !matches!(recipe.phase, Phase::Deleting | Phase::Leaving(_));
+        let is_unaware = |recipe: &Recipe| recipe.phase == Phase::Held && !recipe.has_listener(&self.config);
+        self.recipes.retain(|recipe| {
+            recipe.phase != Phase::Held || recipe.kind == RecipeKind::LeaderLatch || is_unaware(recipe)
+        });
+
+        let is_acquiring =
+            |recipe: &&mut Recipe| !is_unaware(recipe) && !matches!(recipe.phase, Phase::Deleting | Phase::Leaving(_));
         for recipe in self.recipes.iter_mut().filter(is_acquiring) {
             (recipe.phase, recipe.znode) = (Phase::New, None);
         }

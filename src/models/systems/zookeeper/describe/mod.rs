@@ -136,6 +136,7 @@ impl Controls for ZooKeeper {
         "configuration",
         "watch_fires_once",
         "persistent_watch",
+        "holder_without_listener",
         "ephemeral_stays",
         "leader_latch",
         "old_value",
@@ -243,14 +244,13 @@ impl Translation for ZooKeeper {
 impl FuzzHints for ZooKeeper {
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
-    const FUZZ_TRAFFIC: bool = zab::Zab::FUZZ_TRAFFIC;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {
         zab::embedding::survives_disk_loss(world, server)
     }
 
-    fn may_send_endlessly(world: &World<Self>) -> bool {
-        zab::embedding::may_send_endlessly(world)
+    fn cause_of_endless_traffic(world: &World<Self>) -> Option<&'static sim::KnownProblem> {
+        zab::known_problems::cause_of_endless_traffic(world)
     }
 
     /// Fuzzing needs at least one client.

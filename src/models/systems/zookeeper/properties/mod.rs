@@ -209,7 +209,10 @@ fn no_client_waits_for_itself(world: &World<ZooKeeper>) -> PropertyResult {
 }
 
 fn orphaned_sessions_expire(world: &World<ZooKeeper>) -> PropertyResult {
-    let Some((leader_id, leader)) = leader(world) else { return PropertyResult::Vacuous };
+    let Some((leader_id, leader)) = leader(world) else {
+        return zab::known_problems::blocked_election(world)
+            .map_or(PropertyResult::NEEDS_LEADER, PropertyResult::KnownProblem);
+    };
     for session in leader.zab.machine.sessions.keys() {
         let is_relayed =
             relays(world).any(|(_, relay)| relay.state == relay::State::Connected && relay.session == Some(*session));

@@ -17,11 +17,12 @@ fn a_client_may_expire_a_session_that_the_leader_has_ended() {
 
 /// n2 misses the reconfig that adds it, and is a round ahead of n1, which needs its vote.
 #[test]
-fn instance_lists_need_not_converge_while_a_reconfig_blocks_the_election() {
+fn a_reconfig_that_blocks_the_election_is_a_known_problem() {
     let script = "system zookeeper\noption callers 1\noption clients 5\noption disk 5ms\noption instances 1\n\
                   option latency 2ms\noption servers 1\noption spares 1\n\
                   run 10s\nc6 reconfig add n2\nrun 20ms\ncrash n1\ncrash n2\ncrash i1\nrestart n2\nrestart n1\n\
-                  run 300ms\ncrash n1\nrestart n1\nrestart i1\nrun 60s\n";
+                  run 300ms\ncrash n1\nrestart n1\nrestart i1\nrun 60s\n\
+                  expect known problem election_blocked_by_reconfig\n";
     let blocked = lab::testing::play(SYSTEM, script).engine;
     assert_eq!((blocked.leader(), blocked.violated_liveness()), (None, None));
 

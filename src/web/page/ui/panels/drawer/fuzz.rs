@@ -185,7 +185,7 @@ fn counterexample_view(strings: &Strings, counterexample: &Rc<Counterexample>, o
 }
 
 fn statistics(strings: &Strings, progress: &FuzzProgress) -> Html {
-    let FuzzStats { meaningful_runs: effective, faults, milestones, messages, .. } = &progress.stats;
+    let FuzzStats { meaningful_runs: effective, faults, milestones, messages, known_problems, .. } = &progress.stats;
     let runs = progress.runs;
     let rate = runs as f64 / progress.seconds.max(0.001);
     let rate = if rate < 10.0 { format!("{rate:.1}") } else { format!("{rate:.0}") };
@@ -197,6 +197,14 @@ fn statistics(strings: &Strings, progress: &FuzzProgress) -> Html {
             <dd>{ runs }<span class="note">{ fill(strings.fuzz_rate, &[&rate]) }{ format!(" · {:.1} s", progress.seconds) }</span></dd>
             <dt>{ strings.fuzz_effective_runs }</dt>
             <dd>{ effective }<span class="note own-line">{ strings.fuzz_effective_runs_note }</span></dd>
+            if !known_problems.is_empty() {
+                <dt>{ strings.fuzz_known_problems }</dt>
+                <dd>
+                    <ul class="sampled-options">
+                        { for known_problems.iter().map(|(name, count)| html! { <li>{ name }<b>{ count }</b></li> }) }
+                    </ul>
+                </dd>
+            }
             if !faults.is_empty() {
                 <dt>{ strings.fuzz_faults }</dt>
                 <dd><ul class="sampled-options">{ for by_count.into_iter().map(|(name, count)| match strings.fault(name) {

@@ -35,22 +35,28 @@ fn property_row(
     let is_vacuous = property.times_exercised == 0;
     let (class, verdict) = match (&property.violation, is_vacuous) {
         (Some(_), _) => ("violated", strings.property_violated),
+        (None, _) if property.known_problem.is_some() => ("known-problem", strings.property_known_problem),
         (None, _) if property.unchecked_reason.is_some() => ("vacuous", strings.property_inapplicable),
         (None, true) => ("vacuous", strings.property_unexercised),
         (None, false) => ("holds", strings.property_holds),
     };
-    let times_checked = if is_vacuous {
-        strings.never_checked.to_string()
+    let times_checked = if property.known_problem.is_some() {
+        String::new()
+    } else if is_vacuous {
+        format!(" · {}", strings.never_checked)
     } else {
-        fill(strings.times_checked, &[&property.times_exercised])
+        format!(" · {}", fill(strings.times_checked, &[&property.times_exercised]))
     };
     html! {
         <li {class} key={property.name.clone()}>
             <i aria-hidden="true"></i>
             <div>
                 <p><GlossaryText text={property.description.to_string()} /></p>
-                <p class="muted"><code>{ &property.name }</code>{ format!(" · {kind} · {times_checked}") }</p>
+                <p class="muted"><code>{ &property.name }</code>{ format!(" · {kind}{times_checked}") }</p>
                 if let Some(reason) = &property.unchecked_reason { <p>{ reason.as_str() }</p> }
+                if let Some(problem) = &property.known_problem {
+                    <p><code>{ &problem.name }</code>{ strings.colon }{ &problem.explanation }</p>
+                }
                 if let Some(violation) = property.violation.as_ref().or(future) {
                     <p class={property.violation.is_some().then_some("violation-text")}>
                         { fill(if future.is_some() { strings.violated_later } else { strings.violated_at }, &[&format::timestamp(violation.at.time)]) }

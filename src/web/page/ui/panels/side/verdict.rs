@@ -28,6 +28,8 @@ fn health(strings: &Strings, frame: &Frame) -> Health {
         Health::Degraded(reason.to_string())
     } else if frame.stats.lost_writes > 0 {
         Health::Degraded(fill(strings.acknowledged_writes_lost, &[&frame.stats.lost_writes]))
+    } else if let Some(problem) = frame.properties.iter().find_map(|property| property.known_problem.as_ref()) {
+        Health::Degraded(problem.summary.to_string())
     } else if blocked > 0 {
         Health::Degraded(fill(strings.blocked_count, &[&blocked]))
     } else if !frame.outages.is_empty() {
@@ -115,6 +117,7 @@ mod tests {
             times_exercised,
             violation: None,
             unchecked_reason: None,
+            known_problem: None,
         };
         Frame { properties: times_exercised.iter().map(property).collect(), ..Frame::default() }
     }
