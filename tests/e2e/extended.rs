@@ -35,8 +35,9 @@ fn the_selections_card_stays_between_the_stage_and_the_playback_controls() {
                 dock[1] + dock[3] <= f64::from(height) && card.1 <= dock[1] && card.0 <= f64::from(width)
             });
             page.click("button", "More");
-            page.run_js("document.querySelector('.action-row > :last-child').scrollIntoView({ block: 'nearest' })");
-            let [last, card] = [".action-row > :last-child", ".stage-card"].map(|part| right_and_bottom(&page, part).1);
+            let last_action = ".action-row-more > :last-child";
+            page.run_js(&format!("document.querySelector('{last_action}').scrollIntoView({{ block: 'nearest' }})"));
+            let [last, card] = [last_action, ".stage-card"].map(|part| right_and_bottom(&page, part).1);
             assert!(last <= card, "the last action is reachable: {here}");
             page.click("button", "More");
         }

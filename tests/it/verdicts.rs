@@ -148,3 +148,16 @@ fn status_words_are_up_to_date() {
     }
     expect_test::expect_file![src().join("tools/engine/status_words.txt")].assert_eq(&(words.iter().join("\n") + "\n"));
 }
+
+/// Frames look for known problems, so liveness properties are also evaluated during faults.
+#[test]
+fn properties_can_be_evaluated_while_any_node_is_down() {
+    for system in SYSTEMS {
+        let start = format!("system {}\nrun 20s\n", system.name());
+        let before = play(&start).expect("it plays").engine.frame();
+        for node in before.nodes.iter().filter(|node| !node.is_absent) {
+            let after = play(&format!("{start}crash {}", node.name)).expect("it plays").engine.frame();
+            assert_eq!(after.properties.len(), before.properties.len(), "{}: {}", system.name(), node.name);
+        }
+    }
+}

@@ -50,3 +50,9 @@ async fn the_dialog_announces_a_restart_and_degrades_every_link() {
         page.wait_for_text(notice).await;
     }
 }
+
+#[wasm_bindgen_test]
+async fn a_restarted_node_is_shown_as_starting() {
+    let page = Page::open_script("system raft\noption start_time 30s\ncrash n1\nrestart n1\nrun 1s").await;
+    page.step_until("n1 is starting", |page| page.has_status("n1", "starting")).await;
+}

@@ -127,9 +127,6 @@ pub(super) fn node_frame<P: Describe>(run: &Run<P>, id: NodeId, leader: Option<N
         }
     }
     let host = world.host(id);
-    if host.is_starting() {
-        view.detail = text!("starting");
-    }
     let member = world.roster().get(id);
     let is_absent = world.presence().is_absent(id);
     view.is_idle |= is_absent;
@@ -153,6 +150,7 @@ pub(super) fn node_frame<P: Describe>(run: &Run<P>, id: NodeId, leader: Option<N
         view,
         armed_faults: world.failpoints().iter().filter(|it| it.node == id).map(|it| armed_fault(world, it)).collect(),
         is_absent,
+        is_starting: host.is_starting(),
     }
 }
 

@@ -26,6 +26,7 @@ pub fn node_description(node: &NodeFrame, strings: &Strings) -> String {
     match node.health {
         Health::Up => {}
         Health::Paused => parts.push(strings.paused.into()),
+        Health::Crashed if node.is_starting => parts.push(strings.node_starting.into()),
         Health::Crashed | Health::PowerLost => parts.push(strings.down.into()),
     }
     parts.extend(node.armed_faults.iter().map(|fault| fill(StageStrings::of(strings).armed, &[&fault.label])));
@@ -46,6 +47,7 @@ pub fn clock_skew_text(node: &NodeFrame) -> Option<String> {
 /// Returns a node's role, or its health if it is down.
 pub fn role_text(node: &NodeFrame, strings: &Strings) -> String {
     match node.health {
+        Health::Crashed if node.is_starting => strings.node_starting.into(),
         Health::Crashed => strings.crashed.into(),
         Health::PowerLost => strings.power_lost.into(),
         Health::Paused => format!("{}{}{}", node.view.full_label(), strings.comma, strings.paused),

@@ -277,6 +277,7 @@ mod tests {
             unsynced_records: 0,
             armed_faults: Vec::new(),
             is_absent: false,
+            is_starting: false,
             actions: Vec::new(),
         };
         let message = |number: u64| {

@@ -41,6 +41,7 @@ string_table! {
         idle: "idle: no pending events", "空闲：没有待处理的事件";
         down: "down", "宕机";
         crashed: "crashed", "已崩溃";
+        node_starting: "starting", "启动中";
         power_lost: "power lost", "已断电";
         paused: "paused", "已暂停";
         cut_both: "cut", "已断开";

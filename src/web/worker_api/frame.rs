@@ -85,6 +85,8 @@ pub struct NodeFrame {
     pub armed_faults: Vec<ArmedFault>,
     /// Whether it has not been added yet, or has been removed. That is no fault, so it is reported as up and idle.
     pub is_absent: bool,
+    /// The process has been restarted, but is down until its start-up time has passed.
+    pub is_starting: bool,
 }
 
 /// A crash or pause that waits for a step of its node.
@@ -369,6 +371,7 @@ impl Frame {
             actions: Vec::new(),
             armed_faults: Vec::new(),
             is_absent: false,
+            is_starting: false,
         };
         let link = |(a, b)| LinkFrame {
             a: NodeId(a),

@@ -205,6 +205,7 @@ impl User {
                 actions.filter(|action| action.label == repair).map(|action| action.command.clone()).collect();
             lines.into_iter().for_each(|line| self.execute(line));
         }
+        self.rejoin_stuck_members();
         let frame = &self.view.frame;
         let promotions =
             frame.nodes.iter().flat_map(|node| &node.actions).filter(|action| action.command.ends_with(" promote"));
@@ -215,6 +216,18 @@ impl User {
         }
         if let Some(switch) = self.view.workload.clone().filter(|switch| !switch.is_on) {
             self.execute(switch.command);
+        }
+    }
+
+    /// A member that Serf lists as leaving stays so until it joins again, so an operator restarts the followers.
+    fn rejoin_stuck_members(&mut self) {
+        let frame = self.view.frame.clone();
+        let mut problems = frame.properties.iter().filter_map(|property| property.known_problem.as_ref());
+        if problems.any(|problem| problem.name == "member_stuck_leaving") {
+            for node in visible(&frame).filter(|node| node.view.role_style != RoleStyle::Leader) {
+                self.execute(format!("crash {}", node.name));
+                self.execute(format!("restart {}", node.name));
+            }
         }
     }
 
@@ -378,11 +391,11 @@ fn check_service(system: &str, frame: &Frame, mut run: Box<dyn Engine>) -> Check
     let (start, level) = (frame.at.time, frame.status.level);
     let is_client = |node: &&NodeFrame| node.kind == NodeKind::Client && node.health == Health::Up;
     let mut waiting: Vec<&NodeFrame> = frame.nodes.iter().filter(is_client).collect();
-    let is_limited = frame.status.sentence.contains("cannot commit") || frame.status.sentence.contains("blocked");
+    let is_limited = |frame: &Frame| ["cannot commit", "blocked"].iter().any(|it| frame.status.sentence.contains(it));
     if waiting.is_empty()
         || probe_requests(system, 0).is_empty()
         || level == StatusLevel::Harmed
-        || is_limited && level == StatusLevel::Degraded
+        || is_limited(frame) && level == StatusLevel::Degraded
     {
         return Ok(());
     }
@@ -391,6 +404,7 @@ fn check_service(system: &str, frame: &Frame, mut run: Box<dyn Engine>) -> Check
     } else {
         (RECOVERY_TIME, Span::millis(500))
     };
+    let crashed = |frame: &Frame| frame.nodes.iter().filter(|node| node.health.is_down()).count();
     let mut now = frame.clone();
     for round in 0..limit.0 / interval.0 {
         for client in &waiting {
@@ -434,6 +448,7 @@ fn check_service(system: &str, frame: &Frame, mut run: Box<dyn Engine>) -> Check
             StatusLevel::Unavailable => ensure(!has_success, "a request succeeds during an outage")?,
             // A failpoint or a timeout has changed the situation, and the status has followed.
             _ if now.status.level > level => return Ok(()),
+            _ if is_limited(&now) && crashed(&now) > crashed(frame) => return Ok(()),
             StatusLevel::Healthy if !waiting.is_empty() && verb != "lock" => {}
             _ if has_success => return Ok(()),
             _ => {}

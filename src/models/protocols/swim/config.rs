@@ -134,7 +134,7 @@ pub struct Config {
     pub outsiders: [(u16, u16); 2],
     /// The outsiders form an initial cluster of their own.
     pub outsiders_form_cluster: bool,
-    /// The number of seeds: the first agents of the initial cluster.
+    /// The number of seeds: the first agents of the cluster.
     pub seeds: u16,
     /// Whether joining is retried until all seeds are known, rather than until one has answered.
     pub joins_all_seeds: bool,

@@ -45,7 +45,7 @@ fn violated(message: Text, node: NodeId) -> PropertyResult {
 fn gossip_reaches_the_catalog(world: &World<Consul>) -> PropertyResult {
     let Some(leader) = leader(world) else { return PropertyResult::NEEDS_LEADER };
     let mut result = PropertyResult::Holds;
-    for id in world.roster().ids() {
+    for id in (0..world.config().lan.agents).map(NodeId) {
         let name = world.roster().name(id);
         if world.config().datacenter(id) == Datacenter::Dc2 || world.node(id).is_some_and(|node| node.lan().is_none()) {
             continue;

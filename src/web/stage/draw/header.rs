@@ -37,6 +37,7 @@ pub fn draw_header(scene: Scene, node: &NodeFrame, sections: &Sections, style: &
         h: size * 1.2,
     };
     let (role, colour): (&str, _) = match node.health {
+        Health::Crashed if node.is_starting => (strings.node_starting, &palette.fault),
         Health::Crashed => (strings.crashed, &palette.fault),
         Health::PowerLost => (strings.power_lost, &palette.fault),
         Health::Paused => (strings.paused, &palette.fault),

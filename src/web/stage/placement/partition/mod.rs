@@ -81,8 +81,13 @@ impl Partition<'_> {
         let sketched = sketched.iter().map(in_pixels).collect_vec();
         let enclosed = enclosed_nodes(roster, &sides, &sketched);
 
-        let partition = Partition { homes, roster, floor, sketched, enclosed };
-        let Some(mut layout) = partition.cheapest() else { return partition.homes };
+        let mut partition = Partition { homes, roster, floor, sketched, enclosed };
+        let cheapest = partition.cheapest().or_else(|| {
+            // A drawn wall may leave no way around its ends.
+            partition.sketched.clear();
+            partition.cheapest()
+        });
+        let Some(mut layout) = cheapest else { return partition.homes };
         layout.straight_walls.iter_mut().for_each(|wall| wall.drops = drops.clone());
         partition.enclosed.iter().for_each(|id| layout.enclose(*id));
         layout

@@ -91,15 +91,25 @@ impl<'a> Splitter<'a> {
             end => end == BridgeEnd::First,
         });
 
+        let outline = stage.outline.clone();
+        let mut borders = Vec::new();
         let ends: [(Vec<&Piece>, Point); 2] = [(first, along), (last, along.times(-1.0))];
         for (bridges, normal) in ends.into_iter().filter(|(bridges, _)| !bridges.is_empty()) {
             let split = Split::between(bridges, stage.pieces.clone(), normal);
             let plane = self.with_space(&split, &stage);
+            borders.push(plane);
             // Links need the space on the bridges' side, to pass the end of a wall.
             self.rooms.push(stage.part(plane, 1.5 * self.clearance, split.inside));
             stage = stage.part(plane.opposite(), 0.5 * self.clearance, split.outside);
         }
-        self.divide(stage)
+        self.divide(stage)?;
+
+        // A slanted wall may reach the edge of the stage before it reaches the bridges.
+        let is_inside = |at: Point| outline.limits().all(|limit| limit.excess(at) < -1.5 * self.clearance);
+        let can_pass = |(wall, border): (&SketchedWall, &HalfPlane)| {
+            [wall.line.a, wall.line.b].into_iter().any(|end| border.excess(end) < 1.0 && is_inside(end))
+        };
+        self.walls.iter().cartesian_product(&borders).all(can_pass).then_some(())
     }
 
     fn divide(&mut self, room: Room<'a>) -> Option<()> {
