@@ -109,7 +109,7 @@ const FIRST_SEEDS: &[(&str, &str, u64)] = &[
     ("nacos", "snapshot_over_own", 2_000),
     ("nacos", "stops_at_once", 3_000),
     ("consul", "lock_index_anew", 12_000),
-    ("consul", "forgets_token", 56_000),
+    ("consul", "forgets_token", 1_000),
     ("consul", "registers_for_good", 6_000),
     ("consul", "stops_at_once", 11_000),
     ("lock_service", "no_fencing", 14_000),
