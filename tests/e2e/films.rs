@@ -1,4 +1,4 @@
-//! A film strip of each experiment, for reviewing motion: the offer, the fault and the healing. `cargo xtask shots --films`.
+//! A film strip of each experiment, played in real time: the offer, each step and the result. `cargo xtask shots --films`.
 
 use std::{env, fs, thread, time::Duration};
 
@@ -9,9 +9,8 @@ use crate::{
 };
 
 const LAPTOP: Device = Device { width: 1366, height: 680, ..Device::DESKTOP };
-/// The real time before each frame. Short intervals catch the cards while they move.
-const FAULT_INTERVALS_MS: [u64; 8] = [200, 600, 1_500, 2_000, 2_000, 3_000, 3_000, 4_000];
-const HEALING_INTERVALS_MS: [u64; 3] = [200, 1_500, 4_000];
+/// The time in which cards and highlights come to rest.
+const SETTLING: Duration = Duration::from_millis(800);
 const HEAD: &str = "<!doctype html><meta charset=utf-8><title>Film strips</title>\
     <style>p{display:grid;grid-template-columns:repeat(3,1fr);gap:6px}img{width:100%;outline:1px solid}</style>";
 
@@ -32,19 +31,30 @@ fn open(page: &Page, system: &str) -> Vec<String> {
 /// Plays an experiment, and returns its frames as HTML.
 fn film(page: &Page, name: &str, label: &str) -> String {
     let mut frames = Vec::new();
-    let mut shoot_after = |millis: u64| {
-        thread::sleep(Duration::from_millis(millis));
+    let mut shoot = || {
+        thread::sleep(SETTLING);
         let file = format!("{name}-{:02}", frames.len());
         page.screenshot(&file);
         frames.push(format!("<img src=\"{file}.png\" alt=\"{file}\">"));
     };
+    let counter = |page: &Page| page.run_js("return document.querySelector('.story b')?.textContent ?? ''");
 
-    shoot_after(1_000);
+    shoot();
+    let mut shown = counter(page);
     page.click("button", label);
-    FAULT_INTERVALS_MS.into_iter().for_each(&mut shoot_after);
-    if page.has("button", "Heal all") {
-        page.click("button", "Heal all");
-        HEALING_INTERVALS_MS.into_iter().for_each(&mut shoot_after);
+    loop {
+        page.wait_until("the next sentence appears", |page| {
+            // Playback stops at a violation.
+            if page.has("button", "Continue") {
+                page.click("button", "Continue");
+            }
+            ![shown.clone(), "".into()].contains(&counter(page))
+        });
+        shown = counter(page);
+        shoot();
+        if shown == "Result" {
+            break;
+        }
     }
     frames.concat()
 }

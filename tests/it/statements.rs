@@ -87,7 +87,7 @@ fn frame_errors(frame: &Frame) -> Vec<String> {
             check(length(&datum.key) <= 8 && length(&datum.value) <= 14, "long datum", &datum.key);
         }
         for cell in view.log.iter().flat_map(|log| &log.cells) {
-            check(length(&cell.summary) <= 6, "long summary", &cell.summary);
+            check(length(&cell.summary) <= 8, "long summary", &cell.summary);
         }
         let needs_endpoint =
             matches!(kind, NodeKind::Client | NodeKind::Instance) && *health == Health::Up && !view.is_idle;

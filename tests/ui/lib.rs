@@ -39,6 +39,7 @@ mod playback;
 mod presentation;
 mod recordings;
 mod side_by_side;
+mod story;
 mod timeline;
 mod tutorial;
 mod walls;

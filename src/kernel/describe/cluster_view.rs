@@ -4,6 +4,8 @@ use serde::{Deserialize, Serialize};
 use sim::{Member, NodeId, NodeKind, Protocol, TraceEvent, World};
 use text::Text;
 
+use crate::diagram::Diagram;
+use crate::story::{Aftermath, Step};
 use crate::{Datum, Epoch, LegendLine, LockView, MembershipMatrix, MessageView, NodeView};
 
 /// How a system's nodes and messages appear on the stage.
@@ -14,6 +16,8 @@ pub trait ClusterView: Protocol {
     const HAS_LEADER: bool = true;
     /// How the leader is chosen, as a clause.
     const ELECTION_RULE: &'static str = "";
+    /// The first words of the inputs whose consequences are told like those of a fault: `promote`.
+    const INTERVENTIONS: &'static [&'static str] = &[];
 
     /// The role that a node has for the whole run. It names the node also while it is down, and in `zone` lines. It
     /// counts only if it is one of [`ClusterView::ROLES`].
@@ -71,6 +75,16 @@ pub trait ClusterView: Protocol {
     /// Returns the locks with their holders and waiters, in the newest state that any server has, also while there is no
     /// leader. A lock that has been used stays in the list while it is free.
     fn locks(_world: &World<Self>) -> Vec<LockView> {
+        Vec::new()
+    }
+
+    /// Returns the picture of the system's mechanism. Called once per displayed frame.
+    fn diagram(_world: &World<Self>) -> Option<Diagram> {
+        None
+    }
+
+    /// Returns the steps of a fault's [story](crate::story) that are true now, in the order in which to tell them.
+    fn steps(_run: &Aftermath<'_, Self>) -> Vec<Step> {
         Vec::new()
     }
 

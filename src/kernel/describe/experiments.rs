@@ -141,7 +141,14 @@ fn contended_lock<P: Describe>(world: &World<P>) -> Option<ContendedLock> {
 
 /// The holder pauses between checking its lock and writing, so its write arrives late when it resumes.
 fn pause_holder<P: Describe>(world: &World<P>) -> Option<String> {
-    let ContendedLock { resource, holder, .. } = contended_lock(world)?;
-    let holder = world.roster().name(holder);
-    Some(format!("pause {holder} before WRITE\n{holder} write {resource} late"))
+    let ContendedLock { resource, holder, waiter } = contended_lock(world)?;
+    let (holder, waiter) = (world.roster().name(holder), world.roster().name(waiter));
+    let lines = [
+        format!("pause {holder} before WRITE"),
+        format!("{holder} write {resource} late"),
+        format!("until {waiter} is holder within 60s"),
+        format!("{waiter} write {resource} new"),
+        format!("run 500ms\nresume {holder}"),
+    ];
+    Some(lines.join("\n"))
 }

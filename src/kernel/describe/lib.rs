@@ -5,7 +5,7 @@
 //!
 //! | Trait | Job |
 //! |---|---|
-//! | [`ClusterView`] | A [`NodeView`] per node and a [`MessageView`] per message |
+//! | [`ClusterView`] | A [`NodeView`] per node and a [`MessageView`] per message; the [`diagram`] and the [`story`] |
 //! | [`Controls`] | Scenarios, commands, node menus, [`experiments`] and [`resizing`] |
 //! | [`Panels`] | The [`board`], timeline tracks, metrics, charts and tables |
 //! | [`Availability`] | The [`ServiceState`] for the status sentence; waits, requirements and deadlines for outages |
@@ -24,6 +24,7 @@ pub mod board;
 mod cluster_view;
 mod controls;
 mod data;
+pub mod diagram;
 pub mod experiments;
 mod fuzz_hints;
 mod history_checking;
@@ -44,6 +45,7 @@ pub mod service;
 pub mod simple;
 mod state_section;
 mod stores;
+pub mod story;
 mod tracks;
 mod traffic;
 mod translation;
@@ -59,7 +61,7 @@ pub use self::data::{RECENT_ENTRIES, Replica, VisibleData, fence_data, replica_d
 pub use self::fuzz_hints::FuzzHints;
 pub use self::history_checking::{CheckerOp, Guarantee, HistoryChecking};
 pub use self::lock_views::{lock_section, lock_tracks};
-pub use self::log::{CellState, LogCell, LogPointer, LogView};
+pub use self::log::{CellState, LogCell, LogPointer, LogView, Truncation};
 pub use self::membership::{MemberStatus, MembershipMatrix};
 pub use self::message::{Fill, LegendLine, MessageView, Shape};
 pub use self::model_check_hints::ModelCheckHints;

@@ -4,12 +4,14 @@ use std::fmt::Display;
 
 use machines::OpSummary;
 use serde::{Deserialize, Serialize};
+use sim::{NodeId, Protocol, Span, Time, World};
 use text::Text;
 
 use crate::Epoch;
 
 const MAX_LOG_CELLS: u64 = 16;
-const MAX_SUMMARY_CHARS: usize = 6;
+const MAX_SUMMARY_CHARS: usize = 8;
+const TRUNCATION_SHOWN: Span = Span::seconds(10);
 
 /// The tail of a log, drawn as cells with pointers.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,9 +24,38 @@ pub struct LogView {
     pub pointers: Vec<LogPointer>,
     /// The labels of the pointers that are before the first cell.
     pub lagging: Vec<String>,
+    /// The summary of an entry that was truncated a moment ago.
+    pub truncated: Option<String>,
+}
+
+/// The first entry that a server discarded when it last truncated its log. A server keeps it only for display.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Truncation {
+    /// By the server's monotonic clock.
+    pub at: Time,
+    pub summary: String,
+}
+
+impl Truncation {
+    pub fn new(at: Time, op: &OpSummary) -> Truncation {
+        Truncation { at, summary: LogCell::summarize(op) }
+    }
 }
 
 impl LogView {
+    /// Adds a server's truncation while it is recent.
+    #[must_use]
+    pub fn with_truncation<P: Protocol>(
+        self,
+        world: &World<P>,
+        id: NodeId,
+        truncation: Option<&Truncation>,
+    ) -> LogView {
+        let now = world.host(id).clock.monotonic(world.now());
+        let recent = truncation.filter(|truncation| now.since(truncation.at) < TRUNCATION_SHOWN);
+        LogView { truncated: recent.map(|truncation| truncation.summary.clone()), ..self }
+    }
+
     /// Builds the tail of a log whose last index is `last` and which is compacted through `base`. `cells` returns the cells
     /// after a given index.
     pub fn tail(

@@ -60,9 +60,9 @@ impl MessageView {
 pub enum Shape {
     /// Diamond.
     Election,
-    /// Square.
+    /// An envelope, or a pointed tag for a reply.
     Proposal,
-    /// Square with a tick.
+    /// A pointed tag with a tick.
     Decision,
     /// A wide block whose length shows its size.
     Bulk,

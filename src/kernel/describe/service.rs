@@ -190,7 +190,7 @@ pub fn can_talk<P: Protocol>(world: &World<P>, a: NodeId, b: NodeId) -> bool {
 }
 
 /// A longer list is replaced by a count.
-const MAX_NAMES: usize = 4;
+pub const MAX_NAMES: usize = 4;
 
 /// Formats `n1, n2 and n3`. A long list becomes `counted(length)`.
 pub fn name_list(names: impl IntoIterator<Item = impl std::fmt::Display>, counted: fn(usize) -> Text) -> Text {

@@ -12,8 +12,10 @@ use sim::{
 };
 use text::{Inspect, Text, text};
 
+use crate::diagram::Diagram;
 use crate::experiments::Experiment;
 use crate::resizing::Resizing;
+use crate::story::{Aftermath, Step};
 use crate::{
     Availability, ClusterView, Controls, Epoch, Fill, FuzzHints, HistoryChecking, LegendLine, MessageView,
     ModelCheckHints, NodeView, Panels, Requirement, RoleStyle, ServiceState, Shape, Translation, gauges,
@@ -71,6 +73,16 @@ pub trait SimpleNode: StateValue {
 
     /// Describes the node. Gauges for its first two pending timers are added automatically.
     fn view(&self, roster: &Roster<()>) -> NodeView;
+
+    /// See [`ClusterView::diagram`].
+    fn diagram(_world: &World<Cluster<Self>>) -> Option<Diagram> {
+        None
+    }
+
+    /// See [`ClusterView::steps`].
+    fn steps(_run: &Aftermath<'_, Cluster<Self>>) -> Vec<Step> {
+        Vec::new()
+    }
 }
 
 /// The system that consists of servers running `N`.
@@ -163,6 +175,14 @@ impl<N: SimpleNode> ClusterView for Cluster<N> {
         let label = N::MESSAGES[usize::from(N::message_kind(body))].to_owned();
         let shape = if N::is_routine(body) { Shape::Routine } else { Shape::Proposal };
         MessageView { label, shape, fill: Fill::Request, epoch: None, rows: Vec::new() }
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        N::diagram(world)
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        N::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

@@ -1,7 +1,7 @@
 //! Views of callers and instances, for any system with a registry.
 
 use describe::{CallStream, Fill, Load, LogProgress, MessageView, NodeAction, NodeView, Row, Shape, Table, TimeSeries};
-use sim::{NodeId, Time, World};
+use sim::{NodeId, Span, Time, World};
 use text::{Text, text};
 
 pub use super::board::board;
@@ -63,6 +63,7 @@ pub fn role_view(role: Role) -> NodeView {
 fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: Time) -> NodeView {
     let role = if instance.is_database() { Role::Database } else { Role::Instance };
     let (label, detail) = match instance.phase {
+        _ if instance.is_database() && !instance.waiting.is_empty() => ("database", "bottleneck"),
         _ if instance.is_database() => ("database", ""),
         Phase::Off => ("off", ""),
         Phase::Starting => ("starting", ""),
@@ -87,7 +88,8 @@ fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: T
         rows.extend(OUTCOMES.iter().zip(outcome_counts(&total)).map(|(outcome, number)| Row::new(*outcome, number)));
     }
     let load = (instance.phase != Phase::Off).then_some(load);
-    NodeView { label: label.into(), detail: detail.into(), rows, load, ..role_view(role) }
+    let status = (instance.is_database() && !instance.waiting.is_empty()).then_some(describe::board::Status::Warning);
+    NodeView { label: label.into(), detail: detail.into(), rows, load, status, ..role_view(role) }
 }
 
 fn caller_view<P: ServiceSystem>(world: &World<P>, caller: &Caller, now: Time) -> NodeView {
@@ -108,6 +110,16 @@ fn caller_view<P: ServiceSystem>(world: &World<P>, caller: &Caller, now: Time) -
         Row::new("late responses", caller.late_responses),
         Row::new("balancer", Text::verbatim(config.policy.name())),
     ];
+    if world
+        .roster()
+        .ids()
+        .filter_map(|id| P::application(world.node(id)?))
+        .filter(|it| matches!(it, Application::Caller(_)))
+        .count()
+        == 1
+    {
+        rows.push(Row::new("answers/s", answers_per_second(world)));
+    }
     let known: Vec<Text> = caller.listed.iter().take(8).map(Text::data).collect();
     rows.push(Row::new("known instances", if known.is_empty() { text!("none") } else { Text::list(known) }));
     let detail = text!("{rate} req/s", rate = caller.rate);
@@ -157,6 +169,15 @@ const OUTCOMES: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead i
 
 fn outcome_counts(bar: &Outcomes) -> [u32; 5] {
     [bar.succeeded, bar.timed_out, bar.rejected, bar.failed, bar.to_dead_instance]
+}
+
+/// The rate of successful requests of all callers, over about the last two seconds.
+fn answers_per_second<P: ServiceSystem>(world: &World<P>) -> u64 {
+    let Some(TimeSeries { bucket_width, buckets, .. }) = time_series(world).into_iter().next() else { return 0 };
+    let complete = world.now().0 / bucket_width.0;
+    let count = (Span::seconds(2).0 / bucket_width.0).min(complete).max(1);
+    let recent = buckets.iter().take(complete as usize).skip(complete.saturating_sub(count) as usize);
+    recent.map(|bucket| u64::from(bucket[0])).sum::<u64>() * Span::seconds(1).0 / (count * bucket_width.0)
 }
 
 /// Request outcomes over time, summed over all instances.

@@ -194,8 +194,13 @@ fn numbered_name(name: &str, nth: u32) -> Text {
     Text::verbatim(if nth > 1 { format!("`{name}` #{nth}") } else { format!("`{name}`") })
 }
 
+/// Leaves out the resource on the largest side. A gesture puts it there even while the stage does not draw it.
 fn sides_text(sides: &[Vec<NodeSelector>]) -> Text {
-    let side = |side: &Vec<NodeSelector>| side.iter().map(|selector| selector.0.as_str()).collect::<Vec<_>>().join(" ");
+    let largest = sides.iter().map(Vec::len).max().unwrap_or_default().max(2);
+    let side = |side: &Vec<NodeSelector>| {
+        let names = side.iter().map(|selector| selector.0.as_str());
+        names.filter(|name| *name != "r1" || side.len() < largest).collect::<Vec<_>>().join(" ")
+    };
     Text::verbatim(sides.iter().map(side).collect::<Vec<_>>().join(" | "))
 }
 

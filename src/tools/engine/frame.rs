@@ -52,6 +52,8 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         board: P::board(world),
         membership,
         locks: P::locks(world),
+        // Where services call each other, the calls are the subject.
+        diagram: if world.roster().of_kind(NodeKind::Instance).next().is_none() { P::diagram(world) } else { None },
         plan: None,
         status: Default::default(),
     };

@@ -7,6 +7,7 @@ use text::{Diagnostic, Text};
 use worker_api::controls::ClusterControls;
 use worker_api::frame::{Frame, InFlightMessage, Position, Violation};
 use worker_api::outage::Outage;
+use worker_api::story::Story;
 use worker_api::{FaultBar, LeaderBar, Mark, ResourceArrival, Sentence, TraceLine, TrackInterval};
 
 use crate::client_history::ClientHistory;
@@ -28,6 +29,7 @@ pub trait Engine:
     + ConditionEvaluation
     + PropertyChecking
     + Viewing
+    + Narrating
     + Tracing
     + LiveRunning
     + Send
@@ -185,6 +187,31 @@ pub trait Viewing {
     fn lacks_leader(&self) -> bool;
     fn acked_writes(&self) -> describe::AckedWrites;
     fn client_history(&self) -> &ClientHistory;
+}
+
+/// Finds the [story](describe::story) of a fault while a copy of the run advances.
+pub trait Narrating {
+    /// Whether an input's consequences are told like those of a fault.
+    fn is_intervention(&self, input: &str) -> bool;
+    /// Starts a story. The next command must be `fault`.
+    fn begin_story(&mut self, fault: &Command);
+    /// Looks for the next sentence at the current position.
+    fn narrate(&mut self) -> StoryProgress;
+    fn story(&self) -> Story;
+}
+
+/// The state of a story after [`Narrating::narrate`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StoryProgress {
+    /// A step was found here, and another may follow at once.
+    NewStep,
+    /// The last step was recent.
+    Unfolding,
+    /// The story has a result, but a further step may still replace it.
+    Quiet,
+    /// The system has nothing more to tell so far, and the result is being measured.
+    Ending,
+    Finished,
 }
 
 /// Gives access to a run's trace and transcript.

@@ -21,6 +21,7 @@ mod legacy_spellings;
 pub mod lexer;
 mod live;
 pub mod model_check;
+mod narrator;
 mod node_actions;
 mod outage;
 pub mod pacing;
@@ -39,8 +40,8 @@ mod trace_text;
 mod zones;
 
 pub use interface::{
-    ClusterControl, CommandExecution, ConditionEvaluation, Engine, ExperimentInfo, MilestoneCounts, PropertyChecking,
-    PropertyReport, PropertyStatus, Stepping, TimelineData, Tracing, Viewing,
+    ClusterControl, CommandExecution, ConditionEvaluation, Engine, ExperimentInfo, MilestoneCounts, Narrating,
+    PropertyChecking, PropertyReport, PropertyStatus, Stepping, StoryProgress, TimelineData, Tracing, Viewing,
 };
 pub use live::{LiveChanges, LiveRunning};
 pub use recorder::OutcomeCounts;

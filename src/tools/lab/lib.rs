@@ -25,6 +25,7 @@ pub mod pace;
 mod sample;
 pub mod session;
 pub mod shrink;
+pub mod story;
 #[cfg(not(target_family = "wasm"))]
 pub mod testing;
 pub mod timeline;

@@ -239,6 +239,21 @@ impl Timeline {
         Some(Replay::new(snapshot, &self.schedule))
     }
 
+    /// Returns a headless replay whose next step is a schedule entry, with the clock at that entry's time.
+    pub fn replay_before_command(&self, index: usize) -> Option<Replay> {
+        let Snapshot { engine, next_entry, steps } = self.checkpoints.iter().rfind(|it| it.next_entry <= index)?;
+        let snapshot = Snapshot { engine: engine.fork_headless(), next_entry: *next_entry, steps: *steps };
+        let mut replay = Replay::new(snapshot, &self.schedule);
+        replay.engine_mut().skip_invariants();
+
+        let time = self.schedule.get(index)?.at.time;
+        while replay.due_entry(time) != Some(index) {
+            replay.step(time)?;
+        }
+        replay.engine_mut().advance(time);
+        Some(replay)
+    }
+
     /// Returns a replay of the schedule on a newly started run.
     pub fn replay_from_start(&self, start: Box<dyn Engine>) -> Replay {
         let snapshot = Snapshot { engine: start, next_entry: 0, steps: 0 };
@@ -392,6 +407,12 @@ impl Replay {
         let mut engine = self.engine().fork();
         engine.advance(time);
         engine
+    }
+
+    /// The index of the schedule entry that is the next step, if it is due by `until`.
+    pub fn due_entry(&self, until: Time) -> Option<usize> {
+        matches!(self.snapshot.next(&self.schedule), Next::Entry(at) if at.time <= until)
+            .then_some(self.snapshot.next_entry)
     }
 
     /// The time of the next step, if there is one.

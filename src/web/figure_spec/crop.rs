@@ -14,6 +14,11 @@ pub struct Crop {
     pub hidden_nodes: Vec<String>,
     /// Whether to leave out epochs, terms and promotion numbers.
     pub hides_epochs: bool,
+    /// Whether to leave out the state of transactions on cards.
+    pub hides_transactions: bool,
+    pub hides_diagram: bool,
+    /// Keeps the diagram's rows whose English caption contains this, in lower case.
+    pub diagram_filter: String,
     /// Names of nodes and threads, each with its label. A node's label replaces its role, its log and its timers, and a
     /// thread's label replaces its name.
     pub labels: Vec<(String, String)>,
@@ -62,6 +67,13 @@ impl Crop {
                 node.view.data = chosen_data(&node.view, values, node.health);
             }
             node.view.epoch.take_if(|_| self.hides_epochs);
+            node.view.badge.take_if(|_| self.hides_transactions);
+        }
+        if let Some(plan) = &mut frame.plan {
+            plan.has_diagram &= !self.hides_diagram;
+        }
+        if let Some(diagram) = &mut frame.diagram {
+            diagram.rows.retain(|row| row.caption.to_lowercase().contains(&self.diagram_filter));
         }
         self.rename_threads(frame);
         self.hide_nodes(frame);

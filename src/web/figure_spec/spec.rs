@@ -77,8 +77,10 @@ const ATTRIBUTES: [&str; 17] = [
     "button", "option", "allow", "autoplay", "loop",
 ];
 
-/// The word in `hide` that is not a node.
+/// The words in `hide` that are not nodes. The last is also a word of `show`.
 const EPOCHS: &str = "epochs";
+const TRANSACTIONS: &str = "transactions";
+const MECHANISM: &str = "mechanism";
 
 impl FigureSpec {
     /// # Errors
@@ -124,14 +126,21 @@ impl FigureSpec {
             (node, names.map(ChosenValue::parse).collect())
         };
         let hidden = || words(get("hide").unwrap_or_default()).map(str::to_lowercase);
+        let (mechanism, shown): (Vec<&str>, Vec<&str>) =
+            words(get("show").unwrap_or_default()).partition(|word| word.split(':').next() == Some(MECHANISM));
+        // An author who has chosen what the figure shows also chooses whether it has the diagram.
+        let is_tailored = flag("guided") || ["hide", "label", "values"].into_iter().any(|name| get(name).is_some());
         let crop = Crop {
-            hidden_nodes: hidden().filter(|word| word != EPOCHS).collect(),
+            hides_transactions: hidden().any(|word| word == TRANSACTIONS),
+            hides_diagram: is_tailored && mechanism.is_empty(),
+            diagram_filter: mechanism.iter().find_map(|word| word.split_once(':')).unwrap_or_default().1.to_lowercase(),
+            hidden_nodes: hidden().filter(|word| ![EPOCHS, TRANSACTIONS, MECHANISM].contains(&word.as_str())).collect(),
             hides_epochs: hidden().any(|word| word == EPOCHS),
             labels: by_node("label", own.bad_label)?,
             values: by_node("values", own.bad_values)?.into_iter().map(chosen_values).collect(),
             tables: items("tables").map(str::to_owned).collect(),
         };
-        let mut views: Vec<ExtraView> = words(get("show").unwrap_or_default()).map(view).collect::<Result<_, _>>()?;
+        let mut views: Vec<ExtraView> = shown.into_iter().map(view).collect::<Result<_, _>>()?;
         if !crop.tables.is_empty() && !views.contains(&ExtraView::Board) {
             views.push(ExtraView::Board);
         }

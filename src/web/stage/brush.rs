@@ -13,6 +13,8 @@ use crate::canvas::Op;
 use crate::placement::geometry::{Area, Point, Segment, point};
 use crate::placement::polyline::Polyline;
 
+const MIN_FONT_SCALE: f64 = 0.76;
+
 pub struct Brush<'a> {
     pub canvas: Surface<'a>,
     pub palette: &'a Palette,
@@ -199,6 +201,18 @@ impl<'a> Brush<'a> {
             self.text(&text, point(x, area.centre().y + font.size_px() * 0.36), font, colour, align);
         }
         self.measure(&text, font)
+    }
+
+    /// Like [`Brush::text_in`], but first makes the font up to a quarter smaller.
+    pub fn text_fitted(&self, text: &str, area: Area, font: Font, colour: &str, align: Align) -> f64 {
+        let fitting = self.fitting_font(text, font, area.w).unwrap_or(font.scaled(MIN_FONT_SCALE));
+        self.text_in(text, area, fitting, colour, align)
+    }
+
+    /// Returns the size in which [`Brush::text_fitted`] draws a text whole, if there is one.
+    pub fn fitting_font(&self, text: &str, font: Font, width: f64) -> Option<Font> {
+        let mut fonts = [font, font.scaled(0.88), font.scaled(MIN_FONT_SCALE)].into_iter();
+        fonts.find(|font| self.measure(text, *font) <= width)
     }
 
     /// Ends a text with an ellipsis if it is wider than `width`.

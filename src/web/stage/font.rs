@@ -29,6 +29,11 @@ impl Font {
         Font { family, weight, size: (size * 100.0).round() as u32 }
     }
 
+    #[must_use]
+    pub fn scaled(self, factor: f64) -> Font {
+        Font::new(self.family, self.weight, self.size_px() * factor)
+    }
+
     pub fn size_px(self) -> f64 {
         f64::from(self.size) / 100.0
     }

@@ -61,13 +61,11 @@ pub fn drawn_links(frame: &Frame, layout: &Layout, focus: Option<Selection>) -> 
             links.add(message.from, message.to).into_iter().for_each(|drawn| drawn.is_busy = true);
         }
     }
-    // A client that believes it holds a lock may write to the resource. A line around other nodes would only confuse.
+    // A client that believes it holds a lock may write to the resource.
     let resource = layout.placements.iter().filter(|placement| placement.kind == NodeKind::Resource).exactly_one().ok();
     for (node, resource) in frame.nodes.iter().filter(|node| !node.view.beliefs.is_empty()).cartesian_product(resource)
     {
-        if layout.axis(node.id, resource.id).is_some_and(|axis| axis.points().len() == 2) {
-            links.add(node.id, resource.id);
-        }
+        links.add(node.id, resource.id);
     }
     if let Some(Selection::Link(a, b)) = focus {
         links.add(a, b);

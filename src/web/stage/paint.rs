@@ -4,6 +4,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use describe::NodeId;
 use ui_strings::Strings;
 use worker_api::frame::Frame;
 
@@ -36,6 +37,8 @@ pub struct RenderOptions {
     pub selection: Option<Selection>,
     pub followed_operation: Option<Rc<FollowedOperation>>,
     pub hover: Option<Hit>,
+    /// The nodes that act in the step being told. Unless it is empty, the others are faint.
+    pub actors: Vec<NodeId>,
     pub is_moving: bool,
     /// Disables transitions and moving dashes.
     pub reduced_motion: bool,
@@ -54,6 +57,7 @@ impl RenderOptions {
             selection: None,
             followed_operation: None,
             hover: None,
+            actors: Vec::new(),
             is_moving: false,
             reduced_motion: false,
             rate: 0.0,

@@ -15,7 +15,10 @@ string_table! {
         armed: "armed: {}", "已预设：{}";
         lost_writes: "Acknowledged, then lost", "已确认但丢失的写入";
         waiting_for: "waiting {} s", "已等待 {} 秒";
-        failed: "failed", "失败";
+        failed: "request failed", "请求失败";
+        none: "none", "无";
+        votes: "got ", "收到 ";
+        no_request: "no request yet", "尚无请求";
         no_answer: "no answer", "无响应";
         failing_rate: "{}/s fail", "{}/s 失败";
         committed: "committed", "已提交";

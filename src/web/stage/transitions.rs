@@ -25,6 +25,8 @@ pub enum Key {
     HalfWidth(u64),
     Wall,
     Crown(NodeId),
+    /// From -1 for a faint node to 1 for a highlighted one.
+    Emphasis(NodeId),
     Ticket(u64),
 }
 
@@ -35,7 +37,7 @@ impl Key {
 
     /// A value this close to its target snaps to it.
     fn precision(self) -> f64 {
-        if matches!(self, Key::Wall | Key::Crown(_)) { 0.01 } else { 0.4 }
+        if matches!(self, Key::Wall | Key::Crown(_) | Key::Emphasis(_)) { 0.01 } else { 0.4 }
     }
 }
 

@@ -421,7 +421,7 @@ string_table! {
         no_cause_found:
             "No fault, option or seeded bug that was tested changes the outcome.",
             "已测试的故障、选项和注入缺陷都不影响结果。";
-        no_effect: "No effect on the outcome: {}", "不影响结果：{} 项";
+        no_effect: "Other actions that made no difference: {}", "其他不影响结果的操作：{} 项";
         quoted_at: "“{}” at {} s", "“{}”（{} s 时）";
         opens_a_branch: "Open this run as a new branch", "在新分支中打开";
         related_scenario: "Related scenario: {}", "相关场景：{}";

@@ -49,4 +49,6 @@ pub enum Procedure {
     /// By name. If the run restarts, it loses its last server instead.
     RemoveServer(String),
     AddClient,
+    /// Returns to the moment before the latest fault, on a branch without it.
+    TryDifferently,
 }

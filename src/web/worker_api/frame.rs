@@ -1,6 +1,7 @@
 //! A frame: the complete visible state of a run at one position, as plain data.
 
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::{
     AckedWrite, Deadline, LegendLine, LockView, MembershipMatrix, MessageView, NodeGroup, NodeView, Table, TimeSeries,
     WaitsFor,
@@ -39,6 +40,7 @@ pub struct Frame {
     pub board: Vec<Section>,
     /// The locks of the cluster; see [`ClusterView::locks`](describe::ClusterView::locks).
     pub locks: Vec<LockView>,
+    pub diagram: Option<Diagram>,
     /// Set by a session. Without one, the stage fits this frame alone.
     pub plan: Option<StagePlan>,
     pub status: ClusterStatus,

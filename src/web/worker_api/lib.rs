@@ -39,6 +39,7 @@ pub mod seed_queue;
 pub mod share;
 pub mod stage_plan;
 pub mod status;
+pub mod story;
 mod suggest;
 pub mod system_name;
 mod trace;

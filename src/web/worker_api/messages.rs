@@ -96,6 +96,8 @@ pub enum Request {
     EndLive,
     /// Like `Execute`, for the commands of a procedure. It waits some simulated seconds if the cluster is not ready.
     Perform { at: Position, procedure: Procedure },
+    /// Seeks to the first step of a story, and from now on also tells those of a script's faults.
+    ReplayStory { from: Position },
 }
 
 /// One edit of a schedule. `entry` is an index into the schedule as it was before all edits of the request.

@@ -10,6 +10,7 @@ pub struct StagePlan {
     pub cards: Vec<CardPlan>,
     /// The greatest number of locks at one time.
     pub locks: usize,
+    pub has_diagram: bool,
 }
 
 /// The most that a node's card shows at any time.
@@ -26,6 +27,7 @@ impl StagePlan {
     /// Extends the plan so that `frame` fits into it.
     pub fn include(&mut self, frame: &Frame) {
         self.locks = self.locks.max(frame.locks.len());
+        self.has_diagram |= frame.diagram.is_some();
         self.cards.resize(frame.nodes.len(), CardPlan::default());
         for (card, NodeFrame { view, .. }) in self.cards.iter_mut().zip(&frame.nodes) {
             card.data = card.data.max(view.data.len());

@@ -9,6 +9,7 @@ use crate::controls::ClusterControls;
 use crate::deployment::Deployment;
 use crate::frame::{Frame, Position, Violation};
 use crate::live::LiveProgress;
+use crate::story::Story;
 
 /// Everything the page needs to show one position of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,6 +33,11 @@ pub struct View {
     /// `None` if the run cannot have a background workload, as in a live run.
     pub workload: Option<WorkloadSwitch>,
     pub controls: ClusterControls,
+    /// The story of the latest fault, while it is being told.
+    pub story: Option<Story>,
+    /// The next position at which an important sentence may appear. An [`Advance`](crate::Request::Advance) to its time
+    /// stops exactly there.
+    pub next_sentence: Option<Position>,
 }
 
 /// The switch for the workload that keeps a cluster busy.

@@ -51,6 +51,8 @@ pub struct Explanation {
     pub causes: Vec<Cause>,
     /// The events that led from the causes to the fact, in at most five sentences.
     pub narrative: Vec<Sentence>,
+    /// The story of the latest fault among the causes, up to the fact. Empty if there is none.
+    pub steps: Vec<crate::story::StoryStep>,
     pub blockers: Vec<Blocker>,
     /// One per re-run, the decisive ones first.
     pub counterfactuals: Vec<Counterfactual>,
@@ -62,6 +64,11 @@ pub struct Explanation {
 }
 
 impl Explanation {
+    /// The step that names the mechanism.
+    pub fn mechanism(&self) -> Option<&Text> {
+        self.steps.iter().find(|step| step.is_reason).map(|step| &step.text)
+    }
+
     /// The fact as a capitalized sentence, or prefixed with its subject. `colon` depends on the language.
     pub fn headline(&self, colon: &str) -> String {
         if self.subject.is_empty() { capitalize(&self.fact) } else { format!("{}{colon}{}", self.subject, self.fact) }

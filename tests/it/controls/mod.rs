@@ -3,6 +3,7 @@
 mod actions;
 mod experiments;
 mod resizing;
+mod stories;
 
 use catalogue::SYSTEMS;
 use lab::session::Session;
@@ -20,7 +21,10 @@ struct User {
 
 impl User {
     fn open(source: RunSource) -> User {
-        let mut session = Session::without_look_ahead(SYSTEMS);
+        User::open_in(Session::without_look_ahead(SYSTEMS), source)
+    }
+
+    fn open_in(mut session: Session, source: RunSource) -> User {
         match session.handle(Request::Open { source }) {
             Reply::View(view) => User { session, view: *view },
             other => panic!("{other:?}"),

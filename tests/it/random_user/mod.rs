@@ -2,6 +2,7 @@
 //! a separate replay of the run. `NETSPLIT_SYSTEM=NAME` tests only one system.
 
 mod motion;
+pub mod story;
 
 use catalogue::SYSTEMS;
 use describe::{Certainty, RoleStyle, TrackKind};
@@ -78,7 +79,10 @@ struct User {
 
 impl User {
     fn open(system: &'static str, scenario: &str, seed: u64) -> User {
-        let mut session = Session::without_look_ahead(SYSTEMS);
+        User::open_in(Session::without_look_ahead(SYSTEMS), system, scenario, seed)
+    }
+
+    fn open_in(mut session: Session, system: &'static str, scenario: &str, seed: u64) -> User {
         let source = RunSource::FreePlay { system: system.to_owned(), name: scenario.to_owned() };
         let Reply::View(view) = session.handle(Request::Open { source }) else { panic!("{system}/{scenario}") };
         let rng =

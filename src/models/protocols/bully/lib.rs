@@ -8,8 +8,12 @@
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
+mod story;
+
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::simple::{Cluster, SimpleNode};
+use describe::story::{Aftermath, Step};
 use describe::{NodeView, RoleStyle, Tally, Vote, scenarios};
 use sim::{Context, Event, Milestone, NodeId, OptionSpec, Property, PropertyResult, Roster, Settings, Span, World};
 use text::{Inspect, Text, text};
@@ -170,6 +174,14 @@ impl SimpleNode for Node {
         let tally = Tally { title: text!("wins unless a higher server answers"), needed: 1, votes };
         let tallies = if self.role == (Role::Candidate { is_answered: false }) { vec![tally] } else { Vec::new() };
         NodeView { role_style, detail, tallies, ..NodeView::of_role(role) }
+    }
+
+    fn diagram(world: &World<Bully>) -> Option<Diagram> {
+        Some(story::diagram(world))
+    }
+
+    fn steps(run: &Aftermath<'_, Bully>) -> Vec<Step> {
+        story::steps(run)
     }
 }
 

@@ -60,6 +60,8 @@ impl<M: Machine> Server<M> {
         if after >= last {
             return;
         }
+        let first = self.log.get(after + 1).map(crate::describe::state::summary);
+        self.truncation.0 = first.map(|op| Box::new(describe::Truncation::new(ctx.monotonic(), &op)));
         self.log.truncate_after(after);
         self.disk.on_truncate(after);
         if self.config.changes_members_on_append {

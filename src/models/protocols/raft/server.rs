@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
+use describe::Truncation;
 use litemap::LiteMap;
-use sim::{Context, Event, NodeId};
+use sim::{Context, Event, NodeId, Unhashed};
 use text::Text;
 
 use super::client::Client;
@@ -72,6 +73,7 @@ pub struct Server<M: Machine = KeyValue> {
     pub(crate) was_removed: bool,
     /// Set by a product that was started without the initial voters. It cannot campaign until it has a log.
     pub needs_bootstrap: bool,
+    pub truncation: Unhashed<Option<Box<Truncation>>>,
     /// An orderly shutdown is waiting for the leadership transfer.
     pub(crate) is_stopping: bool,
     /// The seeded bug `applied_ahead`: the index of the entry that is skipped after a restart.
@@ -130,6 +132,7 @@ impl<M: Machine> Server<M> {
             incoming_snapshot: None,
             outgoing_snapshots: LiteMap::new(),
             is_catching_up: false,
+            truncation: Unhashed(None),
             was_removed: false,
             needs_bootstrap: false,
             is_stopping: false,

@@ -1,5 +1,7 @@
 //! The backup role: follows the highest epoch it has seen, appends the primary's entries and acknowledges them.
 
+use machines::Machine;
+use machines::key_value::KeyValue;
 use sim::NodeId;
 use text::Text;
 
@@ -196,6 +198,8 @@ impl Server {
             "{0} truncates its log from {1} to {2} (commit index {3}): the new primary does not have those entries",
             [self.me.into(), last.into(), common_index.into(), self.committed.into()],
         );
+        let first = self.journal.log().get(common_index + 1).map(|entry| KeyValue::summarize(&entry.op));
+        self.truncation.0 = first.map(|op| Box::new(describe::Truncation::new(ctx.monotonic(), &op)));
         self.journal.truncate_after(common_index, ctx);
         ctx.sync(disk::LOG);
         self.committed = self.committed.min(common_index);

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use describe::Truncation;
 use machines::key_value::KeyValue;
-use sim::{Context, Event, NodeId};
+use sim::{Context, Event, NodeId, Unhashed};
 use text::Text;
 
 use super::backup::Backup;
@@ -55,6 +56,7 @@ pub struct Server {
     pub connected_peers: BTreeSet<NodeId>,
     /// Reads waiting for the state machine to reach their session position.
     pub delayed_reads: Vec<Request>,
+    pub truncation: Unhashed<Option<Box<Truncation>>>,
     pub role: ServerRole,
 }
 
@@ -102,6 +104,7 @@ impl Server {
             snapshot,
             unsynced_snapshot: None,
             connected_peers: BTreeSet::new(),
+            truncation: Unhashed(None),
             delayed_reads: Vec::new(),
             role: ServerRole::Backup(Backup::default()),
         };

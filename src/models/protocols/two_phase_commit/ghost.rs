@@ -88,7 +88,7 @@ pub struct TransactionRecord {
     pub aborted_despite_all_yes: bool,
     /// The nodes with a durable prepare record, and those with a durable commit record.
     pub prepare_durable: NodeSet,
-    decision_durable: NodeSet,
+    pub decision_durable: NodeSet,
     /// The first node that sent a yes vote, or a commit decision, before its record was durable.
     pub early_yes: Option<NodeId>,
     pub early_commit: Option<NodeId>,

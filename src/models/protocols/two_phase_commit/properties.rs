@@ -304,7 +304,10 @@ fn total_balance_is_preserved(world: &TwoPhaseWorld) -> PropertyResult {
         (false, _) => PropertyResult::Vacuous,
         (true, true) => PropertyResult::Holds,
         (true, false) => PropertyResult::Violated {
-            message: text!("the total balance is {sum}, expected {expected}"),
+            message: match sum.abs_diff(expected) {
+                amount if sum < expected => text!("the total balance is {amount} too low"),
+                amount => text!("the total balance is {amount} too high"),
+            },
             nodes: config.participant_ids().collect(),
         },
     }

@@ -3,9 +3,10 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
+use describe::Truncation;
 use litemap::LiteMap;
 use sim::ChunkedLog;
-use sim::{Context, Event, NodeId};
+use sim::{Context, Event, NodeId, Unhashed};
 use text::Text;
 
 use super::client::Client;
@@ -83,6 +84,7 @@ pub struct Server<M: Machine = KeyValue> {
     pub pending_snapshot: Option<PendingSnapshot<M>>,
     /// The log index at which the next snapshot is taken.
     pub next_snapshot_index: u64,
+    pub truncation: Unhashed<Option<Box<Truncation>>>,
 }
 
 /// A snapshot that is being written. One received from the leader replaces the log.
@@ -145,6 +147,7 @@ impl<M: Machine> Server<M> {
             unsent_notifications: LiteMap::new(),
             sessions: LiteMap::new(),
             pending_snapshot: None,
+            truncation: Unhashed(None),
             next_snapshot_index: 0,
         };
         server.load_database();

@@ -300,6 +300,8 @@ impl<M: Machine> Server<M> {
             self.request_snapshot(ctx);
             return;
         };
+        let first = self.journal.log().get(position.index + 1).map(crate::describe::state::summary);
+        self.truncation.0 = first.map(|op| Box::new(describe::Truncation::new(ctx.monotonic(), &op)));
         self.journal.truncate_after(position.index, ctx);
         self.load_database();
         // With `trunc_behind_snapshot`, a newer snapshot is now mistaken for the state at `to`.

@@ -29,6 +29,12 @@ const MIN_WAITING_MS: u64 = 2_500;
 const BEFORE_CONSEQUENCE: Span = Span::millis(250);
 const AFTER_CONSEQUENCE: Span = Span::millis(10);
 
+/// The slow motion around a step of a story, in median latencies.
+const LATENCIES_BEFORE_STEP: u64 = 3;
+const LATENCIES_AFTER_STEP: u64 = 2;
+/// The screen time of the fast-forwarded part of the wait for a step.
+const SKIP_MS: u64 = 1_200;
+
 /// An event that a fault may lead to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Consequence {
@@ -104,6 +110,25 @@ impl Pacing {
     /// The speed of free play at `now`. The run must be recorded up to [`Pacing::free_play_horizon`].
     pub fn free_play_pace(&self, now: Time) -> Pace {
         self.recovery_paces(now).first().copied().unwrap_or_else(|| self.steady_pace(now))
+    }
+
+    /// The speed between two sentences of a story. The messages around each play in slow motion, and the last `countdown` of
+    /// a long wait in real time.
+    pub fn story_pace(&self, now: Time, from: Time, to: Time, countdown: Span, latency: Span) -> Pace {
+        let before_end = |span: Span| Time(to.0.saturating_sub(span.0));
+        let lead_out = from + latency.times(LATENCIES_AFTER_STEP);
+        let lead_in = before_end(latency.times(LATENCIES_BEFORE_STEP));
+        let countdown = before_end(countdown);
+
+        if now < lead_out || now >= lead_in {
+            let pace = self.steady_pace(now);
+            let end = if now < lead_out { lead_out.min(to) } else { to };
+            Pace { until: pace.until.min(end).max(now + Span(1)), ..pace }
+        } else if now < countdown {
+            quiet_pace(countdown.min(lead_in), (countdown.since(from).0 * 1_000 / SKIP_MS).max(REAL_TIME))
+        } else {
+            quiet_pace(lead_in, REAL_TIME)
+        }
     }
 
     /// Divides a period of free play into contiguous segments.

@@ -15,12 +15,13 @@ mod tracks;
 use std::sync::Arc;
 
 use describe::Describe;
+use describe::story::Occurrence;
 use litemap::LiteMap;
 use sim::fingerprint::hash_of;
 use sim::trace::{NoteArg, format_note};
 use sim::{ChunkedLog, NodeId, NodeKind, PacketId, Roster, Time};
 use text::{Text, TextPart};
-use worker_api::frame::Position;
+use worker_api::frame::{OperationFrame, Position};
 use worker_api::{Mark, MarkKind, ResourceArrival};
 
 use self::background::Background;
@@ -75,6 +76,8 @@ pub struct Recorder {
     pub transcript: Option<Box<Transcript>>,
     /// Present in a live run.
     pub live: Option<LiveChanges>,
+    /// Present while a story is being found.
+    pub story: Option<Box<StoryEvents>>,
 }
 
 /// The effects of the current step that need the world's state to be recorded. The run processes them after the step.
@@ -93,6 +96,13 @@ pub struct StepChanges {
     pub is_leader_stale: bool,
     /// Whether an event may have changed tracks, metrics or failed components.
     pub are_tracks_stale: bool,
+}
+
+/// What has happened since the fault of a story.
+#[derive(Clone, Debug, Default)]
+pub struct StoryEvents {
+    pub milestones: Vec<Occurrence>,
+    pub completed: Vec<OperationFrame>,
 }
 
 /// The data behind the timeline's rows.
@@ -149,6 +159,7 @@ impl Recorder {
             signals: None,
             transcript: None,
             live: None,
+            story: None,
         }
     }
 

@@ -1,6 +1,7 @@
 //! Updates the recorder for each trace entry.
 
 use describe::CheckerOp;
+use describe::story::Occurrence;
 use sim::trace::NoteArg;
 use sim::{Completion, Fault, NodeId, NodeKind, OperationId, PacketId, Time};
 use text::Text;
@@ -57,6 +58,9 @@ impl Recorder {
                     self.timeline.pacing.record_consequence(time, Consequence::Milestone(milestone));
                 }
                 let (template, args) = sentence.unwrap_or((milestone, &[]));
+                if let Some(story) = &mut self.story {
+                    story.milestones.push(Occurrence { at: time, node, milestone, args: args.to_vec() });
+                }
                 let mark = StoredMark::Milestone { at, node, template, args: args.into() };
                 self.transcribe(time, |this| this.render_mark(&mark).text.as_str().to_owned());
                 if !is_background {
@@ -223,6 +227,9 @@ impl Recorder {
             Outcome::Indeterminate | Outcome::Pending => {}
         }
         self.narrate_error(time, &frame);
+        if let Some(story) = &mut self.story {
+            story.completed.push(frame.clone());
+        }
         self.operations.record_completed(operation.client, frame);
     }
 

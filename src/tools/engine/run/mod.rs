@@ -10,6 +10,7 @@ mod live;
 mod node_state;
 pub mod properties;
 mod selectors;
+mod story;
 mod tracing;
 mod validation;
 mod view;
@@ -29,6 +30,7 @@ use self::workload::Workload;
 use crate::client_history::HistoryMonitor;
 use crate::erased::{PendingOperations, RecordingObserver};
 use crate::legacy_spellings::LegacySpellings;
+use crate::narrator::Narrator;
 use crate::recorder::Recorder;
 use crate::system::{CheckerLookup, RecordOptions};
 use crate::zones::Zones;
@@ -49,6 +51,8 @@ pub struct Run<P: Describe> {
     history_monitor: RefCell<HistoryMonitor>,
     checkers: CheckerLookup,
     legacy: LegacySpellings,
+    /// Present while a story is being found: the world before its fault, and the sentences so far.
+    story: Option<Box<(World<P>, Narrator)>>,
 }
 
 impl<P: Describe> Run<P> {
@@ -73,6 +77,7 @@ impl<P: Describe> Run<P> {
             background: BackgroundState::default(),
             history_monitor: RefCell::default(),
             checkers,
+            story: None,
             legacy: LegacySpellings::new(P::LEGACY_SPELLINGS),
         };
         run.recorder.properties.initial_guarantee = P::guarantee(&run.world);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use describe::ServiceState;
-use describe::service::{ClientRoute, name_list};
+use describe::service::{ClientRoute, MAX_NAMES, name_list};
 use sim::{NodeId, NodeKind};
 use text::{Text, text};
 use worker_api::frame::{Frame, Health, NodeFrame};
@@ -76,8 +76,18 @@ impl Cluster<'_> {
         needed.peek().is_some() && if route.needs_all { needed.all(reaches) } else { needed.any(reaches) }
     }
 
-    /// Formats `n1, n2 and n3`, or `7 nodes`.
+    /// Formats `n1, n2 and n3`, or `7 servers`. Servers are counted apart, because majorities depend on them.
     pub fn names(&self, ids: &[NodeId]) -> Text {
+        let (servers, others): (Vec<NodeId>, Vec<NodeId>) =
+            ids.iter().partition(|id| self.node(**id).kind == NodeKind::Server);
+        if ids.len() > MAX_NAMES && servers.len() > 1 && !others.is_empty() {
+            let servers = text!("{count} servers", count = servers.len());
+            return match others[..] {
+                [one] => text!("{others} and {last}", others = servers, last = self.name(one)),
+                _ => text!("{servers} and {count} other nodes", count = others.len()),
+            };
+        }
+
         let all_are = |kind| ids.iter().all(|id| self.node(*id).kind == kind);
         let counted: fn(usize) -> Text = if all_are(NodeKind::Server) {
             |count| text!("{count} servers")

@@ -123,6 +123,7 @@ fn silent_holder(
 fn ownership(cluster: &Cluster<'_>, view: &LockView) -> Text {
     let lock = lock_name(cluster, &view.resource);
     let holders = name_list(view.holders.iter().map(|holder| &holder.name), |count| text!("{count} holders"));
+    let believes = |id: &NodeId| cluster.node(*id).view.beliefs.iter().any(|belief| belief.resource == view.resource);
     let state = match view.holders.as_slice() {
         [] => text!("{lock} is free"),
         // A holder without a node is a delay that keeps the lock from being taken.
@@ -130,7 +131,15 @@ fn ownership(cluster: &Cluster<'_>, view: &LockView) -> Text {
             Some(seconds) => text!("{lock} cannot be taken for {seconds} s"),
             None => text!("{lock} cannot be taken yet"),
         },
+        [Holder { certainty: Certainty::Waiting, node: Some(id), .. }] if believes(id) => {
+            text!("{holder} holds {lock}", holder = holders)
+        }
         [Holder { certainty: Certainty::Waiting, .. }] => text!("{lock} is offered to {holder}", holder = holders),
+        [Holder { node: Some(id), .. }]
+            if cluster.service.serving.is_empty() && !cluster.is_server(*id) && !believes(id) =>
+        {
+            text!("{lock} is still recorded for {holder}, which is not using it", holder = holders)
+        }
         [_] => text!("{holder} holds {lock}", holder = holders),
         _ => text!("{holders} share {lock}"),
     };

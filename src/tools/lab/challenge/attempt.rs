@@ -8,7 +8,9 @@ use engine::system::{self, RecordOptions, Systems};
 use text::{Text, text};
 use worker_api::Diagnostic;
 use worker_api::course::{Attempt, GoalCondition, Language, MoveKind, Trial};
+use worker_api::frame::Position;
 
+use super::ending::end_on_goal;
 use super::rules::{Move, is_setting, parse_statement};
 use super::{Challenge, Goal, Line};
 use crate::branch::Branch;
@@ -70,13 +72,22 @@ impl Challenge {
             script: timed_script(title, &playback),
             end: playback.end,
             notice: notice.map(|(_, reason)| reason),
-            trials: goals.map(|goal| self.trial(systems, &moves, goal, language)).collect::<Result<_, _>>()?,
+            trials: goals
+                .map(|goal| self.trial(systems, &moves, playback.end, goal, language))
+                .collect::<Result<_, _>>()?,
             moves: moves.iter().map(|played| (played.kind, played.text.clone())).collect(),
         })
     }
 
-    fn trial(&self, systems: Systems, moves: &[Move], goal: &Goal, language: Language) -> Result<Trial, AttemptError> {
-        let Run { playback, failures } = self.play(systems, moves, &goal.lines)?;
+    fn trial(
+        &self,
+        systems: Systems,
+        moves: &[Move],
+        start: Position,
+        goal: &Goal,
+        language: Language,
+    ) -> Result<Trial, AttemptError> {
+        let Run { mut playback, failures } = self.play(systems, moves, &goal.lines)?;
         let failure = |line: &Line| {
             failures.iter().find_map(|(origin, reason)| match origin {
                 Origin::SetUp(failed) | Origin::Goal(failed) if failed.number == line.number => Some(reason.clone()),
@@ -101,11 +112,16 @@ impl Challenge {
             Some(condition(line))
                 .filter(|condition| condition.failure.is_some() || is_listed(line) && line.is_condition())
         });
+        let conditions: Vec<GoalCondition> = set_up.into_iter().chain(conditions).collect();
+
+        if conditions.iter().all(|condition| condition.failure.is_none()) {
+            end_on_goal(&mut playback, start, goal, language);
+        }
         Ok(Trial {
             label: goal.header.label.get(language).to_owned(),
             script: timed_script(&self.prose(language).title, &playback),
             end: playback.end,
-            conditions: set_up.into_iter().chain(conditions).collect(),
+            conditions,
         })
     }
 

@@ -4,6 +4,7 @@
 //! challenge's own set-up and goal, so a solution can change neither.
 
 mod attempt;
+mod ending;
 mod parse;
 mod rules;
 mod self_check;

@@ -5,6 +5,7 @@ use engine::pacing::Pacing;
 use engine::schedule::{Schedule, ScheduleEntry};
 use sim::{Span, Time};
 use worker_api::frame::Position;
+use worker_api::story::StoryStep;
 use worker_api::{Pace, PaceSegment, WorkloadSwitch};
 
 use super::OpenRun;
@@ -19,6 +20,9 @@ const DETAILED_SPAN: Span = Span::seconds(300);
 const QUIET_LATENCIES: u64 = 40;
 const MAX_REQUEST_DURATION: Span = Span::seconds(1);
 const MAX_REQUEST_STEPS: u32 = 5_000;
+/// The end of the wait for a step plays in real time. It is longer before a decisive one, such as a lease's expiry.
+const COUNTDOWN: Span = Span::seconds(1);
+const DECISIVE_COUNTDOWN: Span = Span::seconds(3);
 
 /// A copy of the run that stays ahead of the cursor, because the speed depends on what happens next.
 pub(super) struct Forecast {
@@ -67,9 +71,23 @@ impl OpenRun {
                 break;
             }
         }
-        let pace = replay.engine().pacing().free_play_pace(here.time);
+        let pacing = replay.engine().pacing();
+        let pace = match self.story_gap() {
+            Some((from, next)) => {
+                let countdown = if next.is_reason { DECISIVE_COUNTDOWN } else { COUNTDOWN };
+                pacing.story_pace(here.time, from, next.at.time, countdown, replay.engine().median_latency())
+            }
+            None => pacing.free_play_pace(here.time),
+        };
         self.forecast = Some(forecast);
-        Pace { is_finished: self.timeline.next_position().is_none(), ..pace }
+        Pace { is_finished: self.timeline.next_position().or(self.next_sentence()).is_none(), ..pace }
+    }
+
+    /// The time of the sentence before the cursor, and the sentence after it, while a story is being told.
+    pub(super) fn story_gap(&self) -> Option<(Time, &StoryStep)> {
+        let here = self.timeline.position();
+        let story = self.story()?;
+        Some((story.latest(here).map_or(story.start, |step| step.at).time, story.next(here)?))
     }
 
     /// The segments of the computed part of the current branch.
@@ -101,6 +119,8 @@ impl OpenRun {
 
     pub(super) fn workload_switch(&self) -> Option<WorkloadSwitch> {
         let is_on = self.timeline.engine().is_workload_on().filter(|_| self.live.is_none())?;
+        // An opening's script is the first part of its workload.
+        let is_on = is_on || self.runs_opening() && self.timeline.engine().pacing().free_play_start().is_none();
         Some(WorkloadSwitch { is_on, command: Command::BackgroundWorkload { is_on: !is_on }.to_string() })
     }
 

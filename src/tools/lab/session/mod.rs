@@ -13,6 +13,7 @@ mod procedures;
 mod queries;
 mod rehearsal;
 mod slow_messages;
+mod story;
 mod survey;
 mod view;
 
@@ -30,6 +31,7 @@ use self::branches::UndoEntry;
 use self::free_play::{Forecast, LastRequest};
 use self::live::LiveRun;
 use self::navigation::ConditionSearch;
+use self::story::Telling;
 use self::survey::Survey;
 use crate::branch::Branch;
 use crate::outage::LookAhead;
@@ -78,6 +80,7 @@ struct OpenRun {
     /// Valid for one revision and one number of executed schedule entries; `None` if disabled.
     look_ahead: Option<((u32, usize), LookAhead)>,
     survey: Option<Survey>,
+    telling: Telling,
     live: Option<LiveRun>,
     /// Whether this is a system's first scenario, opened for free play.
     is_opening: bool,
@@ -90,8 +93,8 @@ impl Session {
         Session { systems, open: None, revision: 0, looks_ahead: true }
     }
 
-    /// Returns a session whose views also contain the outages that end by themselves. Seeking through a run is much
-    /// cheaper that way.
+    /// Returns a session whose views also contain the outages that end by themselves, and no story. Seeking through
+    /// a run is much cheaper that way.
     pub fn without_look_ahead(systems: Systems) -> Session {
         Session { looks_ahead: false, ..Session::new(systems) }
     }
@@ -191,6 +194,7 @@ impl OpenRun {
             Request::StepBurst { forward } => self.step_burst(forward),
             Request::Execute { at, line } => self.execute(at, &line)?,
             Request::Perform { at, procedure } => self.perform(at, &procedure)?,
+            Request::ReplayStory { from } => self.replay_story(from),
             Request::Edit { changes } => self.edit(&changes)?,
             Request::Configure { line, amend } => self.configure(&line, amend)?,
             Request::SwitchBranch { branch } => self.switch_branch(branch)?,

@@ -46,8 +46,8 @@ enum SearchGoal {
 
 impl OpenRun {
     pub(super) fn advance(&mut self, to: Time) {
-        let to = Position { time: to, seq: u32::MAX };
-        if to > self.timeline.position() {
+        let to = self.next_sentence().filter(|next| next.time == to).unwrap_or(Position { time: to, seq: u32::MAX });
+        if to >= self.timeline.position() {
             self.timeline.seek(to, ADVANCE_BUDGET);
         }
         if self.recent_positions.len() == MAX_RECENT_POSITIONS {
@@ -111,7 +111,7 @@ impl OpenRun {
 
     pub(super) fn pace_here(&mut self) -> Pace {
         let free_play_start = self.free_play_start();
-        if self.timeline.position().time >= free_play_start {
+        if self.timeline.position().time >= free_play_start || self.story_gap().is_some() {
             return self.free_play_pace();
         }
         let branch = self.branch();

@@ -3,8 +3,9 @@
 use std::collections::VecDeque;
 
 use engine::Engine;
+use engine::command::Command;
 use engine::play::{self, Playback};
-use engine::schedule::Schedule;
+use engine::schedule::{Schedule, ScheduleEntry};
 use engine::script::Script;
 use engine::system::{self, RecordOptions, Systems};
 use sim::{Span, Time};
@@ -53,6 +54,9 @@ impl OpenRun {
         let is_opening = is_free_play && playback.system.scenarios().first().is_some_and(|(name, _)| *name == scenario);
         let mut schedule = playback.schedule.clone();
         if is_opening && timeline_data.pacing.free_play_start().is_none() {
+            if playback.engine.controls().has_faults {
+                schedule.insert(ScheduleEntry { at: playback.end, command: Command::RecoverAll });
+            }
             schedule.insert(start_workload(playback.end));
         }
         let lesson = has_lesson.then(|| (lesson(&scenario, &text, &playback, &timeline_data.pacing), schedule.clone()));
@@ -78,6 +82,7 @@ impl OpenRun {
             lesson,
             look_ahead: None,
             survey: None,
+            telling: Default::default(),
             live: None,
             is_opening,
             forecast: None,

@@ -62,6 +62,7 @@ impl OpenRun {
 
         match (procedure, controls.server_change) {
             (Procedure::Experiment(index), _) => self.start_experiment(draft, *index),
+            (Procedure::TryDifferently, _) => self.try_differently(at),
             (Procedure::AddClient, _) if controls.client_count.is_some() => self.add_client(draft),
             (Procedure::AddClient, _) | (_, None) => Err(size_limit()),
             (_, Some(ServerChange { option, restarts: true })) => {

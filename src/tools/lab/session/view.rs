@@ -26,6 +26,7 @@ const MAX_REQUEST_CHARS: usize = 160;
 impl OpenRun {
     pub(super) fn view(&mut self) -> View {
         self.branches[self.current as usize].update_from_cursor(&self.timeline);
+        self.update_story();
         let here = self.timeline.position().time;
         let pace = self.live.as_ref().and_then(LiveRun::pace).unwrap_or_else(|| {
             let pace = self.pace.filter(|pace| here < pace.until).unwrap_or_else(|| self.pace_here());
@@ -69,6 +70,8 @@ impl OpenRun {
             live: self.live.as_ref().map(|live| live.progress(self.branch().computed_until.time)),
             workload: self.workload_switch(),
             controls: self.controls(),
+            story: self.story().cloned(),
+            next_sentence: self.next_sentence(),
         }
     }
 

@@ -284,7 +284,8 @@ impl<'a> Analysis<'a> {
         let decisive: Vec<&Cause> = decisive.into_iter().flatten().collect();
         let related_scenario = related::related_scenario(self.run.inputs.system, &self.experiment, &decisive);
         let narrative = narrative::narrative(&self.run, &self.experiment, &decisive);
-        Explanation { causes, related_scenario, narrative, ..self.explanation }
+        let steps = narrative::steps(&self.run, &causes);
+        Explanation { causes, related_scenario, narrative, steps, ..self.explanation }
     }
 }
 

@@ -6,12 +6,15 @@ use std::collections::BTreeSet;
 use sim::{NodeId, Time};
 use text::text;
 use worker_api::frame::Position;
-use worker_api::why::Cause;
+use worker_api::story::StoryStep;
+use worker_api::why::{Cause, Removal};
 use worker_api::{MarkKind, Sentence, SentenceKind, TraceKind, TraceLine};
 
 use super::OriginalRun;
 use super::experiment::{Experiment, MAX_STEPS};
 use super::fact::{Fact, find_operation};
+use crate::story::{story_of, trigger};
+use crate::timeline::Timeline;
 
 /// Limits on all sentences, and on those about commands.
 const MAX_SENTENCES: usize = 5;
@@ -130,4 +133,17 @@ fn causal_ancestors(trace: &[TraceLine], anchor: u32) -> BTreeSet<u32> {
         next = next.checked_sub(first).and_then(|index| trace.get(index as usize)).map_or(0, |line| line.cause);
     }
     ancestors
+}
+
+/// The steps that the latest fault among `causes` has led to so far. Empty unless one of them names the mechanism.
+pub(super) fn steps(run: &OriginalRun, causes: &[Cause]) -> Vec<StoryStep> {
+    let timeline = Timeline::new(run.inputs.start(), run.inputs.schedule.clone());
+    let entries = causes
+        .iter()
+        .filter_map(|cause| if let Removal::Entry(index) = cause.undo { Some(index as usize) } else { None });
+    let fault = entries.filter(|index| trigger(&timeline, *index).is_some()).max();
+
+    let mut steps = fault.and_then(|index| story_of(&timeline, index)).unwrap_or_default().steps;
+    steps.retain(|step| step.at <= run.at);
+    if steps.iter().any(|step| step.is_reason) { steps } else { Vec::new() }
 }

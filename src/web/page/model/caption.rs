@@ -17,6 +17,20 @@ pub fn current_caption(view: &View) -> &str {
     current_sentence(view).map_or(&view.run.caption, |sentence| &sentence.text)
 }
 
+/// Returns the step or the `say` text that appears exactly at the displayed position. A result needs no rest, as it stays.
+pub fn new_important_sentence(view: &View) -> Option<&str> {
+    let here = view.frame.at;
+    match &view.story {
+        Some(story) => story.steps.iter().find(|step| step.at == here).map(|step| step.text.as_str()),
+        None => new_script_caption(view).map(|sentence| sentence.text.as_str()),
+    }
+}
+
+fn new_script_caption(view: &View) -> Option<&Sentence> {
+    let is_new = script_captions(view).any(|(at, _)| at == view.frame.at);
+    view.narration.iter().rfind(|sentence| is_new && sentence.kind == SentenceKind::Caption)
+}
+
 /// The caption below the stage. While the run plays, a sentence stays until it can have been read, and is then replaced
 /// by the most important one that has appeared since.
 #[derive(Default)]
@@ -32,7 +46,8 @@ impl HeldCaption {
     pub fn update(&mut self, view: &View, is_playing: bool, now_ms: f64) -> Option<&Sentence> {
         let is_advancing = is_playing && !view.pace.is_finished && self.revision == view.timeline.revision;
         let next = match self.shown.as_ref().filter(|shown| is_advancing && shown.at <= view.frame.at.time) {
-            Some(shown) if now_ms < self.held_until_ms => Some(shown),
+            _ if new_script_caption(view).is_some() => new_script_caption(view),
+            Some(shown) if now_ms < self.held_until_ms && !is_superseded(view, shown) => Some(shown),
             Some(shown) => most_important_after(view, shown).or(Some(shown)),
             None => current_sentence(view),
         };
@@ -45,12 +60,20 @@ impl HeldCaption {
     }
 }
 
+/// Whether the node that a note is about has reached a milestone since, so that the note may no longer be true.
+fn is_superseded(view: &View, note: &Sentence) -> bool {
+    let subject = |text: &str| text.split(|char: char| !char.is_ascii_alphanumeric()).next().map(str::to_owned);
+    let mut later = view.timeline.marks.iter().filter(|mark| note.at < mark.at.time && mark.at <= view.frame.at);
+    note.kind == SentenceKind::Note
+        && later.any(|mark| mark.kind == MarkKind::Milestone && subject(&mark.text) == subject(&note.text))
+}
+
 /// Among equals, the newest wins.
 fn most_important_after<'a>(view: &'a View, shown: &Sentence) -> Option<&'a Sentence> {
     let newer = view.narration.iter().rev().take_while(|sentence| *sentence != shown && sentence.at >= shown.at);
     let is_milestone =
         |at: Time| view.timeline.marks.iter().any(|mark| mark.kind == MarkKind::Milestone && mark.at.time == at);
-    newer.min_by_key(|sentence| match sentence.kind {
+    newer.filter(|sentence| !is_superseded(view, sentence)).min_by_key(|sentence| match sentence.kind {
         SentenceKind::Violation => 0,
         SentenceKind::Caption => 1,
         SentenceKind::Note if is_milestone(sentence.at) => 2,

@@ -104,6 +104,8 @@ mod tests {
             is_seeking_condition: false,
             workload: None,
             controls: Default::default(),
+            story: None,
+            next_sentence: None,
             undo: None,
             live: None,
         };

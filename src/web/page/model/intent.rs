@@ -66,6 +66,8 @@ pub enum Intent {
     RunCommand(String),
     /// Starts an experiment, or adds or removes a node, and plays on.
     Perform(Procedure),
+    /// Plays the steps of an answer to "Why?", from the position of the first.
+    ReplayStory(Position),
     /// Sets an option, a seeded bug or the seed, given as a script line.
     ChangeSetting(String),
     /// Applies changes to the schedule, which creates a branch.

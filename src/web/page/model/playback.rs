@@ -43,10 +43,7 @@ impl PlaybackSpeed {
     /// Returns simulated microseconds per real second.
     pub fn rate(&self, pace: &Pace) -> f64 {
         match self.mode {
-            PlaybackMode::Auto if pace.is_burst => {
-                pace.rate as f64 * f64::from(FLIGHT_TIMES_MS[usize::from(DEFAULT_FLIGHT_INDEX)])
-                    / f64::from(self.flight_ms())
-            }
+            PlaybackMode::Auto if pace.is_burst => pace.rate as f64 / self.slowness(),
             PlaybackMode::Auto if pace.rate > 0 => pace.rate as f64,
             PlaybackMode::Auto => 1e6,
             PlaybackMode::Fixed | PlaybackMode::Step => FIXED_RATES[usize::from(self.rate_index.min(MAX_RATE_INDEX))],
@@ -70,6 +67,11 @@ impl PlaybackSpeed {
     pub fn next_preset(self) -> PlaybackSpeed {
         let (_, flight_index) = PRESETS[(self.preset_index() + 1) % PRESETS.len()];
         PlaybackSpeed { mode: PlaybackMode::Auto, flight_index, ..self }
+    }
+
+    /// Returns the factor by which messages and reading take longer than at the default speed.
+    pub fn slowness(&self) -> f64 {
+        f64::from(self.flight_ms()) / f64::from(FLIGHT_TIMES_MS[usize::from(DEFAULT_FLIGHT_INDEX)])
     }
 
     /// Returns how long a median message takes on screen in auto mode.

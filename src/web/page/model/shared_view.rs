@@ -57,6 +57,8 @@ pub fn empty_view() -> View {
         live: None,
         workload: None,
         controls: Default::default(),
+        story: None,
+        next_sentence: None,
     }
 }
 

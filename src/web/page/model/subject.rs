@@ -1,7 +1,7 @@
 //! Chooses the one thing that the slim timeline follows: the lock, the transactions, the leader or a node's health.
 
-use describe::TrackKind;
 use describe::board::Status;
+use describe::{Certainty, TrackKind};
 use worker_api::{TrackInterval, View};
 
 pub enum Subject<'a> {
@@ -21,9 +21,11 @@ pub fn subject(view: &View) -> Subject<'_> {
     let intervals = || view.timeline.intervals.iter();
     let is_owned = |bar: &&TrackInterval| bar.value.kind == TrackKind::Authoritative;
     if let Some(first) = intervals().find(is_owned) {
-        return Subject::Intervals(
-            intervals().filter(is_owned).filter(|bar| bar.value.subject == first.value.subject).collect(),
-        );
+        let mut bars: Vec<_> =
+            intervals().filter(is_owned).filter(|bar| bar.value.subject == first.value.subject).collect();
+        // Transactions overlap in one lane, and one that is in doubt must lie on top.
+        bars.sort_by_key(|bar| bar.value.certainty == Certainty::Uncertain);
+        return Subject::Intervals(bars);
     }
     // The health of a node is the subject once something has gone wrong with it.
     let is_ill = |bar: &&TrackInterval| matches!(bar.value.kind, TrackKind::Health(Status::Warning | Status::Critical));

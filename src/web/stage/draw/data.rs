@@ -35,12 +35,13 @@ pub fn draw_data(scene: Scene, node: &NodeFrame, sections: &Sections) {
             (key_colour, value_colour) = (&palette.text_inverse, &palette.text_inverse);
             line.w -= brush.text_in("≠", line, palette.sans(700, size), value_colour, Align::Right) + 2.0 * scale;
         }
+        let value = if value == Datum::ABSENT { scene.words().none } else { value };
         let value_width = brush.measure(value, palette.mono(650, size));
-        let key_area = Area { w: (line.w * 0.66).max(line.w - value_width), ..line };
+        let key_area = Area { w: (line.w * 0.3).max(line.w - value_width), ..line };
         let taken =
-            brush.text_in(&format!("{key}{equals}"), key_area, palette.mono(400, size), key_colour, Align::Left);
+            brush.text_fitted(&format!("{key}{equals}"), key_area, palette.mono(400, size), key_colour, Align::Left);
         let rest = Area { x: line.x + taken, w: line.w - taken, ..line };
-        brush.text_in(value, rest, palette.mono(650, size), value_colour, Align::Left);
+        brush.text_fitted(value, rest, palette.mono(650, size), value_colour, Align::Left);
     }
 }
 

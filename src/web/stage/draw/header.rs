@@ -46,20 +46,26 @@ pub fn draw_header(scene: Scene, node: &NodeFrame, sections: &Sections, style: &
     };
     let is_notable = node.health != Health::Up || node.view.role_style != RoleStyle::Follower;
     let font = palette.sans(if is_notable { 650 } else { 500 }, size);
-    let is_standing = node.view.is_voting() || node.view.role_style == RoleStyle::Looking;
-    let tally = node.view.tallies.first().filter(|_| node.health == Health::Up && is_standing);
+    let tally = node.view.tallies.first().filter(|_| node.health == Health::Up && node.view.is_voting());
     // A member's own name takes the first line, and its role the second.
     let (title, state) = match &node.own_name {
         Some(name) => (name.as_str(), Some((role.to_owned(), colour.as_str()))),
         None => (role, state_line(scene, node, style)),
     };
     let (upper, lower) = (line(-size * 0.6), line(size * 0.62));
-    brush.text_in(title, if tally.is_some() || state.is_some() { upper } else { line(0.0) }, font, colour, Align::Left);
+    brush.text_fitted(
+        title,
+        if tally.is_some() || state.is_some() { upper } else { line(0.0) },
+        font,
+        colour,
+        Align::Left,
+    );
     let small = palette.sans(500, size * 0.9);
     if let Some(tally) = tally {
         let choice = node.view.vote_for.filter(|other| *other != node.id);
-        let choice = choice.map(|other| format!("→ {} ", node_name(scene.frame, other))).unwrap_or_default();
-        let taken = brush.text_in(&choice, lower, small, &palette.text, Align::Left);
+        let choice = choice.map(|other| format!("→ {} ", node_name(scene.frame, other)));
+        let choice = choice.as_deref().unwrap_or(scene.words().votes);
+        let taken = brush.text_in(choice, lower, small, &palette.text, Align::Left);
         draw_tally(
             brush,
             tally,
@@ -67,7 +73,7 @@ pub fn draw_header(scene: Scene, node: &NodeFrame, sections: &Sections, style: &
             palette.tint(node.view.epoch),
         );
     } else if let Some((text, colour)) = state {
-        brush.text_in(&text, lower, small, colour, Align::Left);
+        brush.text_fitted(&text, lower, small, colour, Align::Left);
     }
 }
 

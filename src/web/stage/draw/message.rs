@@ -88,8 +88,12 @@ pub(crate) fn draw_messages(scene: Scene, taken: &mut Vec<Area>) {
             brush.circle(at, size * 0.95 + 3.0);
             brush.stroke(&brush.palette.text, 1.6);
         }
-        draw_glyph(brush, at, direction, size, &message.view, message.bytes);
-        if message.view.shape != Shape::Routine && message.stalled_index.is_none() {
+        let is_told =
+            options.actors.is_empty() || [message.from, message.to].iter().any(|id| options.actors.contains(id));
+        brush.with_alpha(if is_told { 1.0 } else { 0.35 }, || {
+            draw_glyph(brush, at, direction, size, &message.view, message.bytes)
+        });
+        if is_told && message.view.shape != Shape::Routine && message.stalled_index.is_none() {
             moving.push((message.view.label.as_str(), at, direction));
         }
     }
@@ -158,7 +162,20 @@ pub(super) fn draw_glyph(brush: &Brush, at: Point, direction: Point, size: f64, 
             });
             return;
         }
-        Shape::Proposal | Shape::Decision => brush.rounded_rect(at.x - half, at.y - half, size, size, 1.8),
+        Shape::Proposal if tag.fill == Fill::Request => {
+            let envelope = Area::around(at, half * 1.25, half * 0.85);
+            brush.rounded_area(envelope, 1.8);
+            brush.fill(fill);
+            brush.stroke(&tint.line, line * 0.8);
+            let flap = [(-1.15, -0.7), (0.0, 0.2), (1.15, -0.7)].map(|(x, y)| at.plus(point(x, y), half));
+            brush.path(&flap, false);
+            return brush.stroke(&tint.line, line * 0.7);
+        }
+        // A pointed tag, which shows its direction.
+        Shape::Proposal | Shape::Decision => {
+            let corners = [(-1.0, -0.9), (0.55, -0.9), (1.45, 0.0), (0.55, 0.9), (-1.0, 0.9)];
+            brush.path(&corners.map(|(x, y)| at.plus(direction, x * half).plus(direction.right(), y * half)), true);
+        }
     }
     brush.fill(fill);
     brush.stroke(&tint.line, line);

@@ -7,6 +7,7 @@
 mod armed;
 mod card;
 mod data;
+mod diagram;
 mod dot;
 mod header;
 pub mod legend;

@@ -9,7 +9,7 @@ use super::strip::strike_out;
 use crate::brush::{Align, Brush};
 use crate::placement::card::Sections;
 use crate::placement::geometry::{Area, Point, point};
-use crate::placement::layout::Layout;
+use crate::placement::layout::{Layout, Pattern};
 use crate::selection::Selection;
 
 /// A request that has been pending this long is said to be waiting.
@@ -60,7 +60,16 @@ pub(super) fn request_state(scene: Scene, client: NodeId) -> Option<String> {
 
 pub(super) fn draw_operations(scene: Scene, client: NodeId, sections: &Sections) {
     let (brush, palette, size) = (scene.brush, scene.brush.palette, sections.metrics.font * sections.scale * 0.94);
-    for (operation, row) in rows(scene.frame, client, sections) {
+    let rows = rows(scene.frame, client, sections);
+    let is_idle =
+        rows.is_empty() && scene.frame.nodes.get(usize::from(client.0)).is_some_and(|node| node.view.data.is_empty());
+    if let Some(row) = sections.operations.iter().next().filter(|_| is_idle && scene.layout.pattern != Pattern::Service)
+    {
+        let line = row.moved(point(size * 0.25, 0.0));
+        brush.text_in(scene.words().no_request, line, palette.sans(400, size), &palette.text_muted, Align::Left);
+    }
+
+    for (operation, row) in rows {
         if scene.options.selection == Some(Selection::Operation(operation.id)) {
             brush.rounded_area(row, 4.0);
             brush.stroke(&palette.text, 1.4);
@@ -70,8 +79,9 @@ pub(super) fn draw_operations(scene: Scene, client: NodeId, sections: &Sections)
         let is_lost = scene.frame.stats.lost_operations.iter().any(|(id, _)| *id == operation.id);
         let colour = if is_lost { &palette.harm } else { &palette.text };
         let font = palette.mono(400, size);
-        let caption = with_response(operation).into_iter().find(|text| brush.measure(text, font) <= line.w);
-        let w = brush.text_in(caption.as_ref().unwrap_or(&operation.request), line, font, colour, Align::Left);
+        let mut captions = with_response(operation).into_iter().chain(abbreviations(&operation.request));
+        let caption = captions.find(|text| brush.fitting_font(text, font, line.w).is_some());
+        let w = brush.text_fitted(caption.as_ref().unwrap_or(&operation.request), line, font, colour, Align::Left);
         if is_lost {
             strike_out(brush, Area { w, ..line }, colour);
             brush.text("!", point(icon.x, icon.y + size * 0.36), palette.sans(800, size), colour, Align::Centre);
@@ -82,14 +92,25 @@ pub(super) fn draw_operations(scene: Scene, client: NodeId, sections: &Sections)
 }
 
 /// Returns the ways to show a response that says more than "ok", the longest first: after the request, and after its verb
-/// if the request has only one argument, as a read does.
+/// or alone if the request has only one argument, as a read does.
 fn with_response(operation: &OperationFrame) -> Vec<String> {
     let response = operation.result.as_ref().filter(|_| operation.outcome == Outcome::Ok);
     let Some(response) = response.filter(|response| !["", "ok"].contains(&response.as_str())) else {
         return Vec::new();
     };
     let verb = operation.request.split_once(' ').filter(|(_, argument)| !argument.contains(' ')).map(|(verb, _)| verb);
-    [operation.request.as_str()].into_iter().chain(verb).map(|request| format!("{request} → {response}")).collect()
+    let with_request =
+        [operation.request.as_str()].into_iter().chain(verb).map(|request| format!("{request} → {response}"));
+    with_request.chain(verb.map(|_| format!("→ {response}"))).collect()
+}
+
+/// Returns a request, and shorter forms that keep its last word, which is its value.
+fn abbreviations(request: &str) -> Vec<String> {
+    let mut forms = vec![request.to_owned()];
+    if let Some(((verb, _), (_, value))) = request.split_once(' ').zip(request.rsplit_once(' ')) {
+        forms.extend([format!("{verb} … {value}"), format!("… {value}")]);
+    }
+    forms
 }
 
 fn draw_outcome(brush: &Brush, at: Point, outcome: Outcome, radius: f64) {

@@ -1,13 +1,15 @@
-//! The objects that belong to no node: each lock with its holder and its queue, and the writes that were lost.
+//! The objects that belong to no node: the diagram, each lock with its holder and its queue, and the writes that were lost.
 
 use describe::{Certainty, Holder, LockView, NodeId};
 use worker_api::frame::{Frame, Health};
 
 use super::Scene;
+use super::diagram::draw_diagram;
 use super::header::remaining_fraction;
 use super::strip::strike_out;
 use super::symbols::draw_padlock;
 use crate::brush::Align;
+use crate::placement::diagram::DiagramLayout;
 use crate::placement::geometry::{Area, Point, point};
 use crate::placement::layout::Layout;
 use crate::placement::panels::{PANEL_HEIGHT_PX, SLIM_HEIGHT_PX};
@@ -22,16 +24,26 @@ pub(crate) fn draw_panels(scene: Scene, transitions: &mut Transitions) {
                 scene.frame.locks.get(index).into_iter().for_each(|lock| row.draw_lock(lock, transitions));
             }
             Panel::LostWrites => row.draw_lost_writes(),
+            Panel::Diagram => scene.frame.diagram.iter().for_each(|it| draw_diagram(scene, it, area, transitions)),
         }
     }
 }
 
-/// Returns the node that a click on a lock selects: the waiter under the pointer, or else the holder.
-pub fn lock_client_at(layout: &Layout, frame: &Frame, at: Point) -> Option<NodeId> {
-    let &(Panel::Lock(index), area) = layout.panels.iter().find(|(_, area)| area.distance(at) == 0.0)? else {
-        return None;
-    };
-    let lock = frame.locks.get(index)?;
+/// Returns the node that a click on a panel selects: the one under the pointer, or else the lock's holder.
+pub fn panel_node_at(layout: &Layout, frame: &Frame, at: Point) -> Option<NodeId> {
+    match *layout.panels.iter().find(|(_, area)| area.distance(at) == 0.0)? {
+        (Panel::Lock(index), area) => lock_client_at(frame.locks.get(index)?, area, at),
+        (Panel::Diagram, area) => {
+            let rows = DiagramLayout::new(frame.diagram.as_ref()?, area).rows;
+            let placed = rows.iter().find(|placed| placed.body.union(&placed.caption).distance(at) == 0.0)?;
+            let index = placed.tiles.iter().position(|tile| tile.distance(at) == 0.0);
+            placed.row.tiles.get(index.or(placed.row.is_queue.then_some(0))?)?.node
+        }
+        (Panel::LostWrites, _) => None,
+    }
+}
+
+fn lock_client_at(lock: &LockView, area: Area, at: Point) -> Option<NodeId> {
     let place = ((at.x - area.x) / scale_of(area) - QUEUE_PX) / (ticket_width(lock) + TICKET_GAP_PX);
     let waiter = lock.waiters.get(place as usize).filter(|_| place >= 0.0);
     waiter.map_or_else(|| lock.holders.first()?.node, |waiter| waiter.node)

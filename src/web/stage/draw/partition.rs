@@ -1,7 +1,7 @@
 //! A partition: the sides, each with a label that says whether it can serve, and the walls between them.
 
 use itertools::Itertools;
-use worker_api::status::Side;
+use worker_api::status::{Side, StatusLevel};
 
 use super::Scene;
 use crate::brush::{Align, Brush};
@@ -34,6 +34,9 @@ pub fn draw_sides(scene: Scene) {
 pub fn draw_side_labels(scene: Scene, taken: &mut Vec<Area>) {
     let Scene { brush, layout, frame, .. } = scene;
     let palette = brush.palette;
+    let serving = frame.status.sides.iter().filter(|side| side.can_serve).count();
+    let is_split_brain = serving > 1 && frame.status.level == StatusLevel::Harmed;
+
     for area in &layout.sides {
         let Some(header) = area.label else { continue };
         let full_size = header.h * 0.62;
@@ -63,12 +66,17 @@ pub fn draw_side_labels(scene: Scene, taken: &mut Vec<Area>) {
         let font = palette.sans(650, size);
         let width = (brush.measure(&side.label, font) + size * 2.5).min(header.w - 4.0);
         let pill = Area::around(header.centre(), width / 2.0, header.h / 2.0);
-        let (fill, ink) =
-            if side.can_serve { (&palette.ok_fill, &palette.text) } else { (&palette.fault, &palette.background) };
+        let (fill, ink) = match side.can_serve {
+            true if is_split_brain => (&palette.harm, &palette.background),
+            true => (&palette.ok_fill, &palette.text),
+            false => (&palette.fault, &palette.background),
+        };
         brush.rounded_area(pill, pill.h);
         brush.fill(fill);
         let icon = point(pill.x + size * 0.95, pill.centre().y);
-        if side.can_serve {
+        if side.can_serve && is_split_brain {
+            brush.text_in("!", Area::around(icon, size, size), palette.sans(800, size), ink, Align::Centre);
+        } else if side.can_serve {
             brush.check_mark(icon, size * 0.34, &palette.ok, size * 0.15);
         } else {
             brush.cross(icon, size * 0.27, ink, size * 0.15);

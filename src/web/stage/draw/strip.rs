@@ -1,7 +1,7 @@
 //! The strip at the bottom of a card: the end of a log, the votes on a transaction, the latest writes to a resource, or
 //! an instance's load.
 
-use describe::{Admission, CellState, Load, LogCell, NodeId, ResourceWrite};
+use describe::{Admission, CellState, Load, LogCell, LogView, NodeId, ResourceWrite};
 use ui_strings::fill;
 use worker_api::frame::NodeFrame;
 
@@ -18,18 +18,52 @@ pub fn draw_strip(scene: Scene, node: &NodeFrame, sections: &Sections) {
     let strip = Area { y: strip.y + gap, h: strip.h - gap, ..strip };
     let w = (strip.w + gap) / CELLS as f64 - gap;
     let cells = (0..CELLS).map(|index| Area { x: strip.x + (w + gap) * index as f64, w, ..strip });
-    if let Some(badge) = node.view.badge.as_ref().filter(|badge| !badge.detail.is_empty()) {
+    if let Some(badge) = &node.view.badge {
         let (palette, line) = (scene.brush.palette, Area { x: strip.x + gap, w: strip.w - gap, ..strip });
-        scene.brush.text_in(&badge.detail, line, palette.sans(600, size * 1.1), &palette.text_secondary, Align::Left);
+        scene.brush.text_fitted(
+            &badge.detail,
+            line,
+            palette.sans(600, size * 1.1),
+            &palette.text_secondary,
+            Align::Left,
+        );
     } else if let Some(load) = &node.view.load {
         draw_load(scene, node.id, load, strip, size);
     } else if let Some(log) = &node.view.resource_log {
         newest(&log.writes).iter().zip(cells).for_each(|(write, area)| draw_write(scene.brush, write, area, size));
     } else if let Some(log) = &node.view.log {
-        newest(&log.cells).iter().zip(cells).for_each(|(cell, area)| {
-            // The disk of a crashed node may not say which entries are committed.
-            draw_log_cell(scene.brush, cell, area, size, !node.health.is_down());
-        });
+        // The disk of a crashed node may not say which entries are committed.
+        draw_log(scene.brush, log, strip, size, !node.health.is_down());
+    }
+}
+
+/// Draws a recently truncated entry, and then the newest that fit whole. The protocol's own entries are left out.
+fn draw_log(brush: &Brush, log: &LogView, strip: Area, size: f64, marks_uncommitted: bool) {
+    let gap = size * 0.27;
+    let usual = (strip.w + gap) / CELLS as f64 - gap;
+    let width = |cell: &LogCell| usual.max((cell.summary.chars().count() + 1) as f64 * size * 0.5 + 2.0);
+    let truncated = log.truncated.clone().filter(|summary| !summary.is_empty()).map(|summary| LogCell {
+        label: String::new(),
+        summary,
+        title: Default::default(),
+        command: None,
+        epoch: None,
+        state: CellState::Truncated,
+    });
+
+    let mut space = strip.w + gap - truncated.as_ref().map_or(0.0, |cell| width(cell) + gap);
+    let fits = |cell: &&LogCell| {
+        space -= width(cell) + gap;
+        space > -0.5
+    };
+    let newest: Vec<&LogCell> =
+        log.cells.iter().rev().filter(|cell| !cell.summary.is_empty()).take_while(fits).collect();
+
+    let mut x = strip.x;
+    for cell in truncated.iter().chain(newest.into_iter().rev()) {
+        let is_marked = marks_uncommitted && cell.state != CellState::Truncated;
+        draw_log_cell(brush, cell, Area { x, w: width(cell), ..strip }, size, is_marked);
+        x += width(cell) + gap;
     }
 }
 

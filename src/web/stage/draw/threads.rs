@@ -30,10 +30,11 @@ fn draw_thread(scene: Scene, thread: &ThreadView, column: Area, sections: &Secti
     let row = |index: usize| first.moved(point(0.0, pitch * index as f64));
     let title = fill(scene.options.strings.thread_named, &[&thread.title]);
     brush.text_in(&title, row(0), palette.sans(650, size), &palette.text, Align::Left);
-    brush.text_in(&thread.state, row(1), palette.sans(400, size * 0.9), &palette.text_secondary, Align::Left);
+    brush.text_fitted(&thread.state, row(1), palette.sans(400, size * 0.9), &palette.text_secondary, Align::Left);
     let count = metrics.thread_rows - 2;
     let next = thread.current.map_or(thread.lines.len(), |index| index as usize);
-    let start = next.saturating_sub(count / 2).min(thread.lines.len().saturating_sub(count));
+    // A finished program is shown from its beginning.
+    let start = thread.current.map_or(0, |_| next.saturating_sub(count - 1));
     for (index, line) in thread.lines.iter().enumerate().skip(start).take(count) {
         let area = row(2 + index - start);
         if index == next {

@@ -113,6 +113,9 @@ const PROJECTOR_WIDTH_PX: f64 = 960.0;
 /// The sizes of card in order of preference, each with the smallest scale at which it is used.
 const CARD_SIZES: [(Option<&Metrics>, f64); 4] =
     [(Some(&FULL), 0.85), (Some(&LOW), 1.0), (Some(&COMPACT), 0.68), (None, 0.0)];
+/// The diagram gives way before the text on cards gets smaller than this.
+const MIN_FONT_PX: f64 = 9.5;
+const MIN_COMPACT_FONT_PX: f64 = 8.0;
 /// Spare space lengthens the links by at most this factor.
 const MAX_STRETCH: f64 = 1.6;
 /// From this many members on, the membership matrix is shown.
@@ -129,27 +132,55 @@ impl Layout {
 
     /// Like [`Layout::for_roster`], with the nodes and walls that the user has placed.
     pub fn sketched(screen: Screen, roster: &Roster, (width, height): (f64, f64), sketch: &Sketch) -> Layout {
-        let is_compact = width < COMPACT_WIDTH_PX;
-        let mut layout = Layout { width, height, screen, is_compact, ..Layout::default() };
-        let (lock_places, top) = layout.lock_rows(roster.planned_locks);
-        let margin = if is_compact { 10.0 } else { 24.0 };
-        let y = top + TOP_MARGIN_PX;
-        let mut free = Area { x: margin, y, w: width - 2.0 * margin, h: height - y - BOTTOM_MARGIN_PX };
-        if roster.members >= MATRIX_MEMBERS {
-            layout.place_matrix(&mut free);
-        }
-        let border = point(margin * 0.7, TOP_MARGIN_PX - 2.0);
-        layout.field = Area::around(free.centre(), free.w / 2.0 + border.x, free.h / 2.0 + border.y);
+        let empty = Layout { width, height, screen, is_compact: width < COMPACT_WIDTH_PX, ..Layout::default() };
+        let (mut lock_places, top) = empty.lock_rows(roster.planned_locks);
+        let mut panels = roster.panels.clone();
 
-        layout.place_homes(roster, free);
+        let beside_diagram = empty.beside_diagram(roster);
+        if beside_diagram.is_some() {
+            lock_places.clear();
+            panels.retain(|panel| *panel != Panel::Lock(0) || !roster.is_lock_in_diagram);
+        }
+        let (mut layout, free) = beside_diagram.unwrap_or_else(|| empty.with_homes(roster, point(0.0, top)));
         layout.move_nodes(&sketch.homes);
         let mut layout = Partition::apply(layout, roster, free, &sketch.walls);
 
         layout.rtt_labels =
             layout.regions.iter().tuple_combinations().filter_map(|pair| layout.rtt_label(pair)).collect();
-        layout.place_panels(&roster.panels, &lock_places);
+        layout.place_panels(&panels, &lock_places);
         layout.drop_covered_labels();
         layout
+    }
+
+    /// Places the homes right of and below `corner`, and returns the area for cards too.
+    fn with_homes(&self, roster: &Roster, corner: Point) -> (Layout, Area) {
+        let mut layout = self.clone();
+        let margin = if self.is_compact { 10.0 } else { 24.0 };
+        let (x, y) = (corner.x + margin, corner.y + TOP_MARGIN_PX);
+        let mut free = Area { x, y, w: self.width - x - margin, h: self.height - y - BOTTOM_MARGIN_PX };
+        if roster.members >= MATRIX_MEMBERS {
+            layout.place_matrix(&mut free);
+        }
+
+        let border = point(margin * 0.7, TOP_MARGIN_PX - 2.0);
+        layout.field = Area::around(free.centre(), free.w / 2.0 + border.x, free.h / 2.0 + border.y);
+        layout.place_homes(roster, free);
+        (layout, free)
+    }
+
+    /// Gives the diagram the largest place that leaves the cards readable. Returns `None` if there is none.
+    fn beside_diagram(&self, roster: &Roster) -> Option<(Layout, Area)> {
+        let places = self.diagram_places().filter(|_| roster.has_diagram && roster.members < MATRIX_MEMBERS);
+        let mut layouts = places.map(|(area, corner)| {
+            let (layout, free) = self.with_homes(roster, corner);
+            (Layout { panels: vec![(Panel::Diagram, area)], ..layout }, free)
+        });
+
+        let min_font_px = if self.is_compact { MIN_COMPACT_FONT_PX } else { MIN_FONT_PX };
+        layouts.find(|(layout, _)| {
+            let card = layout.placements.iter().find_map(|placement| placement.card);
+            card.is_some_and(|card| card.metrics.font * layout.scale >= min_font_px)
+        })
     }
 
     /// Uses the largest size of card that fits into `free`.

@@ -10,6 +10,7 @@ pub mod arrangement;
 mod block;
 pub mod card;
 pub mod cell;
+pub mod diagram;
 pub mod geometry;
 pub mod hit_test;
 pub mod layout;

@@ -1,8 +1,9 @@
-//! Places the locks and the lost writes. A panel that appears during a run never moves a node.
+//! Places the diagram, the locks and the lost writes. A panel that appears during a run never moves a node.
 
 use itertools::iproduct;
 
-use super::geometry::Area;
+use super::diagram::MIN_LINE_PX;
+use super::geometry::{Area, Point, point};
 use super::layout::{Layout, NodePlacement};
 use super::roster::Panel;
 
@@ -11,11 +12,28 @@ pub const PANEL_HEIGHT_PX: f64 = 58.0;
 pub const SLIM_HEIGHT_PX: f64 = 26.0;
 const MAX_WIDTH_PX: f64 = 520.0;
 const MIN_WIDTH_PX: f64 = 340.0;
+/// A narrower stage has its diagram above the cluster.
+const MIN_WIDTH_FOR_COLUMN_PX: f64 = 860.0;
+const MAX_BAND_PX: f64 = 820.0;
 const GAP_PX: f64 = 8.0;
 
 impl Layout {
     fn panel_scale(&self) -> f64 {
         (self.height / 380.0).min(self.width / 416.0).clamp(0.78, 1.2)
+    }
+
+    /// Returns the places for the diagram, best first, each with the upper left corner that it leaves for the cluster.
+    pub(super) fn diagram_places(&self) -> impl Iterator<Item = (Area, Point)> {
+        let w = (self.width * 0.29).clamp(300.0, 460.0);
+        let column = Area { x: 2.0 * GAP_PX, y: GAP_PX, w, h: self.height - GAP_PX - SLIM_HEIGHT_PX - 3.0 };
+        let column = (self.width >= MIN_WIDTH_FOR_COLUMN_PX).then_some((column, point(column.x + w, 0.0)));
+
+        let band = |lines: f64| {
+            let w = (self.width - 2.0 * GAP_PX).min(MAX_BAND_PX);
+            let area = Area { x: (self.width - w) / 2.0, y: 2.0, w, h: lines * MIN_LINE_PX + GAP_PX };
+            (area, point(0.0, area.y + area.h))
+        };
+        column.into_iter().chain([if self.is_compact { 2.0 } else { 1.4 }, 1.0].map(band))
     }
 
     /// Returns the places of `count` locks in rows at the top of the stage, and the height that they take.

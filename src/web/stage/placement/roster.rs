@@ -20,6 +20,9 @@ pub struct Roster {
     pub(super) members: u16,
     /// The number of locks that have a place above the cluster for the whole run.
     pub(super) planned_locks: usize,
+    /// Whether the diagram has a place for the whole run. It then stands in for the first lock. Zones need all the space.
+    pub(super) has_diagram: bool,
+    pub(super) is_lock_in_diagram: bool,
     pub(super) zone_name_lengths: Vec<usize>,
     pub(super) panels: Vec<Panel>,
 }
@@ -42,6 +45,7 @@ pub enum Panel {
     /// An index into the frame's locks.
     Lock(usize),
     LostWrites,
+    Diagram,
 }
 
 impl Roster {
@@ -79,6 +83,8 @@ impl Roster {
             nodes: visible().map(node).collect(),
             members: frame.membership.members,
             planned_locks: plan.locks.min(MAX_LOCKS),
+            has_diagram: plan.has_diagram && plan.locks <= 1 && frame.zones.is_empty(),
+            is_lock_in_diagram: plan.locks == 1 || frame.diagram.as_ref().is_some_and(|diagram| diagram.shows_lock),
             zone_name_lengths: frame.zones.iter().map(|zone| zone.name.len()).collect(),
             panels: (0..frame.locks.len().min(MAX_LOCKS)).map(Panel::Lock).chain(lost_writes).collect(),
         }

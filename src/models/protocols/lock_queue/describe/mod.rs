@@ -7,11 +7,14 @@ pub mod messages;
 mod nodes;
 pub mod ownership;
 pub mod shared_views;
+pub mod story;
 
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
+use describe::story::{Aftermath, Step};
 use describe::{
     Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, FailpointPreset, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockView, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels,
@@ -62,6 +65,14 @@ impl ClusterView for LockQueue {
 
     fn locks(world: &World<Self>) -> Vec<LockView> {
         Self::table(world).map_or_else(Vec::new, |table| ownership::all_locks(world, table))
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        Some(story::diagram(world))
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

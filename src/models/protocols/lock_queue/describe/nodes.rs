@@ -43,7 +43,7 @@ fn broker_view(broker: &Broker) -> NodeView {
     NodeView {
         hidden_label: label,
         rows,
-        data: vec![Datum::labelled(text!("queue"), stored)],
+        data: vec![Datum::labelled(text!("messages"), stored)],
         ..NodeView::of_role("broker")
     }
 }
@@ -81,7 +81,7 @@ fn disk_view(world: &World<LockQueue>, id: NodeId) -> NodeView {
     let view = NodeView { label, role: role.to_owned(), rows, ..NodeView::default() };
     match world.roster().get(id).role {
         Role::Client => NodeView { endpoint: Some(world.config().broker()), ..view },
-        Role::Broker => NodeView { data: vec![Datum::labelled(text!("queue"), stable.queue.len())], ..view },
+        Role::Broker => NodeView { data: vec![Datum::labelled(text!("messages"), stable.queue.len())], ..view },
         Role::Server => view,
         Role::Resource => {
             NodeView { data: resource_data(stable.resource.value.as_ref()), ..view }.with_short_label("resource")

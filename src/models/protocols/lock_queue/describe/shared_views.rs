@@ -112,7 +112,7 @@ pub fn client_view<S: LeasedLocks>(world: &World<S>, id: NodeId, client: &Client
     view.with_short_label(match role {
         Some("holder") => text!("holder"),
         Some("believer") => text!("stale holder"),
-        Some(_) => text!("waiting"),
+        Some(_) => text!("waiter"),
         None => text!("client"),
     })
 }

@@ -4,12 +4,14 @@ mod availability;
 mod board;
 mod experiments;
 mod ownership;
+mod story;
 
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Datum, Fill, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockView, MessageView, Metric, ModelCheckHints, NodeAction, NodeView, Panels, Row,
@@ -27,6 +29,7 @@ use super::{Mutex, Node, Operation, Response, Timer};
 
 impl ClusterView for Mutex {
     const ROLES: &'static [&'static str] = &["machine"];
+    const INTERVENTIONS: &'static [&'static str] = &["t1", "t2"];
     const HAS_LEADER: bool = false;
 
     fn fixed_role(_node: &sim::Member<Self::Role>) -> Option<&'static str> {
@@ -46,6 +49,10 @@ impl ClusterView for Mutex {
 
     fn locks(world: &World<Self>) -> Vec<LockView> {
         ownership::all_locks(world)
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

@@ -7,11 +7,14 @@ pub mod messages;
 pub mod nodes;
 pub mod resizing;
 pub mod state;
+pub mod story;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind, FuzzHints,
     Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
@@ -45,6 +48,14 @@ impl ClusterView for Raft {
 
     fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
         state::replica_data(world)
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        Some(story::diagram(world, || None))
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

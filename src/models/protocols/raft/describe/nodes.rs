@@ -92,7 +92,7 @@ pub fn server_view<P: RaftSystem>(world: &World<P>, server: &Server<P::Machine>)
         has_stale_epoch,
         last: Some(server.log.last().index.to_string()),
         committed: Some(server.committed.to_string()),
-        log: Some(log_with_pointers(server)),
+        log: Some(log_with_pointers(server).with_truncation(world, server.me, server.truncation.0.as_deref())),
         rows: rows(world, server),
         tallies: tallies(server),
         is_candidate: matches!(server.state, ServerState::Candidate(_)),

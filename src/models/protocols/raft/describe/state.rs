@@ -23,7 +23,7 @@ fn operation<M: Machine>(entry: &Entry<M>) -> Option<(NodeId, &M::Op)> {
     }
 }
 
-pub(super) fn summary<M: Machine>(entry: &Entry<M>) -> OpSummary {
+pub(crate) fn summary<M: Machine>(entry: &Entry<M>) -> OpSummary {
     operation(entry).map(|(_, op)| M::summarize(op)).unwrap_or_default()
 }
 

@@ -6,13 +6,16 @@ mod experiments;
 mod lag;
 mod messages;
 mod nodes;
+mod story;
 
 use std::cmp::Reverse;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     AckedWrite, AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, EpochKind,
     FuzzHints, Guarantee, HistoryChecking, LegendLine, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
@@ -32,6 +35,7 @@ const MAX_LEDGER_ENTRIES: u64 = 400;
 
 impl ClusterView for Replication {
     const ROLES: &'static [&'static str] = &["primary", "backup", "client"];
+    const INTERVENTIONS: &'static [&'static str] = &["promote"];
     const ELECTION_RULE: &'static str = "the operator promotes a backup; there is no election";
 
     fn node_view(world: &World<Self>, id: NodeId) -> NodeView {
@@ -44,6 +48,14 @@ impl ClusterView for Replication {
 
     fn replica_data(world: &World<Self>) -> Vec<(NodeId, Vec<Datum>)> {
         nodes::replica_data(world)
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        Some(story::diagram(world))
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

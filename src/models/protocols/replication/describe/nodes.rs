@@ -89,7 +89,7 @@ fn server_view(world: &World<Replication>, server: &Server) -> NodeView {
         has_stale_epoch,
         last: Some(log.last().index.to_string()),
         committed: Some(server.committed.to_string()),
-        log: Some(log_view(world, server)),
+        log: Some(log_view(world, server).with_truncation(world, server.me, server.truncation.0.as_deref())),
         progress: lag::progress(world, server),
         rows: rows(world, server),
         tallies: tallies(server),

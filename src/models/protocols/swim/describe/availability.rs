@@ -87,7 +87,10 @@ fn widest_opinion(
     holds: &dyn Fn(&Peer) -> bool,
 ) -> Option<(Vec<NodeId>, Vec<NodeId>)> {
     let holders = |about: NodeId| members.iter().filter(move |agent| agent.me != about && holds(agent.peer(about)));
-    let widest = world.roster().ids().min_by_key(|about| std::cmp::Reverse(holders(*about).count()))?;
+    // A verdict on a running member matters more than one on a member that has really failed.
+    let accused = world.roster().ids().filter(|about| holders(*about).next().is_some());
+    let widest =
+        accused.min_by_key(|about| std::cmp::Reverse((world.host(*about).is_up(), holders(*about).count())))?;
     let by: Vec<&&Agent> = holders(widest).collect();
     let about =
         world.roster().ids().filter(|about| by.iter().all(|agent| agent.me != *about && holds(agent.peer(*about))));

@@ -6,10 +6,13 @@ mod experiments;
 pub mod messages;
 pub mod nodes;
 mod resizing;
+pub mod story;
 
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     ClusterView, Controls, FuzzHints, HistoryChecking, LegendLine, MembershipMatrix, MessageView, Metric, MetricSource,
     ModelCheckHints, NodeAction, NodeView, Panels, TrackValue, Translation, scenarios,
@@ -38,6 +41,14 @@ impl ClusterView for Swim {
 
     fn message_view(world: &World<Self>, _from: NodeId, message: &Message) -> MessageView {
         messages::with_user_event(messages::message_view(world, message), message)
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        story::diagram(world)
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

@@ -3,17 +3,21 @@
 mod actions;
 mod availability;
 mod board;
+mod diagram;
 mod experiments;
 mod messages;
 mod nodes;
 mod progress;
+mod story;
 mod waiting;
 
 use checker_types::ModelKind;
 use checker_types::Value;
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, FailpointPreset, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, MessageView, Metric, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels,
@@ -47,6 +51,7 @@ const PARTICIPANT_FAILPOINTS: &[FailpointPreset] = &[
 
 impl ClusterView for TwoPhaseCommit {
     const ROLES: &'static [&'static str] = &["coordinator", "participant", "client"];
+    const INTERVENTIONS: &'static [&'static str] = &["vote", "commit", "rollback", "abort"];
     const HAS_LEADER: bool = false;
 
     fn fixed_role(node: &sim::Member<Self::Role>) -> Option<&'static str> {
@@ -59,6 +64,14 @@ impl ClusterView for TwoPhaseCommit {
 
     fn message_view(_world: &World<Self>, _from: NodeId, body: &Message) -> MessageView {
         messages::message_view(body)
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        Some(diagram::diagram(world))
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

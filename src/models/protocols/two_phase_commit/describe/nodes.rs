@@ -5,6 +5,7 @@ use describe::{CellState, Datum, Gauge, LogCell, LogView, MAX_DATA, NodeView, Ro
 use sim::{NodeId, NodeKind, World};
 use text::{Text, text};
 
+use super::diagram::{bank, shown_accounts};
 use super::progress::{badge, badge_on_disk, coordinator_badge, most_relevant_branch, queues};
 use crate::client::Client;
 use crate::coordinator::{GlobalTransaction, Phase};
@@ -40,11 +41,8 @@ pub fn view(world: &TwoPhaseWorld, id: NodeId) -> NodeView {
 
 /// Returns the committed balances of a participant's first accounts, from its disk while it is down.
 fn balances(world: &TwoPhaseWorld, id: NodeId) -> Vec<Datum> {
-    let bank = match world.node(id) {
-        Some(Node::Server(server)) => &server.bank,
-        _ => &world.host(id).disk.stable().bank,
-    };
-    let accounts = (0..6).map(machines::bank::Account).filter(|account| world.config().participant_of(*account) == id);
+    let bank = bank(world, id);
+    let accounts = shown_accounts(world).filter(|account| world.config().participant_of(*account) == id);
     accounts.take(MAX_DATA).map(|account| Datum::new(account, bank.state(account).balance)).collect()
 }
 

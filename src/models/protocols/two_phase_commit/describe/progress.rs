@@ -24,7 +24,7 @@ fn client(world: &TwoPhaseWorld, tx: TxId) -> NodeId {
 }
 
 /// Returns the participants that are in doubt about `tx`, including crashed ones with a prepare record on disk.
-fn in_doubt(world: &TwoPhaseWorld, tx: TxId) -> Vec<NodeId> {
+pub fn in_doubt(world: &TwoPhaseWorld, tx: TxId) -> Vec<NodeId> {
     let is_in_doubt = |id: &NodeId| match world.node(*id) {
         Some(Node::Server(server)) => {
             server.active.get(&tx).is_some_and(|active| active.state == BranchState::Prepared)

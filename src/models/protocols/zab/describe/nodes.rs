@@ -47,7 +47,8 @@ pub fn with_election<P: Protocol, M: Machine>(world: &World<P>, server: &Server<
         Phase::Looking(_) => "voting",
         Phase::Learning(_) => "follower",
     };
-    NodeView { tallies: tallies(world, server), vote_for, ..view }.with_short_label(label)
+    let log = view.log.map(|log| log.with_truncation(world, server.me, server.truncation.0.as_deref()));
+    NodeView { tallies: tallies(world, server), vote_for, log, ..view }.with_short_label(label)
 }
 
 /// The label of a timer that is shown as a gauge.

@@ -16,7 +16,7 @@ fn operation<M: Machine>(txn: &Txn<M>) -> Option<&M::Op> {
     }
 }
 
-pub(super) fn summary<M: Machine>(txn: &Txn<M>) -> OpSummary {
+pub(crate) fn summary<M: Machine>(txn: &Txn<M>) -> OpSummary {
     operation(txn).map(M::summarize).unwrap_or_default()
 }
 

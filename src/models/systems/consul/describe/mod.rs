@@ -10,10 +10,13 @@ mod locks;
 mod messages;
 mod nodes;
 mod resizing;
+mod story;
 
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, Fill, FuzzHints, HistoryChecking,
     LegendLine, LockUse, LockView, MembershipMatrix, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
@@ -102,6 +105,14 @@ impl ClusterView for Consul {
 
     fn locks(world: &World<Self>) -> Vec<LockView> {
         locks::all_locks(world)
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        Some(story::diagram(world))
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

@@ -6,7 +6,7 @@
 use litemap::LiteMap;
 use machines::Bytes;
 use services::ServiceHost;
-use sim::{Completion, NodeId};
+use sim::{Completion, NodeId, Unhashed};
 use text::Text;
 
 use super::balancer;
@@ -30,6 +30,8 @@ pub struct Watch {
     pub kind: WatchKind,
     state: State,
     previous_member: Option<NodeId>,
+    /// Kept only for display.
+    pub last_event: Unhashed<Option<Change>>,
 }
 
 /// The consumer of a watch's events.
@@ -88,6 +90,7 @@ impl Client {
             kind,
             state: State::Queued,
             previous_member: None,
+            last_event: Unhashed(None),
         });
     }
 
@@ -168,7 +171,8 @@ impl Client {
                 for crate::store::Event { kv, is_delete, prev } in events {
                     let (revision, value) = (kv.mod_revision, (!is_delete).then_some(kv.value));
                     watch.next_revision = revision + 1;
-                    report_events(&[Change { revision, key: kv.key, value }], ctx);
+                    watch.last_event.0 = Some(Change { revision, key: kv.key, value });
+                    report_events(watch.last_event.0.as_slice(), ctx);
                     if let Some(prev) = prev {
                         ctx.report(
                             "{0} receives the previous value {1}",
@@ -225,7 +229,8 @@ impl Client {
                 }
             }
             WatchKind::Lock(lock) if changes.iter().any(|change| change.value.is_none()) => woken = Some(*lock),
-            WatchKind::Lock(_) | WatchKind::Plain => {}
+            WatchKind::Plain => watch.last_event.0 = changes.last().cloned().or(watch.last_event.0.take()),
+            WatchKind::Lock(_) => {}
         }
         if !self.is_caller() {
             report_events(&changes, ctx);

@@ -31,10 +31,15 @@ fn shown_key(key: &Bytes) -> String {
     if instance_address(key).is_some() { PREFIX.to_owned() } else { key.to_string() }
 }
 
-/// The contents of a client's list-watch caches.
+/// The contents of a client's list-watch caches, and the last event of each of its other watches.
 pub fn cached(client: &Client) -> Vec<Datum> {
     let mut data = Vec::new();
     for watch in &client.watches {
+        data.extend(watch.last_event.0.iter().map(|event| match &event.value {
+            Some(value) => Datum::new(&event.key, value.brief()),
+            None => Datum::new(&event.key, Datum::ABSENT),
+        }));
+
         let WatchKind::Cache(cache) = &watch.kind else { continue };
         if watch.keys == Keys::with_prefix(PREFIX) && cache.keys().all(|key| instance_address(key).is_some()) {
             data.push(Datum::new(PREFIX, Datum::list(cache.keys().filter_map(instance_address))));

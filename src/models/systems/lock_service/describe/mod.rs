@@ -4,8 +4,10 @@ mod availability;
 mod nodes;
 
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{self, Aftermath, Step, subject_or_cluster};
 use describe::{
     CheckerOp, ClusterView, Controls, Epoch, FailpointPreset, Fill, FuzzHints, Guarantee, HistoryChecking, LegendLine,
     LockView, MessageView, Metric, ModelCheckHints, ModelKind, NodeAction, NodeGroup, NodeView, Panels, Shape,
@@ -52,6 +54,17 @@ impl ClusterView for LockService {
             Some(table) => ownership::all_locks(world, table),
             None => newest_on_disk(world).map_or_else(Vec::new, |(table, _)| ownership::all_locks(world, &table)),
         }
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        Some(zab::describe::story::diagram(world, || story::locks::diagram(world)))
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        subject_or_cluster(
+            story::locks::steps(run, &lock_queue::describe::story::wording()),
+            story::locks::with_kept_lock(run, zab::describe::story::steps(run)),
+        )
     }
 
     fn legend() -> Vec<LegendLine> {

@@ -7,11 +7,14 @@ mod experiments;
 mod locks;
 mod messages;
 mod nodes;
+mod story;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     AckedWrites, Assumptions, CheckerOp, ClusterView, ConsistencyModel, Controls, Epoch, Fill, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockUse, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView, Panels, Shape,
@@ -127,6 +130,14 @@ impl ClusterView for Nacos {
 
     fn condition_label(world: &World<Self>, id: NodeId) -> Text {
         nodes::condition_label(world, id)
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        story::diagram(world)
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

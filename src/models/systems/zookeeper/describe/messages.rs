@@ -59,9 +59,8 @@ fn full_view(world: &World<ZooKeeper>, body: &Message) -> MessageView {
         Message::Write { token, .. } => {
             (format!("WRITE #{}", zab::Zxid::from_u64(*token)), Shape::Proposal, Fill::Request)
         }
-        Message::Written { is_accepted, .. } => {
-            ("WRITTEN".to_owned(), Shape::Decision, if *is_accepted { yes } else { no })
-        }
+        Message::Written { is_accepted: true, .. } => ("WRITTEN".to_owned(), Shape::Decision, yes),
+        Message::Written { .. } => ("REFUSED".to_owned(), Shape::Decision, no),
     };
     let rows = match body {
         Message::Event { zxid, event_type, .. } => {

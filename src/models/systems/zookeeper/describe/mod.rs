@@ -7,12 +7,15 @@ mod history;
 mod locks;
 mod messages;
 mod nodes;
+mod story;
 mod zxids;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
+use describe::story::{Aftermath, Step};
 use describe::{
     AckedWrites, CheckerOp, ClusterView, Controls, Datum, Epoch, FailpointPreset, FuzzHints, Guarantee,
     HistoryChecking, LegendLine, LockUse, LockView, MessageView, ModelCheckHints, NodeAction, NodeGroup, NodeView,
@@ -81,6 +84,14 @@ impl ClusterView for ZooKeeper {
 
     fn locks(world: &World<Self>) -> Vec<LockView> {
         locks::all_locks(world)
+    }
+
+    fn diagram(world: &World<Self>) -> Option<Diagram> {
+        Some(story::diagram(world))
+    }
+
+    fn steps(run: &Aftermath<'_, Self>) -> Vec<Step> {
+        story::steps(run)
     }
 
     fn legend() -> Vec<LegendLine> {

@@ -171,7 +171,7 @@ impl Controller {
         if let Some(line) = setting {
             self.driver.send(Request::Configure { line, amend: false });
         }
-        self.driver.seek(start);
+        self.driver.seek(end.filter(|_| self.props().opens_at_end).unwrap_or(start));
     }
 
     fn show_start(&self, view: &Rc<View>) {

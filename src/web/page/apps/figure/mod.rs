@@ -33,6 +33,9 @@ pub struct FigureProps {
     /// Shows the first frame and ignores the controls. Unlocking starts playback.
     #[prop_or_default]
     pub is_locked: bool,
+    /// Shows the end of the range first. Play then starts from its beginning.
+    #[prop_or_default]
+    pub opens_at_end: bool,
     /// A move does not start playback, the range still applies after moves, and there is no link to the full page.
     #[prop_or_default]
     pub is_challenge: bool,

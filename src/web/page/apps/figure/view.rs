@@ -107,7 +107,7 @@ fn RunFigure(props: &FigureProps) -> Html {
     let is_brief = progress.end.is_some_and(|end| end.time.since(progress.start.time) < Span::seconds(1));
     let selected = state.selection.zip(view).filter(|_| is_interactive);
     html! {
-        <figure class={classes!("figure", (!allows_cuts).then_some("no-cuts"), (!spec.crop.tables.is_empty()).then_some("chosen-tables"))} ref={root} tabindex="-1" onkeydown={on_key}
+        <figure class={classes!("figure", (!allows_cuts).then_some("no-cuts"), (!spec.crop.hides_diagram).then_some("with-mechanism"), (!spec.crop.tables.is_empty()).then_some("chosen-tables"))} ref={root} tabindex="-1" onkeydown={on_key}
             onfocusin={on_focus_in} onfocusout={on_focus_out}>
             <div class="figure-body">
                 <div class="figure-stage">

@@ -13,7 +13,7 @@ use yew::{Callback, Html, Properties, component, html, use_effect_with, use_memo
 use super::client::use_reply;
 use super::contents::challenge_list;
 use super::navigation::{built_in_name, chapter_href, focus, reveal, use_arrival};
-use super::prediction::{PredictionState, prediction_view};
+use super::prediction::{PredictionState, prediction_view, short_verdict, skip_notice};
 use super::progress::{Reading, Update};
 use super::{Course, placeholder, rendered};
 use crate::apps::figure::{Figure, FigureEvent, FigureEventKind};
@@ -120,16 +120,25 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
                     Some(asked) if visible.get(asked).copied().flatten().is_none() => Disclosure::BeforeOutcome,
                     _ => Disclosure::Whole,
                 };
+                let asked = prediction.filter(|_| disclosure == Disclosure::Outcome);
+                let verdict = match (&on_end, asked.map(|asked| (&blocks[asked], visible.get(asked)))) {
+                    (Some(on_skip), _) => Some(skip_notice(words, on_skip)),
+                    (_, Some((Block::Prediction(asked), Some(&Some(answer))))) => {
+                        Some(short_verdict(words, asked, answer))
+                    }
+                    _ => None,
+                };
                 html! {
                     <div {key} class="article-figure" {id}>
                         <ChapterFigure figure={figure.clone()} {disclosure} {on_end} strings={course.strings} theme_revision={course.theme_revision} />
+                        if let Some(verdict) = verdict { <div class="prediction-verdict">{ verdict }</div> }
                     </div>
                 }
             }
             Block::Prediction(prediction) => {
                 let state = match (*answer, pending_at(Some(index))) {
                     (Some(answer), _) => PredictionState::Marked(answer),
-                    (None, Some((_, answer))) => PredictionState::Playing(answer, pass(index).reform(move |()| answer)),
+                    (None, Some((_, answer))) => PredictionState::Playing(answer),
                     (None, None) => {
                         let pending = pending.setter();
                         PredictionState::Open(match figure_of(blocks, index) {
@@ -220,7 +229,7 @@ fn ChapterFigure(props: &ChapterFigureProps) -> Html {
     match &*spec {
         Ok(spec) => html! {
             <Figure spec={spec.clone()} strings={*strings} theme_revision={*theme_revision} {check_move} {on_event}
-                is_challenge={is_asking || on_end.is_some()} is_locked={is_asking && figure.ask == figure.start} />
+                is_challenge={is_asking || on_end.is_some()} is_locked={is_asking && figure.ask == figure.start} opens_at_end={is_asking} />
         },
         Err(message) => html! { <p class="diagnostic" role="alert">{ format!("{}: {message}", figure.name) }</p> },
     }

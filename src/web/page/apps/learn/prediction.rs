@@ -11,8 +11,8 @@ use crate::ui::widgets::icons::icon;
 pub(super) enum PredictionState {
     /// The callback takes the answer.
     Open(Callback<usize>),
-    /// The figure is playing the result. The callback marks the answer without waiting for it.
-    Playing(usize, Callback<()>),
+    /// The figure is playing the result.
+    Playing(usize),
     Marked(usize),
 }
 
@@ -20,7 +20,7 @@ pub(super) fn prediction_view(course: &Course, id: &str, prediction: &Prediction
     let words = course.words();
     let (answer, is_marked) = match state {
         PredictionState::Open(_) => (None, false),
-        PredictionState::Playing(answer, _) => (Some(*answer), false),
+        PredictionState::Playing(answer) => (Some(*answer), false),
         PredictionState::Marked(answer) => (Some(*answer), true),
     };
     let choice_view = |(index, choice): (usize, &Choice)| {
@@ -51,15 +51,26 @@ pub(super) fn prediction_view(course: &Course, id: &str, prediction: &Prediction
             <div class="prose" id={id.to_owned()}>{ rendered(&prediction.question_html) }</div>
             <div class="choices">{ for prediction.choices.iter().enumerate().map(choice_view) }</div>
             <div class="prose feedback" role="status">
-                if let PredictionState::Playing(_, on_skip) = state {
-                    { skip_notice(words, on_skip) }
-                } else if let Some(chosen) = chosen {
+                if let Some(chosen) = chosen {
                     <p><strong>{ if chosen.is_right { words.right } else { words.wrong } }</strong></p>
                     <div>{ rendered(&chosen.feedback_html) }</div>
                     if let Some(right) = right.filter(|_| !chosen.is_right) { <div>{ rendered(&right.feedback_html) }</div> }
                 }
             </div>
         </div>
+    }
+}
+
+/// The verdict and the right answer, for the figure that the reader has just watched.
+pub(super) fn short_verdict(words: &LearnStrings, prediction: &Prediction, answer: usize) -> Html {
+    let is_right = prediction.choices.get(answer).is_some_and(|choice| choice.is_right);
+    let right = prediction.choices.iter().find(|choice| choice.is_right);
+    html! {
+        <>
+            { icon(if is_right { "check" } else { "cross" }) }
+            <strong>{ if is_right { words.right } else { words.wrong } }</strong>
+            if let Some(right) = right { <small>{ words.what_happens }</small><span>{ rendered(&right.html) }</span> }
+        </>
     }
 }
 

@@ -80,7 +80,7 @@ pub fn use_theme(driver: &Rc<Driver>, is_presenting: bool) {
     });
 }
 
-/// Passes the open drawer view, the measuring cursors and the loop range to the driver.
+/// Passes the open drawer view, the measuring cursors, the loop range and the level of detail to the driver.
 #[hook]
 pub fn use_timeline_sync(driver: &Rc<Driver>, state: &AppState) {
     {
@@ -97,6 +97,10 @@ pub fn use_timeline_sync(driver: &Rc<Driver>, state: &AppState) {
     {
         let driver = driver.clone();
         use_effect_with(state.loop_range, move |&loop_range| driver.set_loop_range(loop_range));
+    }
+    {
+        let driver = driver.clone();
+        use_effect_with(!state.shows_details || state.is_presenting, move |&is_telling| driver.set_telling(is_telling));
     }
 }
 

@@ -197,7 +197,13 @@ impl AppState {
 
     /// Returns the tour hint that applies to the current frame.
     pub fn hint(&self) -> Option<Hint> {
-        self.tour.hint(&self.view.as_ref()?.frame)
+        self.tour.hint(&self.view.as_ref()?.frame).filter(|_| !self.is_telling())
+    }
+
+    /// Whether the caption's place has a story with more to come.
+    fn is_telling(&self) -> bool {
+        let next = self.view.as_ref().and_then(|view| view.story.as_ref()?.next(view.frame.at));
+        !self.shows_details && next.is_some()
     }
 }
 

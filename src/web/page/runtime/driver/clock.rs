@@ -314,6 +314,9 @@ impl Driver {
         }
         let Some(view) = self.view().filter(|_| !self.live.is_following.get()) else { return };
         let mut accumulator = self.clock.accumulator.borrow_mut();
+        if self.rest(&view, elapsed_ms) {
+            return accumulator.reset();
+        }
         accumulator.tick(elapsed_ms);
         if !self.is_idle() {
             return;
@@ -329,7 +332,7 @@ impl Driver {
         };
         drop(accumulator);
         let stop_at = self.next_stop(&view).map_or(Time::MAX, |stop_at| stop_at.time);
-        if let Some(to) = due.map(|to| to.min(stop_at)) {
+        if let Some(to) = due.map(|to| to.min(stop_at).min(self.next_rest(&view))) {
             self.send(Request::Advance { to });
         }
     }

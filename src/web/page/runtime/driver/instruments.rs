@@ -2,7 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use describe::Time;
+use describe::{Span, Time};
 use ui_strings::{Strings, format};
 use web_sys::HtmlElement;
 use worker_api::View;
@@ -25,6 +25,8 @@ pub struct Instruments {
     pub strings: Cell<Option<&'static Strings>>,
     /// Whether the speed label says that the speed is automatic.
     pub is_auto: Cell<bool>,
+    /// Whether the clock always has four decimals.
+    pub is_precise: Cell<bool>,
     /// The start and end of the current idle period.
     idle_span: Cell<Option<(Time, Time)>>,
 }
@@ -36,7 +38,9 @@ impl Instruments {
         let now = view.frame.at.time;
         let (head, tail) = format::clock_parts(now);
         self.clock.set_text(head);
-        self.clock_tail.set_text(tail);
+        // In slow motion, the tenths of a second would seem to stand still.
+        let is_slow = view.pace.is_burst || view.next_sentence.is_some() || now < Time::ZERO + Span::seconds(1);
+        self.clock_tail.set_text(if self.is_precise.get() || is_slow { tail } else { String::new() });
         if let Some(rate) = rate {
             self.speed.set_text(self.speed_label(rate));
         } else {

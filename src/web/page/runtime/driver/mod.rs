@@ -7,6 +7,7 @@
 //! - `connection`, `queue`, `replies` and `view_decoder`: the worker and its replies
 //! - `clock`: when and how fast time advances
 //! - `lesson`: where a run starts, and where a scenario pauses
+//! - `reading`: the rests at important sentences
 //! - `live`: the connection to a live cluster
 //! - `renderer` and `instruments`: the canvas and the per-frame DOM updates
 //! - `queries` and `history_poller`: data that is fetched only while a view needs it
@@ -22,6 +23,7 @@ mod live;
 mod navigation;
 mod queries;
 mod queue;
+mod reading;
 mod renderer;
 mod replies;
 mod screenshots;
@@ -43,6 +45,7 @@ use self::lesson::LessonPlayback;
 use self::live::LiveConnection;
 use self::navigation::Navigation;
 use self::queries::Queries;
+use self::reading::Reading;
 use self::renderer::Renderer;
 pub use self::replies::count_violations;
 use self::screenshots::ScreenshotQueue;
@@ -138,6 +141,7 @@ pub struct Driver {
     pub frame_filter: RefCell<Option<FrameFilter>>,
     clock: PlaybackClock,
     lesson: LessonPlayback,
+    reading: Reading,
     live: LiveConnection,
     pub renderer: Renderer,
     queries: Queries,
@@ -171,6 +175,7 @@ impl Driver {
             frame_filter: RefCell::default(),
             clock: PlaybackClock::default(),
             lesson: LessonPlayback::default(),
+            reading: Reading::default(),
             live: LiveConnection::default(),
             renderer: Renderer::new(options),
             queries: Queries::default(),

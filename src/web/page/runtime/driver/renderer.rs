@@ -132,6 +132,7 @@ impl Driver {
         let is_moving = self.is_playing() && !is_at_rest;
         let rate = self.speed().rate(&self.pace(&view));
         self.renderer.options.borrow_mut().rate = if is_moving { rate } else { 0.0 };
+        self.actors(&view).clone_into(&mut self.renderer.options.borrow_mut().actors);
         if let (Some(painter), Some(canvas)) =
             (&mut *self.renderer.painter.borrow_mut(), &*self.renderer.canvas.borrow())
         {

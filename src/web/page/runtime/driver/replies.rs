@@ -149,6 +149,7 @@ impl Driver {
             let changes_script = !matches!(
                 request,
                 Request::Seek { .. }
+                    | Request::ReplayStory { .. }
                     | Request::Step { .. }
                     | Request::StepMark { .. }
                     | Request::StepBurst { .. }

@@ -84,6 +84,7 @@ impl Reader<'_> {
         self.update(&mut frame.membership)?;
         self.update(&mut frame.board)?;
         self.update(&mut frame.locks)?;
+        self.update(&mut frame.diagram)?;
         self.update(&mut frame.plan)?;
         self.update(&mut frame.status)?;
         self.update(&mut view.run)?;
@@ -97,6 +98,8 @@ impl Reader<'_> {
         self.update(&mut view.live)?;
         self.update(&mut view.workload)?;
         self.update(&mut view.controls)?;
+        self.update(&mut view.story)?;
+        self.update(&mut view.next_sentence)?;
         self.rest.is_empty().then_some(())
     }
 

@@ -113,6 +113,7 @@ impl Handler<'_> {
             Intent::StartFuzzing { job, first_seed } => driver.services.fuzzer.start(job, first_seed),
             Intent::StopFuzzing => driver.services.fuzzer.stop(),
             Intent::AskWhy(question) => self.ask_why(question),
+            Intent::ReplayStory(from) => self.replay_story(from),
             Intent::StopWhy => self.stop_why(),
             Intent::CloseWhy => self.close_why(),
             Intent::BranchWithout(causes) => self.branch_without(&causes),

@@ -52,6 +52,13 @@ impl Handler<'_> {
         self.update(StateAction::SetWhy(None));
     }
 
+    pub(super) fn replay_story(&self, from: Position) {
+        self.close_why();
+        self.select(None);
+        self.driver.send(Request::ReplayStory { from });
+        self.driver.set_playing(!self.is_stepping());
+    }
+
     /// Branches from the queried run with `causes` removed.
     pub(super) fn branch_without(&self, causes: &[Cause]) {
         let Handler { driver, state, .. } = *self;

@@ -20,6 +20,7 @@ mod playback_controls;
 mod side;
 mod stage_footer;
 mod status;
+pub mod story;
 mod toast;
 mod tooltip;
 mod top_bar;

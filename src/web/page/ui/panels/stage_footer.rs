@@ -12,6 +12,7 @@ use super::caption::Caption;
 use super::experiments::experiment_offer;
 use super::hint::hint_pill;
 use super::side::{selection_card, why_panel};
+use super::story::story_caption;
 use super::tracks::branch_letter;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
@@ -59,7 +60,9 @@ pub fn stage_footer(
         let has_room_for_offer = !shows_details && hint.is_none() && state.selection.is_none();
         html! {
             <>
-                if !shows_details { <Caption view={view.clone()} {is_playing} /> }
+                if !shows_details {
+                    { story_caption(strings, view, on_intent).unwrap_or_else(|| html! { <Caption view={view.clone()} {is_playing} /> }) }
+                }
                 if let Some(hint) = hint { { hint_pill(strings, &view.frame, hint, on_intent) } }
                 if has_room_for_offer { { experiment_offer(strings, &view.controls.experiments, on_intent) } }
                 if let Some(card) = (!shows_details).then(card).flatten() {

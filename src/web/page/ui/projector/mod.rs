@@ -14,6 +14,7 @@ use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
 use crate::runtime::driver::Driver;
+use crate::ui::panels::story::story_caption;
 use crate::ui::panels::tracks::SlimTimeline;
 use crate::ui::panels::{Caption, finished_lesson, why_panel};
 use crate::ui::stage_view::Clock;
@@ -38,6 +39,8 @@ pub fn projector_panels(
                 <h1 class="visually-hidden">{ "Netsplit" }</h1>
                 if let Some(lesson) = finished_lesson(view).filter(|lesson| !lesson.conclusion.is_empty()) {
                     <p class="stage-caption conclusion"><span>{ with_code(&lesson.conclusion) }</span></p>
+                } else if let Some(story) = story_caption(strings, view, on_intent) {
+                    { story }
                 } else {
                     <Caption view={view.clone()} is_playing={state.is_playing} />
                 }

@@ -13,7 +13,7 @@ pub struct ClockProps {
     pub driver: Rc<Driver>,
     pub speed: PlaybackSpeed,
     pub strings: &'static Strings,
-    /// Whether to show four decimals instead of one, and the playback speed.
+    /// Whether to show four decimals also outside slow motion, and the playback speed.
     pub is_precise: bool,
 }
 
@@ -22,6 +22,7 @@ pub fn Clock(ClockProps { driver, speed, strings, is_precise }: &ClockProps) -> 
     let nodes = [use_node_ref(), use_node_ref(), use_node_ref(), use_node_ref()];
     driver.renderer.instruments.strings.set(Some(strings));
     driver.renderer.instruments.is_auto.set(speed.mode == PlaybackMode::Auto);
+    driver.renderer.instruments.is_precise.set(*is_precise);
     {
         let (driver, nodes) = (driver.clone(), nodes.clone());
         use_effect_with(*is_precise, move |_| {
@@ -35,7 +36,7 @@ pub fn Clock(ClockProps { driver, speed, strings, is_precise }: &ClockProps) -> 
     html! {
         <div class={classes!("clock", is_precise.then_some("precise"))} role="timer" aria-label={strings.clock}>
             <div class="clock-time">
-                <span ref={head}>{ "0.0" }</span>if *is_precise { <span class="minor-digits" ref={tail}></span> }<span class="unit">{ "s" }</span>
+                <span ref={head}>{ "0.0" }</span><span class="minor-digits" ref={tail}></span><span class="unit">{ "s" }</span>
             </div>
             if *is_precise { <div class="clock-speed"><b ref={idle_label}></b><span ref={speed_label}></span></div> }
         </div>

@@ -47,7 +47,6 @@ pub(in crate::apps::learn) fn Puzzle(PuzzleProps { course }: &PuzzleProps) -> Ht
             <p class="eyebrow">{ words.puzzle }</p>
             <h2 id="puzzle">{ view.title.as_str() }</h2>
             <div class="prose">{ rendered(&view.goal_html) }</div>
-            <div class="no-playback">{ figure(course, view, &game, &attempt, &controller, on_move.clone()) }</div>
             <div class="puzzle-moves" aria-live="polite" onpointerenter={|_| pool::warm_up()} onfocusin={|_| pool::warm_up()}>
                 if attempt.moves.is_empty() {
                     { for view.rows.iter().flat_map(|row| &row.buttons).map(button) }
@@ -63,6 +62,7 @@ pub(in crate::apps::learn) fn Puzzle(PuzzleProps { course }: &PuzzleProps) -> Ht
                 }
                 if let Some(error) = &game.error { { problem(words, error) } }
             </div>
+            <div class="no-playback">{ figure(course, view, &game, &attempt, &controller, on_move.clone()) }</div>
         </section>
     }
 }

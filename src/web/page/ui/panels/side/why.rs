@@ -20,6 +20,8 @@ string_table! {
         as_of: "at {} s", "{} 秒时";
         explain_node: "Explain {} instead", "改为解释 {}";
         explain_status: "Explain the status instead", "改为解释集群状态";
+        steps: "Step by step", "分步经过";
+        replay: "Replay the steps", "重放这些步骤";
         only_timing: "Only changed the timing", "只影响发生的时间";
     }
 }
@@ -91,10 +93,15 @@ fn answer_view(
     html! {
         <>
         <div class="answer">
-            <p class="cause"><GlossaryText text={cause_sentence(strings, answer)} /></p>
+            if let Some(mechanism) = answer.mechanism() { <p class="cause"><GlossaryText text={mechanism.to_string()} /></p> }
+            <p class={answer.mechanism().is_none().then_some("cause")}><GlossaryText text={cause_sentence(strings, answer)} /></p>
             if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
         </div>
         <div class="evidence"><div>
+            if !answer.steps.is_empty() {
+                <h3 class="caption">{ WhyStrings::of(strings).steps }</h3>
+                <ol class="explanation-steps">{ for answer.steps.iter().map(|step| event_item(step.at, &step.text, on_intent)) }</ol>
+            }
             if !answer.blockers.is_empty() {
                 <ul class="blockers">{ for answer.blockers.iter().map(|missing| html! {
                     <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="timestamp">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
@@ -111,13 +118,14 @@ fn answer_view(
                     <ul class="counterfactuals">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
                 </details>
             }
-            if !answer.narrative.is_empty() {
+            if answer.steps.is_empty() && !answer.narrative.is_empty() {
                 <h3 class="caption">{ strings.recent_events }</h3>
-                <ol class="explanation-steps">{ for answer.narrative.iter().map(|event| html! {
-                    <li><button onclick={Intent::Seek(Position::at(event.at)).on_click(on_intent)}>{ timestamp(event.at) }</button><span><GlossaryText text={event.text.to_string()} /></span></li>
-                }) }</ol>
+                <ol class="explanation-steps">{ for answer.narrative.iter().map(|event| event_item(Position::at(event.at), &event.text, on_intent)) }</ol>
             }
             <p class="drawer-row">
+                if let Some(first) = answer.steps.first() {
+                    <button class="button-outlined" onclick={Intent::ReplayStory(first.at).on_click(on_intent)}>{ icon("play") }{ WhyStrings::of(strings).replay }</button>
+                }
                 if let Some(last) = answer.narrative.last() {
                     <button class="button-outlined" onclick={Intent::ShowCause(Position::at(last.at)).on_click(on_intent)}>{ strings.view_diagram }</button>
                 }
@@ -127,6 +135,15 @@ fn answer_view(
             </p>
         </div></div>
         </>
+    }
+}
+
+fn event_item(at: Position, text: &str, on_intent: &Callback<Intent>) -> Html {
+    html! {
+        <li>
+            <button onclick={Intent::Seek(at).on_click(on_intent)}>{ timestamp(at.time) }</button>
+            <span><GlossaryText text={text.to_owned()} /></span>
+        </li>
     }
 }
 

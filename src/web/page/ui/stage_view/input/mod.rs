@@ -15,7 +15,7 @@ use stage::cut_gesture::{cut_along, enclosed_nodes};
 use stage::drag_gesture::drop_node;
 use stage::draw::message::{message_position, visible_messages};
 use stage::draw::operation::{operation_rows, takes_clicks};
-use stage::draw::panel::lock_client_at;
+use stage::draw::panel::panel_node_at;
 use stage::gesture::{DragAction, Gesture, GestureOutcome, Pointer, Tool};
 use stage::links::drawn_links;
 use stage::placement::geometry::{Point, point};
@@ -325,7 +325,7 @@ impl PointerInput {
         {
             return Some(Selection::Operation(operation.id));
         }
-        if let Some(id) = layout.node_at(at).or_else(|| lock_client_at(&layout, &view.frame, at)) {
+        if let Some(id) = layout.node_at(at).or_else(|| panel_node_at(&layout, &view.frame, at)) {
             return Some(Selection::Node(id));
         }
         if let Some(index) = layout.zone_at(at) {
