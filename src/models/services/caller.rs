@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use sim::{Completion, Event, NodeId, OperationId, Span, Time};
+use sim::{Completion, Event, NodeId, OperationId, Span, Time, Unhashed};
 use text::Text;
 
 use super::balancer::{Balancer, Endpoint};
@@ -35,6 +35,8 @@ pub struct Caller {
     links: Vec<LinkState>,
     /// Attempts, oldest first. One that has ended stays until all earlier ones have.
     attempts: VecDeque<Attempt>,
+    /// The pending operations with an attempt that an instance may have served without an answer arriving.
+    unanswered: Unhashed<Vec<OperationId>>,
     last_number: u64,
     is_timer_set: bool,
     /// The retry budget. A request adds 1 and a retry costs `REQUESTS_PER_RETRY`.
@@ -121,6 +123,7 @@ impl Caller {
             balancer: Balancer::new(config.policy),
             links: vec![LinkState::Closed; usize::from(config.instance_count())],
             attempts: VecDeque::new(),
+            unanswered: Unhashed::default(),
             // Starts above the numbers of earlier incarnations, whose responses may still arrive.
             last_number: ctx.monotonic().0,
             is_timer_set: false,
@@ -268,7 +271,7 @@ impl Caller {
         }
         let sample = |bound| ctx.random("balancer", bound);
         let Some(index) = self.balancer.choose(&mut self.endpoints, &eligible, u64::from(key), sample) else {
-            self.fail(operation, Completion::Failed("no instances available"), ctx);
+            self.fail(operation, "no instances available", ctx);
             return;
         };
         if has_choice {
@@ -351,7 +354,8 @@ impl Caller {
             if link == LinkState::Connected && is_known {
                 self.send(number, ctx);
             } else if let Some(attempt) = self.end_attempt(number, AttemptOutcome::Failed, ctx) {
-                self.retry_or_fail(attempt, Completion::Indeterminate("connection lost"), ctx);
+                let reason = if attempt.is_sent { "connection lost" } else { "could not connect" };
+                self.on_no_answer(attempt, reason, ctx);
             }
         }
     }
@@ -391,11 +395,12 @@ impl Caller {
             Status::Done => {
                 self.succeeded += 1;
                 if let Some(operation) = attempt.operation {
+                    self.unanswered.0.retain(|other| *other != operation);
                     ctx.complete(operation, Completion::Ok(Response(attempt.address)));
                 }
             }
-            Status::Overloaded => self.retry_or_fail(attempt, Completion::Failed("overloaded"), ctx),
-            Status::NotFound => self.retry_or_fail(attempt, Completion::Failed("instance not found"), ctx),
+            Status::Overloaded => self.retry_or_fail(attempt, "overloaded", ctx),
+            Status::NotFound => self.retry_or_fail(attempt, "instance not found", ctx),
         }
     }
 
@@ -412,7 +417,7 @@ impl Caller {
             .take_while(|(attempt, _)| attempt.started_at + limit <= now);
         for number in expired.map(|(_, number)| number).collect::<Vec<u64>>() {
             if let Some(attempt) = self.end_attempt(number, AttemptOutcome::TimedOut, ctx) {
-                self.retry_or_fail(attempt, Completion::Indeterminate("timed out"), ctx);
+                self.on_no_answer(attempt, "timed out", ctx);
             }
         }
         self.is_timer_set = false;
@@ -422,10 +427,15 @@ impl Caller {
         }
     }
 
-    fn retry_or_fail(&mut self, attempt: Attempt, failure: Completion<Response>, ctx: &mut Ctx<'_>) {
+    fn on_no_answer(&mut self, attempt: Attempt, reason: &'static str, ctx: &mut Ctx<'_>) {
+        self.unanswered.0.extend(attempt.operation.filter(|_| attempt.is_sent));
+        self.retry_or_fail(attempt, reason, ctx);
+    }
+
+    fn retry_or_fail(&mut self, attempt: Attempt, reason: &'static str, ctx: &mut Ctx<'_>) {
         let has_budget = self.retry_budget >= REQUESTS_PER_RETRY || self.config.bugs.no_retry_budget;
         if attempt.retry_count >= self.config.retries || !has_budget {
-            self.fail(attempt.operation, failure, ctx);
+            self.fail(attempt.operation, reason, ctx);
             return;
         }
         self.retry_budget = self.retry_budget.saturating_sub(REQUESTS_PER_RETRY);
@@ -439,9 +449,13 @@ impl Caller {
         self.send_attempt(attempt.key, attempt.retry_count + 1, attempt.operation, ctx);
     }
 
-    fn fail(&mut self, operation: Option<OperationId>, failure: Completion<Response>, ctx: &mut Ctx<'_>) {
+    /// Ends a request. It is indeterminate if any of its attempts was sent and not answered.
+    fn fail(&mut self, operation: Option<OperationId>, reason: &'static str, ctx: &mut Ctx<'_>) {
         self.failed += 1;
         if let Some(operation) = operation {
+            let may_be_served = self.unanswered.0.contains(&operation);
+            self.unanswered.0.retain(|other| *other != operation);
+            let failure = if may_be_served { Completion::Indeterminate(reason) } else { Completion::Failed(reason) };
             ctx.complete(operation, failure);
         }
     }

@@ -1,7 +1,7 @@
 //! An autoscaler that starts and drains instances by load, like Kubernetes' HPA. Without a stabilization window
 //! (`hasty`) it overshoots in both directions.
 
-use sim::{Event, Span};
+use sim::{Event, Span, Unhashed};
 
 use super::config::Scaling;
 use super::message::Load;
@@ -18,6 +18,8 @@ const STABILIZATION_WINDOW: u32 = 6;
 pub struct Scaler {
     config: Config,
     loads: Vec<Load>,
+    /// Whether each instance's host has answered the latest poll.
+    has_answered: Unhashed<Vec<bool>>,
     /// Consecutive evaluations that asked for fewer instances.
     scale_in_streak: u32,
     pub desired_instances: u32,
@@ -26,13 +28,15 @@ pub struct Scaler {
 impl Scaler {
     pub fn boot(config: Config, ctx: &mut Ctx<'_>) -> Scaler {
         let loads = vec![Load::default(); usize::from(config.instance_count())];
-        let scaler =
-            Scaler { config, loads, scale_in_streak: 0, desired_instances: u32::from(config.initial_instances) };
+        let has_answered = Unhashed(vec![false; loads.len()]);
+        let desired_instances = u32::from(config.initial_instances);
+        let mut scaler = Scaler { config, loads, has_answered, scale_in_streak: 0, desired_instances };
         scaler.poll_loads(ctx);
         scaler
     }
 
-    fn poll_loads(&self, ctx: &mut Ctx<'_>) {
+    fn poll_loads(&mut self, ctx: &mut Ctx<'_>) {
+        self.has_answered.0.fill(false);
         ctx.set_timer(
             Timer::Autoscale,
             if self.config.scaling == Scaling::Unstabilized { UNSTABILIZED_INTERVAL } else { EVALUATION_INTERVAL },
@@ -48,6 +52,7 @@ impl Scaler {
             Event::Message { from, body: Message::Load(load) } => {
                 if let Some(instance) = self.config.instance(from) {
                     self.loads[usize::from(instance)] = load;
+                    self.has_answered.0[usize::from(instance)] = true;
                 }
             }
             Event::Timer(Timer::Autoscale) => {
@@ -58,13 +63,26 @@ impl Scaler {
         }
     }
 
+    /// The instances whose hosts have answered the latest poll. The others count as dead.
+    fn reported_loads(&self) -> impl Iterator<Item = (u16, &Load)> {
+        (0..).zip(&self.loads).filter(|(instance, _)| self.has_answered.0[usize::from(*instance)])
+    }
+
     fn scale(&mut self, ctx: &mut Ctx<'_>) {
-        let count = |matches: fn(&Load) -> bool| self.loads.iter().filter(|load| matches(load)).count() as u32;
+        let count = |matches: fn(&Load) -> bool| self.reported_loads().filter(|(_, load)| matches(load)).count() as u32;
         let (on, starting) = (count(|load| load.is_on), count(|load| load.is_starting));
+
+        // Dead instances report no load, so they are replaced whatever the load is, as in a Kubernetes ReplicaSet.
+        let missing = self.desired_instances.saturating_sub(on + starting);
+        if missing > 0 && self.has_answered.0.contains(&false) && count(is_standby) > 0 {
+            self.scale_in_streak = 0;
+            return self.send_command(self.desired_instances, missing, Message::Start, is_standby, ctx);
+        }
         if on == 0 {
             return;
         }
-        let busy: u32 = self.loads.iter().map(|load| load.working + load.waiting).sum();
+
+        let busy: u32 = self.reported_loads().map(|(_, load)| load.working + load.waiting).sum();
         let desired_instances = (busy * 100)
             .div_ceil(self.config.capacity * TARGET_UTILIZATION)
             .clamp(1, u32::from(self.config.instance_count()));
@@ -72,13 +90,7 @@ impl Scaler {
         let current = if is_unstabilized { on } else { on + starting };
         self.scale_in_streak = if desired_instances < current { self.scale_in_streak + 1 } else { 0 };
         if desired_instances > current {
-            self.send_command(
-                desired_instances,
-                desired_instances - current,
-                Message::Start,
-                |load| !load.is_on && !load.is_starting,
-                ctx,
-            );
+            self.send_command(desired_instances, desired_instances - current, Message::Start, is_standby, ctx);
         } else if is_unstabilized && desired_instances < current {
             self.send_command(desired_instances, current - desired_instances, Message::Drain, |load| load.is_on, ctx);
         } else if self.scale_in_streak >= STABILIZATION_WINDOW {
@@ -97,8 +109,7 @@ impl Scaler {
         ctx: &mut Ctx<'_>,
     ) {
         self.desired_instances = desired_instances;
-        let candidates =
-            (0..self.config.instance_count()).filter(|instance| filter(&self.loads[usize::from(*instance)]));
+        let candidates = self.reported_loads().filter(|(_, load)| filter(load)).map(|(instance, _)| instance);
         let mut candidates: Vec<u16> = candidates.collect();
         if command == Message::Drain {
             candidates.reverse();
@@ -117,4 +128,8 @@ impl Scaler {
         ctx.mark_as(config::SCALED, summary, [desired_instances.into()]);
         ctx.broadcast(candidates.into_iter().map(|instance| self.config.node(instance)), command);
     }
+}
+
+fn is_standby(load: &Load) -> bool {
+    !load.is_on && !load.is_starting
 }
