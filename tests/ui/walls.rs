@@ -64,10 +64,10 @@ async fn a_click_on_a_request_or_on_the_lock_selects_the_client() {
     page.click_at(page.select(".hit-target.keyboard-only").centre()).await;
     page.find("toolbar", "c1").await;
 
-    let [left, top, width, _] = page.select(".stage").bounds();
-    for (offset, client) in [(15.0, "c2"), (-100.0, "c1")] {
+    // The queue is the first row of the diagram, to the left of the nodes.
+    for (tile, client) in [((215, 285), "c2"), ((70, 285), "c1")] {
         page.press("Escape").await;
-        page.click_at(((left + width / 2.0 + offset) as i32, top as i32 + 45)).await;
+        page.click_at(tile).await;
         page.find("toolbar", client).await;
     }
 }

@@ -18,7 +18,7 @@ string_table! {
         failed: "request failed", "请求失败";
         none: "none", "无";
         votes: "got ", "收到 ";
-        no_request: "no request yet", "尚无请求";
+        idle: "idle", "空闲";
         no_answer: "no answer", "无响应";
         failing_rate: "{}/s fail", "{}/s 失败";
         committed: "committed", "已提交";

@@ -122,6 +122,7 @@ const FACTS: &[Fact] = &[
     }),
     ("No ping to @ is answered so @", |it| it.has_mark("&: suspects @")),
     ("No denial from @ * so @", |it| it.has_mark("&: declares @ dead")),
+    ("@ is suspected * so @", |it| it.has_mark("&: declares @ dead")),
     ("@ is reachable again about itself", |it| it.has_mark("@: refutes")),
     ("@ marks @ as unhealthy", |it| it.has_mark("@: serfHealth of & critical")),
     ("@ is * and still list it", |it| {

@@ -105,7 +105,7 @@ impl SimpleNode for Node {
         OptionSpec::number("servers", "5", 2, 9, "Number of servers"),
         OptionSpec::span("timeout", "1s", "Time after which a silent server is presumed to have crashed"),
     ];
-    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios!["opening", "split_brain"];
+    const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios!["opening", "leader_crash", "split_brain"];
     const MESSAGES: &'static [&'static str] = &["Election", "Answer", "Coordinator", "Heartbeat"];
     const PROPERTIES: &'static [Property<Bully>] =
         &[Property::eventually("one_leader", "Exactly one running server considers itself the leader", one_leader)];

@@ -107,7 +107,7 @@ fn draw_tile(scene: Scene, tile: &Tile, area: Area, placed: &RowLayout) {
         brush.fill(ink);
     }
 
-    let corner = point(area.x + area.w - size * 0.1, area.y);
+    let corner = point(area.x + area.w - size * 0.1, area.y + size * 0.35);
     if health != Health::Up {
         draw_fault_badge(brush, corner, size * 0.6, health);
     } else if is_holder {

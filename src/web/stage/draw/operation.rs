@@ -61,12 +61,12 @@ pub(super) fn request_state(scene: Scene, client: NodeId) -> Option<String> {
 pub(super) fn draw_operations(scene: Scene, client: NodeId, sections: &Sections) {
     let (brush, palette, size) = (scene.brush, scene.brush.palette, sections.metrics.font * sections.scale * 0.94);
     let rows = rows(scene.frame, client, sections);
-    let is_idle =
-        rows.is_empty() && scene.frame.nodes.get(usize::from(client.0)).is_some_and(|node| node.view.data.is_empty());
+    let node = scene.frame.nodes.get(usize::from(client.0));
+    let is_idle = rows.is_empty() && node.is_some_and(|node| node.view.data.is_empty() && !node.health.is_down());
     if let Some(row) = sections.operations.iter().next().filter(|_| is_idle && scene.layout.pattern != Pattern::Service)
     {
         let line = row.moved(point(size * 0.25, 0.0));
-        brush.text_in(scene.words().no_request, line, palette.sans(400, size), &palette.text_muted, Align::Left);
+        brush.text_in(scene.words().idle, line, palette.sans(400, size), &palette.text_muted, Align::Left);
     }
 
     for (operation, row) in rows {

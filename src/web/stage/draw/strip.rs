@@ -37,7 +37,7 @@ pub fn draw_strip(scene: Scene, node: &NodeFrame, sections: &Sections) {
     }
 }
 
-/// Draws a recently truncated entry, and then the newest that fit whole. The protocol's own entries are left out.
+/// Draws the newest entries that fit whole, and then a recently truncated one. The protocol's own entries are left out.
 fn draw_log(brush: &Brush, log: &LogView, strip: Area, size: f64, marks_uncommitted: bool) {
     let gap = size * 0.27;
     let usual = (strip.w + gap) / CELLS as f64 - gap;
@@ -60,7 +60,7 @@ fn draw_log(brush: &Brush, log: &LogView, strip: Area, size: f64, marks_uncommit
         log.cells.iter().rev().filter(|cell| !cell.summary.is_empty()).take_while(fits).collect();
 
     let mut x = strip.x;
-    for cell in truncated.iter().chain(newest.into_iter().rev()) {
+    for cell in newest.into_iter().rev().chain(&truncated) {
         let is_marked = marks_uncommitted && cell.state != CellState::Truncated;
         draw_log_cell(brush, cell, Area { x, w: width(cell), ..strip }, size, is_marked);
         x += width(cell) + gap;

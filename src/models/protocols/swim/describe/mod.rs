@@ -88,6 +88,7 @@ impl Panels for Swim {
 impl Controls for Swim {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
+        "false_alarm",
         "flapping",
         "flapping_with_lifeguard",
         "crash",

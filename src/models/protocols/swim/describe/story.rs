@@ -92,8 +92,12 @@ pub fn detection<P: Protocol>(run: &Aftermath<'_, P>, id: NodeId) -> Vec<Step> {
         Step::new("suspected", [event.node, id], text)
     });
     let dead = run.first_about("declares dead", id).map(|event| {
-        let text =
-            text!("No denial from {member} arrives in time, so {judge} declares it dead", judge = run.name(event.node));
+        let judge = run.name(event.node);
+        let text = if run.actors("suspected").is_some_and(|actors| actors.last() != Some(&id)) {
+            text!("{member} is suspected too. No denial arrives in time, so {judge} declares it dead")
+        } else {
+            text!("No denial from {member} arrives in time, so {judge} declares it dead")
+        };
         Step::new("dead", [event.node, id], text).decisive()
     });
     suspected.into_iter().chain(dead).collect()
