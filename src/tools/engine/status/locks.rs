@@ -138,7 +138,7 @@ fn ownership(cluster: &Cluster<'_>, view: &LockView) -> Text {
         [Holder { node: Some(id), .. }]
             if cluster.service.serving.is_empty() && !cluster.is_server(*id) && !believes(id) =>
         {
-            text!("{lock} is still recorded for {holder}, which is not using it", holder = holders)
+            text!("{lock} is recorded for {holder}, but unused", holder = holders)
         }
         [_] => text!("{holder} holds {lock}", holder = holders),
         _ => text!("{holders} share {lock}"),
