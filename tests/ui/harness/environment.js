@@ -40,7 +40,12 @@ window.Worker = class extends Worker.prototype.constructor {
     super("/harness/worker.js");
     super.postMessage(workerModule);
     this.addEventListener("message", () => (this.isBusy = false));
-    this.addEventListener("error", (event) => event.isTrusted && errors.push(`in a worker: ${event.message}`));
+    this.addEventListener("error", (event) => {
+      // Terminating a worker aborts the download of its script, which Chromium may still report.
+      const isAbortedDownload = !workers.has(this) && event.message.includes("NetworkError");
+      if (isAbortedDownload) event.preventDefault();
+      else if (event.isTrusted) errors.push(`in a worker: ${event.message}`);
+    });
     workers.add(this);
   }
 

@@ -6,10 +6,15 @@ use gloo::events::{EventListener, EventListenerOptions};
 use gloo::timers::callback::Interval;
 use js_sys::{Array, Uint8Array};
 use wasm_bindgen::JsCast;
-use web_sys::{MessageEvent, Url, Worker};
+use wasm_bindgen::closure::Closure;
+use web_sys::{Event, MessageEvent, Url, Worker};
 
 /// A timeout counts ticks of this length while the tab is visible, so neither a hidden tab nor sleep lets it expire.
 const TICK_MS: u32 = 500;
+
+thread_local! {
+    static IGNORE_ERROR: Closure<dyn Fn(Event)> = Closure::new(|event: Event| event.prevent_default());
+}
 
 enum Signal {
     Message(Vec<u8>),
@@ -68,6 +73,8 @@ impl WebWorker {
 
 impl Drop for WebWorker {
     fn drop(&mut self) {
+        // Terminating aborts a download of the worker's script, which Chromium would log as an uncaught error.
+        IGNORE_ERROR.with(|handler| self.worker.set_onerror(Some(handler.as_ref().unchecked_ref())));
         self.worker.terminate();
     }
 }
