@@ -40,6 +40,9 @@ const FIFTY_NODES_UNDER_LOAD: &str = "system zab\nseed 1\noption voters 9\noptio
     option pipeline 64\noption latency 200ms\nuntil established\nuntil synced x45\nworkload c1 writes every 40ms\n\
     workload c2 writes every 40ms\nworkload c3 writes every 40ms\nworkload c4 writes every 40ms\nrun 20s\n";
 
+const TWELVE_INSTANCES: &str =
+    "system etcd\noption clients 0\noption instances 12\noption callers 1\noption rate 1000\nrun 5s\nplayhead 5s\n";
+
 fn frame_time(page: &Page, name: &str) -> String {
     let value = page.run_js(&format!("return document.body.getAttribute('data-frame-{name}-ms') || ''"));
     value.as_str().unwrap_or_default().to_owned()
@@ -136,10 +139,13 @@ fn measure_frame_cost(page: &Page) -> FrameCost {
     FrameCost { task_ms: 1e3 * task_seconds / frames, rate: frames / seconds }
 }
 
-fn own_frame_cost(address: &str) -> FrameCost {
+fn own_frame_cost(address: &str, is_paused: bool) -> FrameCost {
     let page = Page::open_at(Device::DESKTOP, address);
     // A query by role would turn on the accessibility tree, whose updates take time in every frame.
     page.wait_until("the run is shown", |page| page.run_js("return !!document.querySelector('.playhead')") == true);
+    if is_paused {
+        page.run_js("document.querySelector('.play-button').click()");
+    }
     measure_frame_cost(&page)
 }
 
@@ -161,10 +167,16 @@ fn the_main_thread_time_of_a_frame_beside_another_page() {
         );
     };
     let reference = Site::serve(Path::new(&folder));
-    for (label, address) in [("the opening", ""), ("Raft with five nodes", "#raft/opening")] {
+    let service = format!("?details=off#{}", worker_api::share::pack(TWELVE_INSTANCES));
+    let runs = [
+        ("the opening", "", false),
+        ("Raft with five nodes", "#raft/opening", false),
+        ("12 instances, 1,000 calls a second", &service, true),
+    ];
+    for (label, address, is_paused) in runs {
         let Ok(pairs) = take_turns::<_, Infallible>(
             ROUNDS,
-            || Ok(own_frame_cost(address)),
+            || Ok(own_frame_cost(address, is_paused)),
             || Ok(reference_frame_cost(&reference)),
         );
         let column = |value: fn(&(FrameCost, FrameCost)) -> f64, decimals| spread(pairs.iter().map(value), decimals);

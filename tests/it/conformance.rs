@@ -38,6 +38,11 @@ fn consul_matches_the_real_servers() {
     check("consul", "Consul");
 }
 
+#[test]
+fn nginx_matches_the_callers_with_its_settings() {
+    check("nginx", "nginx");
+}
+
 /// The samples from `netsplit serve` are recorded too, because measuring them takes minutes and real clients.
 #[test]
 fn the_recorded_results_of_serve_match_the_real_servers() {
@@ -191,6 +196,11 @@ fn simulate(script: &str, seed: u64) -> Vec<Sample> {
             "failures" => {
                 let requests = (index..lines.len()).filter(|index| lines[*index].contains(" put "));
                 Sample::new(name, &format!("{} fail", requests.filter(|at| complete(*at).0.is_err()).count()), None)
+            }
+            "calls" => {
+                let calls = played.engine.timeline_data().calls.total();
+                assert!(calls.total() > 100, "too few calls in\n{source}");
+                Sample::new(name, &comparison::failed_share(calls.failed, calls.total()), None)
             }
             "difference" => return None,
             _ => panic!("unknown annotation: {line}"),

@@ -89,7 +89,7 @@ fn shows_effect(engine: &dyn Engine, since: Position) -> bool {
 /// Checks that no segment of a scenario is too slow, and that its first relevant event comes within five seconds.
 ///
 /// The first relevant event is the effect of the first command from the start position on. If the scenario starts at
-/// a given time, it is any event from then on, or the calls between services if it has no command at all.
+/// a given time, it is any event from then on, or the calls between services if it has no later command.
 pub fn pacing_failures(name: &str, text: &str, playback: &Playback, timeline: &mut Timeline) -> Vec<String> {
     let mut failures = Vec::new();
     let pacing = playback.engine.pacing();
@@ -107,7 +107,8 @@ pub fn pacing_failures(name: &str, text: &str, playback: &Playback, timeline: &m
     let mut shows_effect_after = |wait_ms: u64| {
         timeline.seek(Position { time: time_after(&segments, start.time, wait_ms), seq: u32::MAX }, u64::MAX);
         shows_effect(timeline.engine(), first_command.map_or(start, |entry| entry.at))
-            || playback.schedule.is_empty() && timeline.engine().frame().stats.calls.iter().any(|(_, count)| *count > 0)
+            || !playback.schedule.has_entries_after(start)
+                && timeline.engine().frame().stats.calls.iter().any(|(_, count)| *count > 0)
     };
     if !shows_effect_after(MAX_WAIT_MS) {
         let wait = (MAX_WAIT_MS..4 * MAX_WAIT_MS).step_by(500).find(|wait_ms| shows_effect_after(*wait_ms));

@@ -290,3 +290,60 @@ fn a_blocked_wait_names_the_servers_that_lack_a_quorum() {
     );
     assert!(reasons(&frame("raft/change_before_own_commit")).is_empty(), "each leader has a quorum of its own voters");
 }
+
+#[test]
+fn a_service_reports_its_calls() {
+    check(&expect![[r#"
+        etcd/playground
+          Healthy: All calls succeed.
+          所有调用都成功。
+        etcd/playground; crash i2; run 5s
+          Degraded: i2 is down. A third of the calls fail until the registry notices.
+          i2 已宕机。在注册中心察觉之前，约三分之一的调用失败。
+        etcd/playground; crash i2; run 20s
+          Degraded: i2 is down. i1 and i3 cannot keep up with their calls.
+          i2 已宕机。i1 和 i3 处理不过来。
+        etcd/playground; i2 slowdown 4; run 12s
+          Degraded: i2 is slow. Some calls fail: i2 cannot keep up with its calls.
+          i2 变慢。部分调用失败：i2 处理不过来。
+        etcd/playground; c1 rate 30; run 8s
+          Degraded: Half of the calls fail: i1, i2 and i3 cannot keep up with their calls.
+          约一半的调用失败：i1、i2 和 i3 处理不过来。
+        etcd/playground; crash n1; crash n2; run 10s
+          Degraded: n1 and n2 are down. The registry cannot change its list. All calls succeed.
+          n1 和 n2 已宕机。注册中心无法更新列表。所有调用都成功。
+        etcd/playground; c1 rate 0; run 1s
+          Healthy: The traffic is stopped.
+          流量已停止。
+        etcd/one_instance; i1 drain; run 26s
+          Unavailable: All calls fail: c1 has no instance to call.
+          所有调用都失败：c1 没有可调用的实例。
+        etcd/retry_storm
+          Harmed: Callers retried more than their budget allows. All calls fail: i1, i2 and i3 cannot keep up with their calls.
+          调用方的重试超出了预算。所有调用都失败：i1、i2 和 i3 处理不过来。
+        etcd/bottleneck_moves
+          Degraded: A third of the calls fail: the database is the bottleneck.
+          约三分之一的调用失败：数据库是瓶颈。
+        etcd/without_ejection; cut c1 i2; run 5s
+          Degraded: The link between i2 and c1 is cut. A third of the calls fail: c1 cannot reach i2.
+          i2 与 c1 之间的链路已断开。约三分之一的调用失败：c1 无法连通 i2。
+        etcd/passive_ejection; crash i1; run 5s
+          Degraded: i1 is down. c1 has ejected i1, and all calls succeed.
+          i1 已宕机。c1 已摘除 i1，所有调用都成功。
+        etcd/circuit_breaker; pause i1; pause i2; run 4s
+          Unavailable: i1 and i2 are paused. All calls fail: c1's circuit breaker has tripped.
+          i1 和 i2 已暂停。所有调用都失败：c1 已熔断。
+        zookeeper/instance_dies; crash i1; run 4s
+          Degraded: i1 and i2 are down. A third of the calls fail until the registry notices.
+          i1 和 i2 已宕机。在注册中心察觉之前，约三分之一的调用失败。
+        consul/instance_dies; crash i1 power; run 4s
+          Degraded: i1 and i2 are down. A third of the calls fail until the registry notices.
+          i1 和 i2 已宕机。在注册中心察觉之前，约三分之一的调用失败。
+        nacos/instance_dies; crash i1 power; run 5s
+          Degraded: i1 and i2 are down. A third of the calls fail until the registry notices.
+          i1 和 i2 已宕机。在注册中心察觉之前，约三分之一的调用失败。
+        nacos/known_for_ever
+          Degraded: i2 is down. A quarter of the calls fail: c1 still lists i2.
+          i2 已宕机。约四分之一的调用失败：c1 的列表里仍有 i2。
+    "#]]);
+}

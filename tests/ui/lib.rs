@@ -36,6 +36,7 @@ mod operations;
 mod options;
 mod phone;
 mod playback;
+mod playground;
 mod presentation;
 mod recordings;
 mod side_by_side;

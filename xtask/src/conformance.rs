@@ -16,7 +16,7 @@ use crate::{
     target, test,
 };
 
-const PRODUCTS: [&str; 3] = ["etcd", "zookeeper", "consul"];
+const PRODUCTS: [&str; 4] = ["etcd", "zookeeper", "consul", "nginx"];
 const SERVED_PRODUCTS: [&str; 2] = ["etcd", "zookeeper"];
 const PARTS: [&str; 3] = ["model", "serve", "suites"];
 const DEFAULT_RUNS: u32 = 8;

@@ -83,7 +83,7 @@ cargo xtask <command>
              --only <part>     only model, serve or suites
              --suite <name>    only python-etcd3, kubernetes, kazoo, curator, zkcli or example
              --experiment <title>  only this experiment of the product; keeps the other samples
-             <product>         only etcd, zookeeper or consul
+             <product>         only etcd, zookeeper, consul or nginx
              --runs <n>        real runs per experiment, instead of 8
              --record          replace the results in tests/data/conformance and the tables in the manual
   package  build a release archive for this machine: the program with the page, man pages and shell completions

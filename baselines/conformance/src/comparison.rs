@@ -322,3 +322,8 @@ pub fn served_difference_note(known: &str, key: [&str; 3], real: &[Group], serve
 pub fn version(recording: &str) -> &str {
     recording.lines().find_map(|line| line.strip_prefix("# version ")).expect("a version line")
 }
+
+/// Describes the failures among many requests, exactly if there is at most one.
+pub fn failed_share(failed: u64, total: u64) -> String {
+    if failed <= 1 { format!("{failed} fail") } else { format!("1 in {} fails", (total + failed / 2) / failed) }
+}

@@ -8,9 +8,9 @@ use std::{fs, thread};
 use crate::cluster::{Run, Target};
 use crate::comparison::{self, align_columns, compare_served, is_served};
 use crate::probes::Sample;
-use crate::{Product, Result, consul, etcd, served, zookeeper};
+use crate::{Product, Result, consul, etcd, nginx, served, zookeeper};
 
-const PRODUCTS: [Product; 3] = [etcd::PRODUCT, zookeeper::PRODUCT, consul::PRODUCT];
+const PRODUCTS: [Product; 4] = [etcd::PRODUCT, zookeeper::PRODUCT, consul::PRODUCT, nginx::PRODUCT];
 
 const SERVE_DIFFERENCES: &str = include_str!("../../../tests/data/conformance/serve-differences.tsv");
 

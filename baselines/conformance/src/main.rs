@@ -1,4 +1,4 @@
-//! Runs real clients on loopback against real etcd, ZooKeeper and Consul clusters and against `netsplit serve`: fault
+//! Runs real clients on loopback against real etcd, ZooKeeper, Consul and nginx, and against `netsplit serve`: fault
 //! experiments, other projects' test suites, and a benchmark.
 //!
 //! `cargo xtask conformance` and `cargo xtask bench` run this program. docs/conformance.md describes the method, and
@@ -11,6 +11,7 @@ mod consul;
 mod etcd;
 mod experiments;
 mod net;
+mod nginx;
 mod probes;
 mod process;
 mod relay;

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use sim::{Member, NodeId, NodeKind, Protocol, TraceEvent, World};
 use text::Text;
 
+use crate::calls::CallHooks;
 use crate::diagram::Diagram;
 use crate::story::{Aftermath, Step};
 use crate::{Datum, Epoch, LegendLine, LockView, MembershipMatrix, MessageView, NodeView};
@@ -18,6 +19,8 @@ pub trait ClusterView: Protocol {
     const ELECTION_RULE: &'static str = "";
     /// The first words of the inputs whose consequences are told like those of a fault: `promote`.
     const INTERVENTIONS: &'static [&'static str] = &[];
+    /// Present if the system can be the registry of a service.
+    const CALLS: Option<CallHooks<Self>> = None;
 
     /// The role that a node has for the whole run. It names the node also while it is down, and in `zone` lines. It
     /// counts only if it is one of [`ClusterView::ROLES`].

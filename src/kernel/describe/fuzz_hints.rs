@@ -9,6 +9,8 @@ pub trait FuzzHints: Protocol {
     /// Whether the fuzzer injects `forget`. Healing does not restore those connections, so the liveness properties must
     /// hold by the system's own timeouts and keepalives.
     const FUZZ_FORGET: bool = false;
+    /// The options that the fuzzer leaves as the user has set them. Sampling one more changes the run of every seed.
+    const UNSAMPLED_OPTIONS: &'static [&'static str] = &[];
 
     /// Whether the design assumes that no node and no connection fails with these settings. The fuzzer then injects
     /// only pauses.

@@ -21,6 +21,7 @@
 pub mod assessment;
 mod availability;
 pub mod board;
+pub mod calls;
 mod cluster_view;
 mod controls;
 mod data;

@@ -42,6 +42,7 @@ pub mod id;
 mod known_problem;
 pub mod network;
 mod network_config;
+mod omissible;
 mod presence;
 mod property_checks;
 pub mod protocol;
@@ -74,6 +75,7 @@ pub use id::{Member, NodeId, NodeKind, Roster};
 pub use known_problem::KnownProblem;
 pub use network::{CONTROL_PACKETS, ConnectionState, InFlight, LinkFaults, PacketId};
 pub use network_config::{Delivery, NetworkConfig};
+pub use omissible::Omissible;
 pub use presence::Presence;
 pub use property_checks::PropertyChecks;
 pub use protocol::{

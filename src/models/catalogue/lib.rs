@@ -56,7 +56,7 @@ pub const FEATURED: [(&str, &str); 8] = [
 ];
 
 /// Pairs of scenarios to offer side by side: one system with two settings, or the same fault in two systems.
-pub const SIDE_BY_SIDE: [[&str; 2]; 9] = [
+pub const SIDE_BY_SIDE: [[&str; 2]; 12] = [
     ["etcd/deposed_by_a_guest", "etcd/guest_asks_first"],
     ["zookeeper/third_cut_off", "nacos/third_cut_off"],
     ["etcd/long_pause", "consul/paused_holder"],
@@ -66,6 +66,9 @@ pub const SIDE_BY_SIDE: [[&str; 2]; 9] = [
     ["etcd/instance_dies", "zookeeper/instance_dies"],
     ["consul/flapping", "consul/flapping_with_lifeguard"],
     ["etcd/retry_storm", "etcd/retry_budget"],
+    ["etcd/retry_same_instance", "etcd/retry_other_instance"],
+    ["etcd/without_ejection", "etcd/passive_ejection"],
+    ["etcd/without_breaker", "etcd/circuit_breaker"],
 ];
 
 /// The systems for which there is a resilience report.

@@ -11,6 +11,11 @@ pub struct Address {
 }
 
 impl Address {
+    /// The id by which a balancer knows it.
+    pub fn endpoint_id(self) -> u64 {
+        u64::from(self.instance) << 48 | self.incarnation
+    }
+
     /// Parses `i2`, or `i2.16400` for a later incarnation.
     pub fn parse(text: &str) -> Option<Address> {
         let (number, incarnation) = text.strip_prefix('i')?.split_once('.').unwrap_or((&text[1..], "0"));

@@ -1,12 +1,12 @@
 //! Options, seeded bugs and milestones.
 
-use sim::{Milestone, NodeId, NodeKind, OptionSpec, SeededBug, Settings, Span};
+use sim::{Milestone, NodeId, NodeKind, Omissible, OptionSpec, SeededBug, Settings, Span};
 
 use super::Role;
 use super::balancer::Policy;
 use super::input::MAX_RATE;
 
-pub const OPTIONS: [OptionSpec; 16] = [
+pub const OPTIONS: [OptionSpec; 21] = [
     OptionSpec::number("instances", "0", 0, 60, "Initial number of service instances"),
     OptionSpec::number("standby", "0", 0, 20, "Number of standby instances that can be started"),
     OptionSpec::number("callers", "0", 0, 8, "Number of callers (service consumers)"),
@@ -45,7 +45,36 @@ pub const OPTIONS: [OptionSpec; 16] = [
         "Scaling: manual, autoscaling on load, or autoscaling without a stabilization window",
         &["by_hand", "by_load", "hasty"],
     ),
+    OptionSpec::choice(
+        "retry_on",
+        "any",
+        "Target of a retry: any instance, or one that the request has not tried, as in nginx",
+        &["any", "untried"],
+    ),
+    OptionSpec::choice(
+        "retry_budget",
+        "on",
+        "Limit retries to 20% of requests; nginx has no such limit",
+        &["on", "off"],
+    ),
+    OptionSpec::number(
+        "max_fails",
+        "0",
+        0,
+        100,
+        "Failures after which a caller ejects an instance; 0 for never, 1 in nginx",
+    ),
+    OptionSpec::span("fail_timeout", "10s", "How long an ejected instance is skipped"),
+    OptionSpec::choice(
+        "breaker",
+        "off",
+        "Circuit breaker: fail calls at once for 5 s if half of the last 20 attempts failed",
+        &["off", "on"],
+    ),
 ];
+
+/// The options of [`Remedies`].
+pub const REMEDY_OPTIONS: &[&str] = &["retry_on", "retry_budget", "max_fails", "fail_timeout", "breaker"];
 
 pub const SEEDED_BUGS: [SeededBug; 5] = [
     SeededBug {
@@ -110,6 +139,21 @@ pub enum Scaling {
     Unstabilized,
 }
 
+/// How callers deal with failures, beyond plain retries.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Remedies {
+    pub skips_tried_instances: bool,
+    pub has_no_retry_budget: bool,
+    pub ejection: Option<Ejection>,
+    pub has_breaker: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Ejection {
+    pub max_fails: u32,
+    pub fail_timeout: Span,
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Config {
     /// The roster index of the first instance. The others follow, then the database, the callers and the scaler.
@@ -130,6 +174,7 @@ pub struct Config {
     pub cache_miss_penalty: Span,
     pub database: u32,
     pub scaling: Scaling,
+    pub remedies: Omissible<Remedies>,
     pub bugs: Bugs,
 }
 
@@ -138,13 +183,14 @@ impl Config {
     pub fn new(settings: &Settings, first_node: u16) -> Config {
         let number = |name| settings.number(name) as u32;
         let has_bug = |name| settings.has_bug(name);
+        let ejection = Ejection { max_fails: number("max_fails"), fail_timeout: settings.span("fail_timeout") };
         Config {
             first_node,
             initial_instances: number("instances") as u16,
             standby: number("standby") as u16,
             callers: number("callers") as u16,
             rate: settings.number("rate"),
-            policy: Policy::ALL.into_iter().find(|policy| settings.is("balancer", policy.name())).unwrap_or_default(),
+            policy: Policy::parse(settings.text("balancer")).unwrap_or_default(),
             capacity: number("capacity"),
             backlog: number("backlog"),
             service_time: settings.span("service_time"),
@@ -160,6 +206,12 @@ impl Config {
                 () if settings.is("scaling", "hasty") => Scaling::Unstabilized,
                 () => Scaling::Manual,
             },
+            remedies: Omissible(Remedies {
+                skips_tried_instances: settings.is("retry_on", "untried"),
+                has_no_retry_budget: settings.is("retry_budget", "off"),
+                ejection: (ejection.max_fails > 0).then_some(ejection),
+                has_breaker: settings.is("breaker", "on"),
+            }),
             bugs: Bugs {
                 registers_for_good: has_bug("registers_for_good"),
                 balancer_remembers: has_bug("balancer_remembers"),

@@ -1,6 +1,6 @@
 //! Ghost state: request outcomes per instance, and how long each stage took to remove a dead instance.
 
-use sim::{NodeId, Observation, PropertyChecks, Span, Time, TraceEvent};
+use sim::{NodeId, Observation, PropertyChecks, Span, Time, TraceEvent, Unhashed};
 use text::text;
 
 use super::histogram::{Histogram, Outcomes};
@@ -23,6 +23,8 @@ pub struct Ghost {
     pub histograms: Vec<Histogram>,
     /// The running instances.
     alive: Vec<Address>,
+    /// The instances that have ever been ready, one bit each.
+    started: Unhashed<u128>,
     /// Each caller's instance list.
     lists: Vec<(NodeId, Vec<Address>)>,
     pub crashes: Vec<InstanceCrash>,
@@ -105,6 +107,10 @@ impl Ghost {
         }
     }
 
+    pub fn has_started(&self, instance: u16) -> bool {
+        self.started.0 >> instance & 1 == 1
+    }
+
     /// Records that a registry server no longer lists `address`.
     pub fn on_delisted(&mut self, address: Address, now: Time) {
         for crash in self.crashes.iter_mut().filter(|crash| crash.address == address) {
@@ -131,6 +137,7 @@ impl Ghost {
             Output::Up(address) => {
                 self.first_node = Some(node.0 - address.instance);
                 self.alive.push(*address);
+                self.started.0 |= 1 << address.instance;
             }
             Output::Down(_) => {}
             Output::Left { address, unfinished } => {

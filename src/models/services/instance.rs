@@ -3,9 +3,10 @@
 
 use std::collections::VecDeque;
 
-use sim::{Event, NodeId, Span, Time};
+use sim::{Event, NodeId, Omissible, Span, Time, Unhashed};
 
 use super::message::{CHANNEL, Load, Status};
+use super::per_second::PerSecond;
 use super::{Address, Config, Ctx, Input, Message, Output, Services, Timer, config};
 
 /// The time from `start` until an instance is ready.
@@ -18,6 +19,8 @@ const COLD_PENALTY: u64 = 3;
 const QUERY_TIME_DIVISOR: u64 = 4;
 /// The number of distinct request keys.
 pub const KEY_COUNT: u64 = 64 * 16;
+/// An instance is saturated if its queue has not been empty for this long, and stays so for as long again.
+const SATURATION_TIME: Span = Span::seconds(1);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Phase {
@@ -42,6 +45,20 @@ pub struct Instance {
     cached_keys: [u64; 16],
     peers: Vec<NodeId>,
     last_work_id: u64,
+    /// The factor on its service time, if that is not 1.
+    pub slowdown: Omissible<Option<u64>>,
+    stats: Unhashed<Stats>,
+}
+
+/// Only views read these.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct Stats {
+    /// When the queue was last empty.
+    queueing_since: Time,
+    saturated_until: Time,
+    rejected: u64,
+    work_micros: PerSecond<u64>,
+    queries: PerSecond<u32>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -57,6 +74,8 @@ pub struct Work {
     number: u64,
     request: Request,
     stage: Stage,
+    worker: Unhashed<u32>,
+    duration: Unhashed<Span>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -95,6 +114,8 @@ impl Instance {
             cached_keys: [0; 16],
             peers: Vec::new(),
             last_work_id: 0,
+            slowdown: Omissible::default(),
+            stats: Unhashed::default(),
         }
     }
 
@@ -117,6 +138,35 @@ impl Instance {
         if self.address.incarnation == 0 { Span::ZERO } else { Span(self.config.warm_up.0.saturating_sub(elapsed.0)) }
     }
 
+    /// Whether it has just rejected a request, or has a lasting queue.
+    pub fn is_saturated(&self, now: Time) -> bool {
+        now < self.stats.0.saturated_until
+    }
+
+    /// The queries that it sent to the database in the last second.
+    pub fn query_rate(&self, now: Time) -> u32 {
+        self.stats.0.queries.seconds_ago(now, 1)
+    }
+
+    pub fn rejected_count(&self) -> u64 {
+        self.stats.0.rejected
+    }
+
+    /// The share of the last second in which its workers were busy, in percent.
+    pub fn utilization(&self, now: Time) -> u8 {
+        let percent = self.stats.0.work_micros.seconds_ago(now, 1) * 100 / Span::seconds(self.capacity().into()).0;
+        if self.is_saturated(now) { 100 } else { percent.min(100) as u8 }
+    }
+
+    /// The percentage of a worker's request that is left; 0 if it is idle.
+    pub fn remaining_work(&self, worker: u32, now: Time) -> u8 {
+        let Some(work) = self.working.iter().find(|work| work.worker.0 == worker) else { return 0 };
+        match work.stage {
+            Stage::ProcessingUntil(end) => (end.since(now).0 * 100 / work.duration.0.0).clamp(1, 100) as u8,
+            Stage::Database { .. } => 1,
+        }
+    }
+
     pub fn step(&mut self, event: Event<Services>, ctx: &mut Ctx<'_>) {
         match event {
             Event::Message { from, body } => self.on_message(from, body, ctx),
@@ -125,6 +175,7 @@ impl Instance {
             Event::Timer(Timer::GracePeriod) => self.stop_if_idle(ctx),
             Event::Input(Input::Start) => self.start(ctx),
             Event::Input(Input::Drain) => self.drain(ctx),
+            Event::Input(Input::Slowdown(factor)) => self.set_slowdown(factor, ctx),
             Event::Connected { peer, .. } => {
                 self.peers.push(peer);
                 self.query_database(ctx);
@@ -148,10 +199,8 @@ impl Instance {
                 } else if self.working.len() < self.capacity() as usize {
                     self.start_work(request, ctx);
                     self.schedule_completion(ctx);
-                } else if self.waiting.len() < self.config.backlog as usize {
-                    self.waiting.push_back(request);
                 } else {
-                    Self::reply(&request, Status::Overloaded, ctx);
+                    self.enqueue(request, ctx);
                 }
             }
             Message::CallResponse { number, status, .. } => self.on_database_response(number, status, ctx),
@@ -167,6 +216,33 @@ impl Instance {
             Message::Start => self.start(ctx),
             Message::Drain => self.drain(ctx),
             Message::Load(_) => {}
+        }
+    }
+
+    fn set_slowdown(&mut self, factor: u64, ctx: &mut Ctx<'_>) {
+        self.slowdown.0 = (factor > 1).then_some(factor);
+        match self.slowdown.0 {
+            Some(factor) => ctx.note("{0} now takes {1} times as long per call", [ctx.me().into(), factor.into()]),
+            None => ctx.note("{0} works at its normal speed", [ctx.me().into()]),
+        }
+    }
+
+    fn enqueue(&mut self, request: Request, ctx: &mut Ctx<'_>) {
+        let now = ctx.monotonic();
+        let is_full = self.waiting.len() >= self.config.backlog as usize;
+        let stats = &mut self.stats.0;
+        if self.waiting.is_empty() {
+            stats.queueing_since = now;
+        }
+        if is_full || now.since(stats.queueing_since) >= SATURATION_TIME {
+            stats.saturated_until = now + SATURATION_TIME;
+        }
+
+        if is_full {
+            stats.rejected += 1;
+            Self::reply(&request, Status::Overloaded, ctx);
+        } else {
+            self.waiting.push_back(request);
         }
     }
 
@@ -230,6 +306,7 @@ impl Instance {
         ctx.note("{0} shuts down", [ctx.me().into()]);
         ctx.mark(config::INSTANCE_STOPPED);
         self.phase = Phase::Off;
+        self.slowdown.0 = None;
         self.working.clear();
         self.waiting.clear();
         ctx.cancel_timer(Timer::GracePeriod);
@@ -253,11 +330,17 @@ impl Instance {
             self.cached_keys[word] |= bit;
             duration += self.config.cache_miss_penalty.0;
         }
+        let duration = Span(duration.max(1) * self.slowdown.0.unwrap_or(1));
+        *self.stats.0.work_micros.current_mut(now) += duration.0;
+
+        let worker = (0..self.capacity()).find(|worker| self.working.iter().all(|work| work.worker.0 != *worker));
         self.last_work_id += 1;
         self.working.push(Work {
             number: self.last_work_id,
             request,
-            stage: Stage::ProcessingUntil(now + Span(duration.max(1))),
+            stage: Stage::ProcessingUntil(now + duration),
+            worker: Unhashed(worker.unwrap_or_default()),
+            duration: Unhashed(duration),
         });
     }
 
@@ -308,6 +391,7 @@ impl Instance {
                 return;
             }
             work.stage = Stage::Database { is_sent: true };
+            *self.stats.0.queries.current_mut(ctx.monotonic()) += 1;
             let Request { key, is_traffic, .. } = work.request;
             ctx.send(database, Message::Call { number: work.number, incarnation: 0, key, is_traffic });
         }

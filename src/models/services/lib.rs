@@ -17,7 +17,6 @@
 
 pub mod address;
 pub mod balancer;
-mod board;
 pub mod caller;
 pub mod config;
 pub mod describe;
@@ -27,6 +26,7 @@ pub mod host;
 pub mod input;
 pub mod instance;
 pub mod message;
+mod per_second;
 pub mod properties;
 pub mod scaler;
 pub mod testing;
@@ -230,9 +230,14 @@ impl Application {
 
 /// Gives the properties and views of this crate access to a system that has a registry.
 pub trait ServiceSystem: Protocol + Embeds<Services> + EmbedsInput<Services> + EmbedsOutput<Services> {
+    /// How the registry tells that an instance is alive, as a noun phrase: `leases`.
+    const FAILURE_DETECTOR: &'static str;
+
     fn service_config(config: &Self::Config) -> &Config;
     fn application(node: &Self::Node) -> Option<&Application>;
     fn service_ghost(ghost: &Self::Ghost) -> &Ghost;
+    /// The healthy instances that a server lists; `None` for any other node.
+    fn registered_instances(node: &Self::Node) -> Option<Vec<Address>>;
 
     /// Whether a delayed earlier request of this instance has undone its registration, which the instance cannot notice.
     fn is_registration_undone(_world: &World<Self>, _address: Address) -> bool {

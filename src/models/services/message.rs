@@ -1,5 +1,6 @@
 //! Messages between callers, instances, the database and the scaler.
 
+use describe::calls::CALL_MESSAGES;
 use text::Inspect;
 
 /// The channel of requests to instances and the database.
@@ -45,7 +46,7 @@ pub struct Load {
     pub waiting: u32,
 }
 
-pub const MESSAGES: [&str; 6] = ["Call", "CallResponse", "LoadRequest", "Load", "Start", "Drain"];
+pub const MESSAGES: [&str; 6] = [CALL_MESSAGES[0], CALL_MESSAGES[1], "LoadRequest", "Load", "Start", "Drain"];
 
 impl Message {
     pub fn kind(&self) -> u8 {

@@ -10,7 +10,7 @@ use super::{Config, Ctx, Message, Services, Timer, config};
 const EVALUATION_INTERVAL: Span = Span::seconds(5);
 const UNSTABILIZED_INTERVAL: Span = Span::seconds(1);
 /// The target utilization, in percent.
-const TARGET_UTILIZATION: u32 = 60;
+pub const TARGET_UTILIZATION: u32 = 60;
 /// Consecutive evaluations that must ask for fewer instances before one is drained.
 const STABILIZATION_WINDOW: u32 = 6;
 
@@ -68,6 +68,16 @@ impl Scaler {
         (0..).zip(&self.loads).filter(|(instance, _)| self.has_answered.0[usize::from(*instance)])
     }
 
+    /// The active and queued requests per worker in the latest poll, in percent.
+    pub fn load_percent(&self) -> Option<u32> {
+        let on = self.reported_loads().filter(|(_, load)| load.is_on).count() as u32;
+        (self.busy() * 100).checked_div(on * self.config.capacity)
+    }
+
+    fn busy(&self) -> u32 {
+        self.reported_loads().map(|(_, load)| load.working + load.waiting).sum()
+    }
+
     fn scale(&mut self, ctx: &mut Ctx<'_>) {
         let count = |matches: fn(&Load) -> bool| self.reported_loads().filter(|(_, load)| matches(load)).count() as u32;
         let (on, starting) = (count(|load| load.is_on), count(|load| load.is_starting));
@@ -82,8 +92,7 @@ impl Scaler {
             return;
         }
 
-        let busy: u32 = self.reported_loads().map(|(_, load)| load.working + load.waiting).sum();
-        let desired_instances = (busy * 100)
+        let desired_instances = (self.busy() * 100)
             .div_ceil(self.config.capacity * TARGET_UTILIZATION)
             .clamp(1, u32::from(self.config.instance_count()));
         let is_unstabilized = self.config.scaling == Scaling::Unstabilized;

@@ -4,8 +4,8 @@ use std::collections::HashSet;
 
 use machines::Bytes;
 use machines::key_value::Word;
+use sim::Omissible;
 use zab::{Call, Zxid};
-use zookeeper::omissible::Omissible;
 use zookeeper::tree::{
     Acl, AclEntry, CreateMode, Data, DataTree, ErrorCode, MAX_TTL_MS, ROOT, Request, Response, validate_path,
 };

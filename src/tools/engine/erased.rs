@@ -175,7 +175,7 @@ impl<P: Describe> RecordingObserver<'_, P> {
     /// Not inlined, so that the skipped entries of a fuzzed run do not pay for its large stack frame.
     #[inline(never)]
     fn record(&mut self, entry: TraceEntry<'_, P>) {
-        self.recorder.background.classify(&entry);
+        self.recorder.classify(&entry);
         let TraceEntry { number, cause, time, node, event } = entry;
         if let TraceEvent::Output { output } = event
             && P::is_external(output)

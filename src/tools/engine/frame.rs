@@ -54,6 +54,7 @@ pub(super) fn build_frame<P: Describe>(run: &Run<P>) -> Frame {
         locks: P::locks(world),
         // Where services call each other, the calls are the subject.
         diagram: if world.roster().of_kind(NodeKind::Instance).next().is_none() { P::diagram(world) } else { None },
+        calls: run.calls().map(|calls| (calls.view)(world)),
         plan: None,
         status: Default::default(),
     };

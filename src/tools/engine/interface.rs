@@ -1,6 +1,7 @@
 //! The object-safe interface of a run, as one trait per job, and the data that it returns.
 
 use checkers::models::Checker;
+use describe::calls::CallHistory;
 use describe::{Guarantee, Requirement, WaitsFor};
 use sim::{Expectation, KnownProblem, NoEffect, Span, Time, Topology};
 use text::{Diagnostic, Text};
@@ -285,6 +286,7 @@ pub struct TimelineData {
     pub intervals: Vec<TrackInterval>,
     pub arrivals: Vec<ResourceArrival>,
     pub writes: Vec<Time>,
+    pub calls: CallHistory,
     pub pacing: Pacing,
     /// The violated properties, by name.
     pub violations: Vec<(String, Violation)>,

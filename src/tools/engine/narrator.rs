@@ -1,5 +1,6 @@
 //! Turns the steps that a system reports after a fault into a [`Story`] of at most five, with a result.
 
+use describe::calls::CallCounts;
 use describe::story::{Step, duration};
 use sim::{Span, Time};
 use text::{Text, text};
@@ -33,11 +34,13 @@ pub struct Narrator {
     polls: u32,
 }
 
-/// What clients have experienced since the fault.
+/// The fault's effect on the clients so far.
 pub struct Costs<'a> {
     pub completed: &'a [OperationFrame],
     /// Includes the pending operations.
     pub recent: Vec<OperationFrame>,
+    /// Present if calls to a service are the subject.
+    pub calls: Option<CallCounts>,
     /// Whether requests wait even without a fault, as for a lock.
     pub is_waiting_normal: bool,
     pub lost_writes: usize,
@@ -113,16 +116,24 @@ impl Narrator {
         self.result = None;
     }
 
-    pub fn wants_result(&self, at: Position, pending_requests: usize) -> bool {
-        let delay = if self.has_ended() && pending_requests == 0 { MIN_SETTLING } else { MAX_SETTLING };
+    pub fn wants_result(&self, at: Position, has_pending_requests: bool) -> bool {
+        let delay = if self.has_ended() && !has_pending_requests { MIN_SETTLING } else { MAX_SETTLING };
         self.result.is_none() && at.time >= self.last_position().time + delay
     }
 
     pub fn conclude(&mut self, at: Position, costs: &Costs<'_>) {
         let mut clauses: Vec<Text> = self.told.iter().filter_map(|step| step.outcome.clone()).collect();
         let troubles = costs.troubles(at.time);
-        if clauses.is_empty() && troubles.is_empty() {
-            let time = duration(at.time.since(self.start.time));
+        let time = duration(at.time.since(self.start.time));
+        if costs.calls.is_some_and(|calls| calls.total() == 0) {
+            clauses.push(text!("no call ended in the first {time}"));
+        } else if let Some(calls) = costs.calls {
+            clauses.push(text!(
+                "{failed} of {total} calls failed in the first {time}",
+                failed = calls.failed,
+                total = calls.total()
+            ));
+        } else if clauses.is_empty() && troubles.is_empty() {
             clauses.push(text!("no request failed in the first {time}"));
         }
         clauses.extend(troubles);

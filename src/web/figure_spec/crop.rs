@@ -1,6 +1,6 @@
 //! The nodes, labels, values and tables that a figure shows.
 
-use describe::{Datum, NodeId, NodeView};
+use describe::{Datum, NodeId, NodeKind, NodeView};
 use text::Text;
 use worker_api::frame::{Frame, Health};
 
@@ -71,6 +71,10 @@ impl Crop {
         }
         if let Some(plan) = &mut frame.plan {
             plan.has_diagram &= !self.hides_diagram;
+            let is_chosen =
+                |name: &String| self.label(name).is_some() || self.values.iter().any(|(node, _)| node == name);
+            plan.involves_registry |=
+                frame.nodes.iter().any(|node| node.kind == NodeKind::Server && is_chosen(&node.name));
         }
         if let Some(diagram) = &mut frame.diagram {
             diagram.rows.retain(|row| row.caption.to_lowercase().contains(&self.diagram_filter));

@@ -13,6 +13,7 @@ use crate::selection::Selection;
 const MAX_MESH_SERVERS: usize = 9;
 /// The same for the links of clients and instances.
 const MAX_SPOKES: usize = 12;
+const MAX_INSTANCE_SPOKES: usize = 16;
 /// Faulty links beyond this number of lines are left out.
 const MAX_LINES: usize = 120;
 
@@ -71,9 +72,12 @@ pub fn drawn_links(frame: &Frame, layout: &Layout, focus: Option<Selection>) -> 
         links.add(a, b);
     }
     let is_focused = |id| focus == Some(Selection::Node(id));
+    // Instances do not call each other.
+    let joins_rows =
+        |link: &LinkFrame| [link.a, link.b].iter().all(|id| layout.placement(*id).is_some_and(|it| it.is_row()));
     for link in &frame.links {
         let is_wanted = if is_faulty(link) {
-            links.drawn.len() < MAX_LINES && !layout.are_divided(link.a, link.b)
+            links.drawn.len() < MAX_LINES && !layout.are_divided(link.a, link.b) && !joins_rows(link)
         } else {
             link.state == LinkState::Open && (is_focused(link.a) || is_focused(link.b))
         };
@@ -114,7 +118,7 @@ fn structural_pairs(frame: &Frame, layout: &Layout) -> Vec<(NodeId, NodeId)> {
     let instances = of_kind(&|kind| kind == NodeKind::Instance);
     for client in &clients {
         let server = client.view.endpoint.or(hub).filter(|_| clients.len() <= MAX_SPOKES);
-        let listed = client.view.listed_instances.iter().copied().filter(|_| instances.len() <= MAX_SPOKES);
+        let listed = client.view.listed_instances.iter().copied().filter(|_| instances.len() <= MAX_INSTANCE_SPOKES);
         let called = client.view.call_streams.iter().filter(|stream| !stream.is_suspicion()).map(|stream| stream.to);
         pairs.extend(server.into_iter().chain(listed).chain(called).map(|other| (client.id, other)));
     }

@@ -12,6 +12,7 @@ use crate::brush::Brush;
 use crate::canvas::Canvas;
 use crate::display_list::DisplayList;
 use crate::draw::Scene;
+use crate::draw::call::draw_drops;
 use crate::draw::link::{draw_impairments, draw_links};
 use crate::draw::matrix::draw_matrix;
 use crate::draw::message::draw_messages;
@@ -245,6 +246,7 @@ fn draw_layers(scene: Scene, transitions: &mut Transitions, dash_offset: f64) {
     draw_impairments(scene, &links, &mut taken);
     draw_nodes(scene, transitions);
     draw_messages(scene, &mut taken);
+    draw_drops(scene);
     draw_matrix(brush, layout, frame, options.selection);
     draw_panels(scene, transitions);
     if let Some((line, is_cut)) = &options.stroke {

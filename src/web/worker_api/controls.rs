@@ -1,5 +1,6 @@
 //! The controls for the cluster as a whole: experiments, its size, and the quality of its network.
 
+use describe::calls::TrafficControls;
 use serde::{Deserialize, Serialize};
 use sim::Span;
 use text::Text;
@@ -22,6 +23,8 @@ pub struct ClusterControls {
     pub client_count: Option<u32>,
     /// `None` if the cluster has no link, or too many to change at once.
     pub network: Option<NetworkFaults>,
+    /// Present if calls to a service are the run's subject.
+    pub traffic: Option<TrafficControls>,
 }
 
 /// How a server is added or removed; see [`describe::resizing`].
@@ -49,6 +52,7 @@ pub enum Procedure {
     /// By name. If the run restarts, it loses its last server instead.
     RemoveServer(String),
     AddClient,
+    AddInstance,
     /// Returns to the moment before the latest fault, on a branch without it.
     TryDifferently,
 }

@@ -1,6 +1,7 @@
 //! A frame: the complete visible state of a run at one position, as plain data.
 
 use describe::board::Section;
+use describe::calls::CallsView;
 use describe::diagram::Diagram;
 use describe::{
     AckedWrite, Deadline, LegendLine, LockView, MembershipMatrix, MessageView, NodeGroup, NodeView, Table, TimeSeries,
@@ -41,6 +42,8 @@ pub struct Frame {
     /// The locks of the cluster; see [`ClusterView::locks`](describe::ClusterView::locks).
     pub locks: Vec<LockView>,
     pub diagram: Option<Diagram>,
+    /// Present if calls to a service are the run's subject.
+    pub calls: Option<CallsView>,
     /// Set by a session. Without one, the stage fits this frame alone.
     pub plan: Option<StagePlan>,
     pub status: ClusterStatus,

@@ -54,7 +54,7 @@ use text::Catalog;
 
 pub use comparison::BranchComparison;
 pub use input_text::{decode_utf16, normalize_line_ends};
-pub use menu::{NEW_CLUSTER, ScenarioGroup, ScenarioInfo, Subject, SystemInfo, Vocabulary};
+pub use menu::{NEW_CLUSTER, PLAYGROUND, ScenarioGroup, ScenarioInfo, Subject, SystemInfo, Vocabulary};
 pub use messages::{Reply, Request, RunSource, SampledOutcome, ScheduleEdit, SeedOutcomes, TraceChunk};
 pub use suggest::{closest, did_you_mean};
 pub use text::Diagnostic;

@@ -5,6 +5,8 @@ use text::Text;
 
 /// The scenario name that opens an empty, running cluster of any system.
 pub const NEW_CLUSTER: &str = "new";
+/// The name of a scenario that has its own tile in the gallery, and plays on without end like a system's opening.
+pub const PLAYGROUND: &str = "playground";
 
 /// A system's entry in the menu.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -56,6 +56,8 @@ pub enum Request {
     SampleSeeds { until: Time },
     /// Replies with [`Reply::BranchComparison`].
     CompareBranches { left: u32, right: u32 },
+    /// Exports the branch once for each load balancing policy. Replies with [`Reply::ScriptPair`].
+    ComparePolicies([String; 2]),
     /// Simulates healing each active fault during an outage. Replies with [`Reply::WhatIfs`].
     WhatIfs,
     /// Checks the client history as far as the branch has been computed. Replies with [`Reply::History`].
@@ -158,6 +160,7 @@ pub enum Reply {
     Trace(TraceChunk),
     SeedOutcomes(SeedOutcomes),
     BranchComparison(Box<BranchComparison>),
+    ScriptPair([String; 2]),
     WhatIfs(Vec<WhatIf>),
     /// `revision` is the [`revision`](crate::TimelineView::revision) that the history belongs to.
     History {

@@ -11,6 +11,8 @@ pub struct StagePlan {
     /// The greatest number of locks at one time.
     pub locks: usize,
     pub has_diagram: bool,
+    /// Whether the servers of a service's registry matter at some time.
+    pub involves_registry: bool,
 }
 
 /// The most that a node's card shows at any time.
@@ -18,7 +20,7 @@ pub struct StagePlan {
 pub struct CardPlan {
     pub data: usize,
     pub has_log: bool,
-    /// A resource's writes or a load, which are drawn in the place of a log.
+    /// A resource's writes, a load or a circuit breaker, which are drawn in the place of a log.
     pub has_activity: bool,
     pub threads: usize,
 }
@@ -28,11 +30,13 @@ impl StagePlan {
     pub fn include(&mut self, frame: &Frame) {
         self.locks = self.locks.max(frame.locks.len());
         self.has_diagram |= frame.diagram.is_some();
+        self.involves_registry |= frame.calls.as_ref().is_some_and(|calls| calls.involves_servers);
         self.cards.resize(frame.nodes.len(), CardPlan::default());
-        for (card, NodeFrame { view, .. }) in self.cards.iter_mut().zip(&frame.nodes) {
+        for (card, NodeFrame { id, view, .. }) in self.cards.iter_mut().zip(&frame.nodes) {
             card.data = card.data.max(view.data.len());
             card.has_log |= view.log.is_some();
-            card.has_activity |= view.resource_log.is_some() || view.load.is_some();
+            let breaker = frame.calls.as_ref().and_then(|calls| calls.caller(*id)?.breaker);
+            card.has_activity |= view.resource_log.is_some() || view.load.is_some() || breaker.is_some();
             card.threads = card.threads.max(view.threads.len());
         }
     }

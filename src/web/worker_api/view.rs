@@ -1,5 +1,6 @@
 //! The view of an open run: its current frame, its settings and its timeline.
 
+use describe::calls::CallHistory;
 use describe::{ResourceWrite, TrackValue};
 use serde::{Deserialize, Serialize};
 use sim::{NodeId, Time};
@@ -128,6 +129,7 @@ pub struct TimelineView {
     pub arrivals: Vec<ResourceArrival>,
     /// The completion times of successful operations.
     pub writes: Vec<Time>,
+    pub calls: CallHistory,
     pub branches: Vec<BranchView>,
     pub branch: u32,
     /// The properties violated in the computed part of the run, by name.

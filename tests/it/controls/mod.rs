@@ -4,6 +4,7 @@ mod actions;
 mod experiments;
 mod resizing;
 mod stories;
+mod traffic;
 
 use catalogue::SYSTEMS;
 use lab::session::Session;

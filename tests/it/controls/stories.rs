@@ -16,14 +16,25 @@ use super::User;
 use crate::chinese::Audit;
 use crate::random_user::story::check_step;
 
-fn open(system: &str) -> User {
-    let source = RunSource::FreePlay { system: system.to_owned(), name: "opening".to_owned() };
+/// The scenarios that have the experiments of a service.
+const SERVICES: [&str; 4] =
+    ["etcd/playground", "zookeeper/instance_dies", "consul/instance_dies", "nacos/instance_dies"];
+
+/// Opens `SYSTEM/SCENARIO`, or a system's opening.
+fn open(run: &str) -> User {
+    let (system, name) = run.split_once('/').unwrap_or((run, "opening"));
+    let source = RunSource::FreePlay { system: system.to_owned(), name: name.to_owned() };
     User::open_in(Session::new(SYSTEMS), source)
 }
 
 fn start_experiment(system: &str, index: u32) -> (User, String) {
     let mut user = open(system);
     user.send(Request::Seek { to: Position::at(user.view.timeline.end + Span::millis(3_300)) });
+    if user.view.controls.has_faults {
+        user.execute(HEAL_ALL);
+        user.wait(15);
+    }
+
     let label = user.view.controls.experiments[index as usize].to_string();
     user.perform(Procedure::Experiment(index));
     (user, label)
@@ -60,14 +71,14 @@ fn read(user: &mut User, audit: &mut Audit, failures: &mut Vec<String>) -> Vec<S
 fn each_experiment_is_told_in_three_to_five_true_steps() {
     let mut lines = Vec::new();
     let mut failures = Vec::new();
-    for (system, index) in SYSTEMS.iter().map(|system| system.name()).cartesian_product(0..3) {
+    for (system, index) in SYSTEMS.iter().map(|system| system.name()).chain(SERVICES).cartesian_product(0..3) {
         let (mut user, label) = start_experiment(system, index);
         let Story { steps, result, .. } = story(&user);
         if !(3..=5).contains(&steps.len()) || result.is_none() || !steps.iter().any(|step| step.is_reason) {
             failures.push(format!("{system}: {label}: the story is incomplete"));
         }
 
-        let mut audit = Audit::new(&[system]);
+        let mut audit = Audit::new(&[&user.view.run.system]);
         lines.push(format!("{system}: {label}"));
         lines.extend(read(&mut user, &mut audit, &mut failures));
         user.wait(1);

@@ -1,6 +1,7 @@
 //! A seeded, random user breaks each system through the page's requests. After each action, the status is compared with
 //! a separate replay of the run. `NETSPLIT_SYSTEM=NAME` tests only one system.
 
+mod calls;
 mod motion;
 pub mod story;
 

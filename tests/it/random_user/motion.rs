@@ -166,15 +166,19 @@ impl Watcher {
     }
 }
 
+pub(super) fn watch(user: User, stage: Stage) -> Check {
+    let mut watcher = Watcher::new(user, stage);
+    watcher.play().map_err(|failure| format!("on {stage:?}: {failure}\n{}", watcher.user.script()))
+}
+
 #[test]
 fn the_stage_stays_put_and_its_walls_are_true_whatever_a_user_does() {
     assert_no_failures(|system| {
         let stages = PAGE_STAGES.into_iter().filter(|stage| stage.0 != Screen::Projector).cycle();
         let failure = |(seed, stage)| {
             let scenario = if seed % 3 == 2 { NEW_CLUSTER } else { "opening" };
-            let mut watcher = Watcher::new(User::open(system, scenario, seed), stage);
-            let failure = watcher.play().err()?;
-            Some(format!("{system}/{scenario}, seed {seed}, on {stage:?}: {failure}\n{}", watcher.user.script()))
+            let failure = watch(User::open(system, scenario, seed), stage).err()?;
+            Some(format!("{system}/{scenario}, seed {seed}, {failure}"))
         };
         (0..search_size(3, 12)).zip(stages).filter_map(failure).collect()
     });

@@ -2,6 +2,7 @@
 //! compared with the frame and the timeline at its position.
 
 use catalogue::SYSTEMS;
+use describe::calls::InstanceView;
 use describe::{Admission, CellState, RoleStyle};
 use lab::session::Session;
 use sim::NodeKind;
@@ -59,6 +60,19 @@ impl Mention<'_> {
 
     fn lists(&self, holder: &NodeFrame, instance: &NodeFrame) -> bool {
         holder.view.data.first().is_some_and(|datum| datum.value.contains(&instance.name))
+    }
+
+    /// The first instance that is mentioned.
+    fn instance(&self) -> Option<&InstanceView> {
+        self.nodes.iter().find_map(|node| self.view.frame.calls.as_ref()?.instance(node.id))
+    }
+
+    fn is_registered(&self) -> Option<bool> {
+        Some(self.view.frame.calls.as_ref()?.registered.as_ref()?.contains(&self.nodes[0].id))
+    }
+
+    fn calls(&self) -> bool {
+        self.nodes[0].view.listed_instances.contains(&self.nodes[1].id)
     }
 
     fn has_request(&self, outcome: Outcome) -> bool {
@@ -131,6 +145,23 @@ const FACTS: &[Fact] = &[
     ("@ watches * without @", |it| !it.lists(it.nodes[0], it.nodes[1])),
     ("@ connects to @", |it| it.nodes[0].view.endpoint == Some(it.nodes[1].id)),
     ("@ lists * but @ lists", |it| it.nodes[0].view.data != it.nodes[1].view.data),
+    ("@ is * but it stays on @ s list", |it| it.nodes[1].view.listed_instances.contains(&it.nodes[0].id)),
+    ("@ cannot reach @ but it stays", |it| it.calls() && !it.talks_to(it.nodes[1])),
+    ("Calls to @ fail", |it| it.instance().is_some_and(|instance| instance.failing > 0)),
+    ("and ejects @", |it| it.instance().is_some_and(|instance| instance.is_ejected)),
+    ("registry tracks instances * removes @", |it| it.is_registered() == Some(false)),
+    ("registry still hears from @", |it| it.servers().any(|server| it.talks_to(server))),
+    ("@ gets the new list and stops calling @", |it| !it.calls()),
+    ("@ is ready and has registered", |it| it.is_registered() == Some(true)),
+    ("@ has @ on its list", |it| it.calls()),
+    ("@ now takes # times", |it| it.instance().is_some_and(|instance| instance.is_slowed)),
+    ("All of @ s workers are busy", |it| it.nodes[0].view.load.is_some_and(|load| load.active == load.capacity)),
+    ("@ keeps up with the calls", |it| it.nodes[0].view.load.is_some_and(|load| load.queued == 0)),
+    ("@ loses contact with every server of", |it| !it.servers().any(|server| it.talks_to(server))),
+    ("# of # calls failed", |it| {
+        let counters = it.view.frame.nodes.iter().flat_map(|node| &node.view.progress);
+        it.numbers[0] as u64 <= counters.filter(|counter| counter.stage == "lost").map(|counter| counter.upto).sum()
+    }),
     ("@ decides to abort", |it| it.has_mark("@: decided to abort")),
     ("@ must wait with the accounts locked", |it| {
         it.nodes[0].view.label == "participant" && !it.nodes[0].view.queues.is_empty()
@@ -180,7 +211,7 @@ pub fn check_step(view: &View, step: &StoryStep) -> Check {
     Ok(())
 }
 
-fn read_and_interrupt(user: &mut User) -> Check {
+pub(super) fn read_and_interrupt(user: &mut User) -> Check {
     for round in 1..=search_size(16, 32) {
         if round % 4 == 0 {
             user.repair()

@@ -50,8 +50,8 @@ impl Copies {
 
         let key = &self.key;
         Diagram::new([
-            TileRow::new(text!("What the servers have for {key}"), self.servers.iter().map(tile)),
-            TileRow::new(text!("What its watchers were last told"), self.watchers.iter().map(tile)),
+            TileRow::new(text!("The servers' copies of {key}"), self.servers.iter().map(tile)),
+            TileRow::new(text!("The watchers' copies"), self.watchers.iter().map(tile)),
         ])
     }
 }

@@ -2,7 +2,7 @@
 
 mod ring;
 
-use ring::Ring;
+pub use ring::Ring;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Policy {
@@ -36,6 +36,10 @@ impl Policy {
     ];
     pub const NAMES: [&str; 7] =
         ["round_robin", "weighted", "random", "least_outstanding", "two_choices", "modulo", "consistent"];
+
+    pub fn parse(name: &str) -> Option<Policy> {
+        Policy::ALL.into_iter().find(|policy| policy.name() == name)
+    }
 
     pub fn name(self) -> &'static str {
         Policy::NAMES[self as usize]

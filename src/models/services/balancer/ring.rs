@@ -25,13 +25,21 @@ impl Ring {
         Ring { points }
     }
 
+    /// Returns the endpoint that gets a key while no load is at the bound.
+    pub fn owner(&self, key: u64) -> Option<u32> {
+        self.successors(key).next()
+    }
+
+    fn successors(&self, key: u64) -> impl Iterator<Item = u32> {
+        let from = self.points.partition_point(|(at, _)| *at < mix(key));
+        self.points[from..].iter().chain(&self.points[..from]).map(|(_, index)| *index)
+    }
+
     pub fn endpoint(&self, key: u64, endpoints: &[Endpoint], eligible: &[u32]) -> Option<u32> {
         let outstanding = |index: &u32| u64::from(endpoints[*index as usize].outstanding);
         let total = eligible.iter().map(outstanding).sum::<u64>() + 1;
         // At most 125% of the average load.
         let bound = (total * 5).div_ceil(eligible.len() as u64 * 4);
-        let from = self.points.partition_point(|(at, _)| *at < mix(key));
-        let successors = self.points[from..].iter().chain(&self.points[..from]).map(|(_, index)| *index);
-        successors.into_iter().find(|index| outstanding(index) < bound && eligible.contains(index))
+        self.successors(key).find(|index| outstanding(index) < bound && eligible.contains(index))
     }
 }

@@ -1,7 +1,7 @@
 //! A node of any role, and the accessors that Raft and the services need.
 
 use raft::embedding::RaftSystem;
-use services::{Application, ServiceSystem};
+use services::{Address, Application, ServiceSystem};
 use sim::{Event, NodeId, World};
 
 use super::client::Client;
@@ -97,6 +97,8 @@ impl RaftSystem for Consul {
 }
 
 impl ServiceSystem for Consul {
+    const FAILURE_DETECTOR: &'static str = "probes between their agents";
+
     fn service_config(config: &Config) -> &services::Config {
         &config.services
     }
@@ -111,6 +113,11 @@ impl ServiceSystem for Consul {
     #[inline]
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
+    }
+
+    fn registered_instances(node: &Node) -> Option<Vec<Address>> {
+        let Node::Server(server) = node else { return None };
+        Some(server.passing_instances().iter().filter_map(|address| Address::parse(address)).collect())
     }
 
     fn blocked_election(world: &World<Consul>) -> Option<&'static sim::KnownProblem> {

@@ -6,12 +6,12 @@ use sim::{Event, NodeId, World};
 use text::Text;
 
 use super::client::Client;
-use super::client::registry::instance_key;
+use super::client::registry::{PREFIX, instance_address, instance_key};
 use super::relay::Relay;
 use super::resource::{self, Resource};
 use super::server::bootstrap::Bootstrap;
 use super::server::{Replica, Server};
-use super::store::Store;
+use super::store::{Keys, Store};
 use super::{Config, Ctx, Etcd, Ghost, Input, Role, Stable};
 
 /// The in-memory state of a running node.
@@ -114,6 +114,8 @@ impl RaftSystem for Etcd {
 }
 
 impl ServiceSystem for Etcd {
+    const FAILURE_DETECTOR: &'static str = "leases that they must renew";
+
     #[inline]
     fn service_config(config: &Config) -> &services::Config {
         &config.services
@@ -130,6 +132,18 @@ impl ServiceSystem for Etcd {
     #[inline]
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
+    }
+
+    fn registered_instances(node: &Node) -> Option<Vec<Address>> {
+        let Node::Server(server) = node else { return None };
+        Some(
+            server
+                .raft
+                .machine
+                .key_values_in(&Keys::with_prefix(PREFIX))
+                .filter_map(|pair| instance_address(&pair.key))
+                .collect(),
+        )
     }
 
     fn blocked_election(world: &World<Etcd>) -> Option<&'static sim::KnownProblem> {

@@ -3,10 +3,11 @@
 use distro::DistroSystem;
 use raft::embedding::RaftSystem;
 use raft::message::CLIENT_CHANNEL;
-use services::{Application, ServiceSystem};
+use services::{Address, Application, ServiceSystem};
 use sim::{Event, NodeId, World};
 
 use super::client::Client;
+use super::client::registry::SERVICE;
 use super::disk::Stable;
 use super::message::PROBE_CHANNEL;
 use super::mysql::Mysql;
@@ -145,6 +146,8 @@ impl DistroSystem for Nacos {
 }
 
 impl ServiceSystem for Nacos {
+    const FAILURE_DETECTOR: &'static str = "their connections or heartbeats";
+
     fn service_config(config: &Config) -> &services::Config {
         &config.services
     }
@@ -159,5 +162,12 @@ impl ServiceSystem for Nacos {
     #[inline]
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
+    }
+
+    fn registered_instances(node: &Node) -> Option<Vec<Address>> {
+        let Node::Server(server) = node else { return None };
+        let instances = server.registry.services.get(SERVICE).into_iter().flatten();
+        let healthy = instances.filter(|instance| instance.is_healthy && instance.is_enabled);
+        Some(healthy.filter_map(|instance| Address::parse(&instance.address)).collect())
     }
 }

@@ -5,8 +5,8 @@ use sim::{Milestone, NodeId, OptionRange, OptionSpec, Protocol, SeededBug, Setti
 use zab::Zab;
 
 use super::ZooKeeper;
-use super::omissible::Omissible;
 use super::tree::Rules;
+use sim::Omissible;
 
 /// With external clients, servers take a snapshot this often and purge their logs, so that memory stays bounded.
 const LIVE_SNAP_COUNT: u64 = 2_000;

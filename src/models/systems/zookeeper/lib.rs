@@ -36,7 +36,6 @@ mod ghost;
 mod input;
 mod message;
 mod node;
-pub mod omissible;
 pub mod properties;
 pub mod relay;
 pub mod resource;

@@ -1,9 +1,10 @@
 //! Dispatches events to a server, a client, a relay or the resource.
 
-use services::{Application, ServiceSystem};
+use services::{Address, Application, ServiceSystem};
 use sim::{Event, World};
 
 use super::client::Client;
+use super::client::registry::BASE_PATH;
 use super::properties::leader;
 use super::relay::Relay;
 use super::resource::{self, Resource};
@@ -65,6 +66,8 @@ impl Node {
 }
 
 impl ServiceSystem for ZooKeeper {
+    const FAILURE_DETECTOR: &'static str = "sessions that they must keep alive";
+
     fn service_config(config: &Config) -> &services::Config {
         &config.services
     }
@@ -78,6 +81,11 @@ impl ServiceSystem for ZooKeeper {
 
     fn service_ghost(ghost: &Ghost) -> &services::Ghost {
         &ghost.services
+    }
+
+    fn registered_instances(node: &Node) -> Option<Vec<Address>> {
+        let Node::Server(server) = node else { return None };
+        Some(server.zab.machine.children(BASE_PATH).filter_map(Address::parse).collect())
     }
 
     fn blocked_election(world: &World<ZooKeeper>) -> Option<&'static sim::KnownProblem> {

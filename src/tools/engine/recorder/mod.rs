@@ -3,6 +3,7 @@
 //! The recorder is cloned with every checkpoint, so everything that grows with the run is stored in shared chunks.
 
 mod background;
+pub mod calls;
 pub mod faults;
 mod leaders;
 mod narration;
@@ -98,7 +99,7 @@ pub struct StepChanges {
     pub are_tracks_stale: bool,
 }
 
-/// What has happened since the fault of a story.
+/// The events since the fault of a story.
 #[derive(Clone, Debug, Default)]
 pub struct StoryEvents {
     pub milestones: Vec<Occurrence>,
@@ -112,6 +113,7 @@ pub struct TimelineLog {
     pub faults: FaultBars,
     pub leaders: LeaderLog,
     pub tracks: Tracks,
+    pub calls: calls::CallLog,
     pub metric_timers: MetricTimers,
     /// The writes that reached resources.
     pub arrivals: ChunkedLog<ResourceArrival>,
@@ -183,6 +185,11 @@ impl Recorder {
         self.notes = Notes::default();
         self.operations.ok_times = ChunkedLog::default();
         self.client_history = ClientHistory::default();
+    }
+
+    /// Decides whether the entry that is about to be recorded is background activity.
+    pub fn classify<P: Describe>(&mut self, entry: &sim::TraceEntry<'_, P>) {
+        self.background.classify(entry, &self.names.roster);
     }
 
     pub fn node_name(&self, id: NodeId) -> &str {

@@ -81,7 +81,7 @@ impl Recorder {
                 self.record_assertion_failure(at, self.with_node_prefix(node, Text::from(*reason)), vec![node]);
             }
             ErasedEvent::SyncRequested { file } | ErasedEvent::Durable { file, .. }
-                if self.has_viewer && !is_background =>
+                if self.has_viewer && !is_background && !self.background.hides_registry =>
             {
                 self.changes.new_syncs.push((node, *file));
             }
@@ -100,7 +100,11 @@ impl Recorder {
 
     fn record_send(&mut self, time: Time, from: NodeId, to: NodeId, packet_id: PacketId, body: &dyn ErasedMessage) {
         self.note_traffic(time, body);
-        if body.is_bulk_traffic() {
+        let has_end = |kind| {
+            self.background.hides_registry && [from, to].iter().any(|id| self.names.roster.get(*id).kind == kind)
+        };
+        let is_hidden = self.background.is_current || has_end(NodeKind::Server);
+        if body.is_bulk_traffic() || has_end(NodeKind::Instance) && has_end(NodeKind::Client) && body.is_routine() {
             self.timeline.pacing.record_bulk_traffic(time);
         }
         if self.has_viewer && self.names.roster.get(from).kind == NodeKind::Client {
@@ -108,7 +112,7 @@ impl Recorder {
         }
         let is_watched =
             || !body.is_routine() || self.timeline.pacing.free_play_start().is_some() && body.carries_request();
-        if self.has_viewer && is_watched() && !self.background.is_current {
+        if self.has_viewer && is_watched() && !is_hidden {
             self.changes.new_messages.push((packet_id, body.kind()));
         }
         if self.transcribes_messages() && !body.is_routine() {

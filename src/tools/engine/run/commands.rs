@@ -156,6 +156,21 @@ impl<P: Describe> Run<P> {
         faults
     }
 
+    /// Returns the inputs that `heal all` sends.
+    pub(super) fn application_repairs(&self) -> Vec<Action<P>> {
+        let Some(calls) = self.calls() else { return Vec::new() };
+        let repair = |node| Some(Action::Input { node, input: (calls.repair)(&self.world, node)? });
+        self.world.present_nodes().filter_map(repair).collect()
+    }
+
+    fn recover_all(&mut self) -> Result<(), NoEffect> {
+        let mut outcome = self.repair(self.all_repairs());
+        for action in self.application_repairs() {
+            outcome = self.apply(action).or(outcome);
+        }
+        outcome
+    }
+
     fn repair(&mut self, faults: Vec<Fault>) -> Result<(), NoEffect> {
         self.inject_all(faults).map_err(|_| NoEffect(text!("there is no fault to heal")))
     }
@@ -220,7 +235,7 @@ impl<P: Describe> Run<P> {
                 self.heal_between(&sides).map_err(|_| NoEffect(text!("no link between these nodes is cut")))
             }
             Command::HealAll => self.repair(self.network_and_disk_repairs()),
-            Command::RecoverAll => self.repair(self.all_repairs()),
+            Command::RecoverAll => self.recover_all(),
             Command::AddNode { node } => self.inject_on_node(node, &|node| Fault::AddNode { node }),
             Command::RemoveNode { node } => self.on_each(self.resolve_nodes(node)?, &Self::remove_node),
             Command::Slow { link, by } => self.inject_on_link(link, &|from, to| Fault::Delay { from, to, by: *by }),

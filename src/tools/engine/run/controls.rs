@@ -24,8 +24,9 @@ impl<P: Describe> ClusterControl for Run<P> {
         };
         let has_network = (2..=MAX_NODES_FOR_NETWORK_FAULTS).contains(&self.world.roster().len());
         ClusterControls {
-            experiments: P::EXPERIMENTS.iter().map(|experiment| experiment.label.into()).collect(),
-            has_faults: !self.all_repairs().is_empty(),
+            experiments: self.experiments().iter().map(|experiment| experiment.label.into()).collect(),
+            has_faults: !self.all_repairs().is_empty() || !self.application_repairs().is_empty(),
+            traffic: self.calls().map(|calls| (calls.controls)(&self.world)),
             servers: self.members(),
             server_change,
             client_count: self.client_count(),
@@ -34,12 +35,12 @@ impl<P: Describe> ClusterControl for Run<P> {
     }
 
     fn experiment(&self, index: u32) -> Option<ExperimentInfo> {
-        let Experiment { label, requirement, has_workload, .. } = *P::EXPERIMENTS.get(index as usize)?;
+        let Experiment { label, requirement, has_workload, .. } = *self.experiments().get(index as usize)?;
         Some(ExperimentInfo { label, requirement, has_workload })
     }
 
     fn experiment_script(&self, index: u32) -> Option<String> {
-        (P::EXPERIMENTS.get(index as usize)?.script)(&self.world)
+        (self.experiments().get(index as usize)?.script)(&self.world)
     }
 
     fn members(&self) -> Vec<String> {
@@ -59,6 +60,13 @@ impl<P: Describe> ClusterControl for Run<P> {
 }
 
 impl<P: Describe> Run<P> {
+    fn experiments(&self) -> &'static [Experiment<P>] {
+        match &P::CALLS {
+            Some(calls) if (calls.is_subject)(&self.world) => &calls.experiments,
+            _ => P::EXPERIMENTS,
+        }
+    }
+
     /// Returns `None` if there are callers or external clients, because a new client would take one of their names.
     fn client_count(&self) -> Option<u32> {
         let clients = (P::BACKGROUND_WORKLOAD?.clients)(&self.world);

@@ -20,6 +20,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use describe::Describe;
+use describe::calls::CallHooks;
 use sim::{Action, NoEffect, NodeKind, Settings, Time, World};
 use worker_api::frame::Position;
 
@@ -32,6 +33,7 @@ use crate::erased::{PendingOperations, RecordingObserver};
 use crate::legacy_spellings::LegacySpellings;
 use crate::narrator::Narrator;
 use crate::recorder::Recorder;
+use crate::recorder::calls::CallLog;
 use crate::system::{CheckerLookup, RecordOptions};
 use crate::zones::Zones;
 use crate::{Engine, Signal, Stepping};
@@ -81,8 +83,17 @@ impl<P: Describe> Run<P> {
             legacy: LegacySpellings::new(P::LEGACY_SPELLINGS),
         };
         run.recorder.properties.initial_guarantee = P::guarantee(&run.world);
+        if let Some(calls) = run.calls().filter(|_| !options.headless) {
+            run.recorder.timeline.calls = CallLog::new(roster.of_kind(NodeKind::Client));
+            run.recorder.background.hides_registry = !(calls.involves_servers)(&run.world);
+        }
         run.after_step(None);
         run
+    }
+
+    /// Returns `None` unless calls to a service are the run's subject.
+    pub(super) fn calls(&self) -> Option<CallHooks<P>> {
+        P::CALLS.filter(|calls| (calls.is_subject)(&self.world))
     }
 
     /// Executes the next event if it is due by `limit`. Returns whether there was one.
@@ -130,7 +141,7 @@ impl<P: Describe> Engine for Run<P> {
     fn fork_headless(&self) -> Box<dyn Engine> {
         let mut fork = self.clone();
         fork.recorder.has_viewer = false;
-        fork.recorder.background.is_enabled = false;
+        fork.recorder.background = Default::default();
         fork.recorder.transcript = None;
         (fork.recorder.trace.lines, fork.recorder.trace.hash) = (None, None);
         Box::new(fork)

@@ -39,6 +39,7 @@ impl<P: Describe> Viewing for Run<P> {
             intervals: newest(&timeline.tracks.ended).chain(&timeline.tracks.open).cloned().collect(),
             arrivals: newest(&timeline.arrivals).cloned().collect(),
             writes: newest(&recorder.operations.ok_times).copied().collect(),
+            calls: timeline.calls.history.until(self.world.now()),
             pacing: timeline.pacing.clone(),
             violations: self
                 .properties()
@@ -171,6 +172,12 @@ impl<P: Describe> Run<P> {
         for node in std::mem::take(&mut self.recorder.changes.visited_resources) {
             if let Some(write) = P::node_view(&self.world, node).resource_log.and_then(|mut log| log.writes.pop()) {
                 self.recorder.timeline.arrivals.push(ResourceArrival { at: now, node, write });
+            }
+        }
+        if let Some(calls) = self.calls() {
+            self.recorder.timeline.calls.update(now, |id| (calls.counts)(&self.world, id));
+            if self.recorder.changes.has_new_fault && (calls.involves_servers)(&self.world) {
+                self.recorder.background.hides_registry = false;
             }
         }
         self.update_pacing(now);

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use describe::ServiceState;
+use describe::calls::CallClause;
 use describe::service::{ClientRoute, MAX_NAMES, name_list};
 use sim::{NodeId, NodeKind};
 use text::{Text, text};
@@ -11,6 +12,8 @@ use worker_api::frame::{Frame, Health, NodeFrame};
 pub struct Cluster<'a> {
     pub frame: &'a Frame,
     pub service: ServiceState,
+    /// Empty unless calls to a service are the subject.
+    pub calls: Vec<CallClause>,
     /// The cut directions, as (from, to).
     pub cuts: BTreeSet<(NodeId, NodeId)>,
     pub slow_disks: Vec<NodeId>,

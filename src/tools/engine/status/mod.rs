@@ -3,6 +3,7 @@
 //! The sentence has at most three clauses: the harm so far, the active faults, and their effect on the service. All of
 //! them describe the current state, so none depends on the commands that led to it.
 
+mod calls;
 mod cluster;
 mod faults;
 mod harm;
@@ -50,6 +51,7 @@ pub fn cluster_status<P: Describe>(run: &Run<P>, frame: &Frame) -> ClusterStatus
     build(&Cluster {
         frame,
         service: P::service(world),
+        calls: run.calls().map(|calls| (calls.status)(world)).unwrap_or_default(),
         cuts: cluster::cuts(frame),
         slow_disks: select(&|id| world.host(id).extra_sync_latency().0 > 0),
         failing_disks: select(&|id| world.host(id).is_disk_failing()),
@@ -62,6 +64,10 @@ pub fn cluster_status<P: Describe>(run: &Run<P>, frame: &Frame) -> ClusterStatus
 fn build(cluster: &Cluster<'_>) -> ClusterStatus {
     let partition = Partition::of(cluster);
     let mut faults = Faults::of(cluster, &partition);
+    if !cluster.calls.is_empty() {
+        return join(cluster, calls::clauses(cluster, &faults), StatusLevel::Healthy);
+    }
+
     let has_faults = !faults.is_empty();
     let affects_servers = faults.affects_servers();
     // These two take over the fault of the node that they name, so that it is not named twice.
@@ -76,12 +82,15 @@ fn build(cluster: &Cluster<'_>) -> ClusterStatus {
     if is_absorbed && !affects_servers {
         summary.take_if(|summary| summary.level == StatusLevel::Healthy);
     }
-    let traffic = service::failing_traffic(cluster, faults.are_minor() && !is_absorbed && problem.is_none());
+    let traffic =
+        service::failing_requests(cluster).filter(|_| faults.are_minor() && !is_absorbed && problem.is_none());
     let known = known_problem(cluster);
     let clauses = [harm::clause(cluster), faults.clause(), deposed, summary, known, problem, lock, clients, traffic];
-    let mut clauses: Vec<Clause> = clauses.into_iter().flatten().collect();
+    join(cluster, clauses.into_iter().flatten().collect(), service::level(cluster))
+}
 
-    let level = clauses.iter().map(|clause| clause.level).fold(service::level(cluster), Ord::max);
+fn join(cluster: &Cluster<'_>, mut clauses: Vec<Clause>, min_level: StatusLevel) -> ClusterStatus {
+    let level = clauses.iter().map(|clause| clause.level).fold(min_level, Ord::max);
     while clauses.len() > MAX_CLAUSES {
         // The faults always stay. Of the other clauses, the last of the least serious ones goes.
         let rank = |index: &usize| (clauses[*index].topic == StatusTopic::Fault, clauses[*index].level);

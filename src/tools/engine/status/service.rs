@@ -12,8 +12,6 @@ use crate::frame::MIN_UNSUCCESSFUL_STREAK;
 
 /// Failed requests are reported for this long after the last of them.
 const RECENT: Span = Span::seconds(5);
-/// Calls between services count as failing from one in this many.
-const CALLS_PER_FAILURE: u32 = 20;
 
 /// The level that follows from the share of the clients that are served.
 pub fn level(cluster: &Cluster<'_>) -> StatusLevel {
@@ -23,9 +21,7 @@ pub fn level(cluster: &Cluster<'_>) -> StatusLevel {
     let has_servers = !service.serving.is_empty() || !service.independent.is_empty();
     let has_clients = cluster.running_clients().next().is_some();
     if !has_servers || has_clients && !cluster.running_clients().any(is_served) {
-        // Callers keep their lists of instances while the registry is unavailable.
-        let has_calls = recent_calls(cluster).is_some_and(|(succeeded, _)| succeeded > 0);
-        if has_calls { StatusLevel::Degraded } else { StatusLevel::Unavailable }
+        StatusLevel::Unavailable
     } else if !service.serving.is_empty() && cluster.running_clients().all(is_served) {
         StatusLevel::Healthy
     } else {
@@ -154,30 +150,11 @@ pub(super) fn unserved_clients(cluster: &Cluster<'_>, faults: &Faults<'_>) -> Op
     Some(Clause::problem(level, text))
 }
 
-/// The calls between services that succeeded and that failed in the last complete interval, if there were any.
-fn recent_calls(cluster: &Cluster<'_>) -> Option<(u32, u32)> {
-    let calls = cluster.frame.time_series.first()?;
-    let index = cluster.frame.at.time.0.checked_div(calls.bucket_width.0)?.checked_sub(1)?;
-    let (succeeded, failed) = calls.buckets.get(usize::try_from(index).ok()?)?.split_first()?;
-    Some((*succeeded, failed.iter().sum())).filter(|counts| *counts != (0, 0))
-}
-
-/// What happens to calls between services, and with `is_unexplained` to requests that fail without a visible reason.
-pub(super) fn failing_traffic(cluster: &Cluster<'_>, is_unexplained: bool) -> Option<Clause> {
-    let is_serving = !cluster.service.serving.is_empty();
-    let failing_calls = |text| Some(Clause { text, level: StatusLevel::Degraded, topic: StatusTopic::Calls });
-    match recent_calls(cluster) {
-        Some((0, _)) => failing_calls(text!("all calls between services fail")),
-        Some((succeeded, failed)) if failed * CALLS_PER_FAILURE >= succeeded + failed => {
-            failing_calls(text!("some calls between services fail"))
-        }
-        Some(_) if !is_serving => Some(Clause::normal(text!("calls between services still succeed"))),
-        _ => {
-            let last = cluster.frame.operations.iter().filter_map(|operation| operation.completed_at).max()?;
-            let is_failing =
-                cluster.unsuccessful_streak >= MIN_UNSUCCESSFUL_STREAK && cluster.frame.at.time.since(last) < RECENT;
-            (is_failing && is_serving && is_unexplained)
-                .then(|| Clause::problem(StatusLevel::Degraded, text!("the latest requests did not succeed")))
-        }
-    }
+/// Requests that keep failing although the servers serve.
+pub(super) fn failing_requests(cluster: &Cluster<'_>) -> Option<Clause> {
+    let last = cluster.frame.operations.iter().filter_map(|operation| operation.completed_at).max()?;
+    let is_failing =
+        cluster.unsuccessful_streak >= MIN_UNSUCCESSFUL_STREAK && cluster.frame.at.time.since(last) < RECENT;
+    (is_failing && !cluster.service.serving.is_empty())
+        .then(|| Clause::problem(StatusLevel::Degraded, text!("the latest requests did not succeed")))
 }

@@ -71,6 +71,10 @@ impl<P: Describe> System for SystemAdapter<P> {
         P::OPTIONS
     }
 
+    fn unsampled_options(&self) -> &'static [&'static str] {
+        P::UNSAMPLED_OPTIONS
+    }
+
     fn main_options(&self) -> Vec<&'static str> {
         match P::MAIN_OPTIONS {
             [] => P::OPTIONS.iter().take(5).map(|spec| spec.name).collect(),

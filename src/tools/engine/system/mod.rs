@@ -41,6 +41,8 @@ pub trait System: Sync {
     fn known_problems(&self) -> &'static [&'static sim::KnownProblem];
     /// The names of the five options that matter most.
     fn main_options(&self) -> Vec<&'static str>;
+    /// See [`FuzzHints::UNSAMPLED_OPTIONS`](describe::FuzzHints::UNSAMPLED_OPTIONS).
+    fn unsampled_options(&self) -> &'static [&'static str];
     fn seeded_bugs(&self) -> &'static [SeededBug];
     /// The roles by which a script can select a node.
     fn roles(&self) -> &'static [&'static str];

@@ -70,6 +70,7 @@ fn sample_once(system: &dyn System, settings: &mut Settings, fixed: &[String], v
         .options()
         .iter()
         .take_while(|spec| spec.name != sim::EXTERNAL_CLIENTS)
+        .filter(|spec| !system.unsampled_options().contains(&spec.name))
         .map(|spec| (spec.name, sample_value(spec, timeout_divisor, is_tight, variation, rng)))
         .collect::<Vec<_>>();
     // By convention, the first option is the size of the cluster.

@@ -212,6 +212,7 @@ impl Scheduler {
 /// Half of the time scales are one of the run's timeouts, so that faults outlast them or end just before.
 fn sample_time_scale(system: &dyn System, settings: &Settings, min: Span, rng: &mut Rng) -> Span {
     let specs = system.options().iter().filter(|spec| matches!(spec.range, OptionRange::Span { .. }));
+    let specs = specs.filter(|spec| !system.unsampled_options().contains(&spec.name));
     let timeouts: Vec<Span> =
         specs.map(|spec| settings.span(spec.name)).filter(|span| (min..=MAX_TIME_SCALE).contains(span)).collect();
     if timeouts.is_empty() || rng.chance(50) {

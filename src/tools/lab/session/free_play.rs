@@ -23,6 +23,8 @@ const MAX_REQUEST_STEPS: u32 = 5_000;
 /// The end of the wait for a step plays in real time. It is longer before a decisive one, such as a lease's expiry.
 const COUNTDOWN: Span = Span::seconds(1);
 const DECISIVE_COUNTDOWN: Span = Span::seconds(3);
+/// Calls keep failing or queueing during the wait, which is worth watching.
+const TRAFFIC_COUNTDOWN: Span = Span::seconds(10);
 
 /// A copy of the run that stays ahead of the cursor, because the speed depends on what happens next.
 pub(super) struct Forecast {
@@ -74,7 +76,11 @@ impl OpenRun {
         let pacing = replay.engine().pacing();
         let pace = match self.story_gap() {
             Some((from, next)) => {
-                let countdown = if next.is_reason { DECISIVE_COUNTDOWN } else { COUNTDOWN };
+                let countdown = match next.is_reason {
+                    _ if !self.branch().timeline_data.calls.bars.is_empty() => TRAFFIC_COUNTDOWN,
+                    true => DECISIVE_COUNTDOWN,
+                    false => COUNTDOWN,
+                };
                 pacing.story_pace(here.time, from, next.at.time, countdown, replay.engine().median_latency())
             }
             None => pacing.free_play_pace(here.time),

@@ -82,7 +82,7 @@ struct OpenRun {
     survey: Option<Survey>,
     telling: Telling,
     live: Option<LiveRun>,
-    /// Whether this is a system's first scenario, opened for free play.
+    /// Whether this is a system's first scenario or a playground, opened for free play.
     is_opening: bool,
     forecast: Option<Forecast>,
     last_request: Option<LastRequest>,
@@ -185,6 +185,7 @@ impl OpenRun {
             Request::WhatIfs => return Ok(Some(self.what_ifs())),
             Request::History => return Ok(Some(self.history())),
             Request::CompareBranches { left, right } => return Ok(Some(self.compare(left, right)?)),
+            Request::ComparePolicies(policies) => return self.compare_policies(&policies).map(Some),
             Request::RunUntil { condition } => return self.run_until(condition).map(|()| None),
             Request::Expect { condition } => self.expect(&condition)?,
             Request::Advance { to } => self.advance(to),

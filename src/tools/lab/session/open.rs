@@ -12,7 +12,7 @@ use sim::{Span, Time};
 use text::{Text, text};
 use worker_api::deployment::Deployment;
 use worker_api::frame::Position;
-use worker_api::{Diagnostic, NEW_CLUSTER, RunSource, share};
+use worker_api::{Diagnostic, NEW_CLUSTER, PLAYGROUND, RunSource, share};
 
 use super::free_play::start_workload;
 use super::{OpenRun, REPLAY_BUDGET, SEEK_BUDGET};
@@ -51,7 +51,8 @@ impl OpenRun {
         let start = playback.system.start(&playback.settings, RecordOptions::default());
         let timeline_data = playback.engine.timeline_data();
         let has_lesson = !scenario.is_empty() && scenario != NEW_CLUSTER;
-        let is_opening = is_free_play && playback.system.scenarios().first().is_some_and(|(name, _)| *name == scenario);
+        let is_first = playback.system.scenarios().first().is_some_and(|(name, _)| *name == scenario);
+        let is_opening = is_free_play && (is_first || scenario == PLAYGROUND);
         let mut schedule = playback.schedule.clone();
         if is_opening && timeline_data.pacing.free_play_start().is_none() {
             if playback.engine.controls().has_faults {

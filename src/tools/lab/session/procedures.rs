@@ -1,5 +1,6 @@
 //! Experiments, and adding and removing nodes. Each becomes ordinary schedule entries, and is undone as one action.
 
+use describe::calls::TrafficControls;
 use engine::Engine;
 use engine::command::{Command, NodeSelector};
 use engine::schedule::ScheduleEntry;
@@ -39,7 +40,13 @@ impl OpenRun {
     pub(super) fn controls(&self) -> ClusterControls {
         let mut controls = self.timeline.engine().controls();
         if self.live.is_some() {
-            return ClusterControls { experiments: Vec::new(), server_change: None, client_count: None, ..controls };
+            return ClusterControls {
+                experiments: Vec::new(),
+                server_change: None,
+                client_count: None,
+                traffic: None,
+                ..controls
+            };
         }
 
         let here = self.timeline.position();
@@ -63,6 +70,7 @@ impl OpenRun {
         match (procedure, controls.server_change) {
             (Procedure::Experiment(index), _) => self.start_experiment(draft, *index),
             (Procedure::TryDifferently, _) => self.try_differently(at),
+            (Procedure::AddInstance, _) => self.add_instance(draft, controls.traffic.ok_or_else(size_limit)?.standby),
             (Procedure::AddClient, _) if controls.client_count.is_some() => self.add_client(draft),
             (Procedure::AddClient, _) | (_, None) => Err(size_limit()),
             (_, Some(ServerChange { option, restarts: true })) => {
@@ -106,6 +114,23 @@ impl OpenRun {
         let at = draft.seen.at;
         let entry = ScheduleEntry { at, command: Command::AddNode { node: NodeSelector::new(&client) } };
         self.adopt_draft(draft, vec![entry], at, text!("Add {node}", node = client));
+        Ok(())
+    }
+
+    /// Starts the standby instance, or else a new one.
+    fn add_instance(&mut self, mut draft: Draft, standby: Option<String>) -> Result<(), Diagnostic> {
+        let is_new = standby.is_none();
+        let instance = match standby {
+            Some(instance) => instance,
+            None => self.new_node(&mut draft, NodeKind::Instance, TrafficControls::STANDBY_OPTION)?,
+        };
+
+        let at = draft.seen.at;
+        let node = NodeSelector::new(&instance);
+        let addition = is_new.then(|| Command::AddNode { node: node.clone() });
+        let commands = addition.into_iter().chain([Command::Input { node, text: "start".to_owned() }]);
+        let entries = commands.map(|command| ScheduleEntry { at, command }).collect();
+        self.adopt_draft(draft, entries, at, text!("Add {node}", node = instance));
         Ok(())
     }
 

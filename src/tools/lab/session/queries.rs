@@ -1,8 +1,10 @@
 //! Answers questions about the open run without changing it.
 
+use describe::calls::TrafficControls;
+use engine::command::Command;
 use engine::play;
 use engine::script::Script;
-use engine::system::RecordOptions;
+use engine::system::{self, RecordOptions};
 use sim::Time;
 use worker_api::{Diagnostic, Reply, TraceChunk};
 
@@ -73,6 +75,24 @@ impl OpenRun {
         let runs = [left, right].map(|branch| self.inputs(branch));
         let scripts = [left, right].map(|branch| branch.to_source_script(self.system));
         Ok(Reply::BranchComparison(Box::new(compare_branches(&runs, scripts, until))))
+    }
+
+    /// Each script keeps its policy from the start. Both have the same calls, whose times and keys depend only on the seed.
+    pub(super) fn compare_policies(&self, [left, right]: &[String; 2]) -> Result<Reply, Diagnostic> {
+        let mut schedule = self.branch().schedule.clone();
+        schedule.retain(|entry| match &entry.command {
+            Command::Input { text, .. } => !text.starts_with(TrafficControls::POLICY),
+            // A caption may be true of only one policy.
+            command => !matches!(command, Command::Say(_)),
+        });
+
+        let mut copy = self.branch().child(0, Default::default(), schedule, self.timeline.position());
+        let mut script = |policy: &str| {
+            let line = format!("option {} {policy}", TrafficControls::POLICY);
+            system::apply_setting_line(self.system, &mut copy.settings, &line)
+                .map(|_| copy.to_timed_script(self.system))
+        };
+        Ok(Reply::ScriptPair([script(left)?, script(right)?]))
     }
 
     fn inputs(&self, branch: &Branch) -> RunInputs {

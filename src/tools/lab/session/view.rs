@@ -1,5 +1,6 @@
 //! Builds the [`View`] of the open run.
 
+use describe::calls::TrafficControls;
 use engine::action_text::describe_line;
 use engine::command::Command;
 use engine::schedule::ScheduleEntry;
@@ -58,8 +59,8 @@ impl OpenRun {
             }
         }
         View {
+            run: self.run_info(frame.calls.is_some()),
             frame,
-            run: self.run_info(),
             timeline: self.timeline_view(),
             pace,
             notice: self.notice.clone(),
@@ -108,9 +109,10 @@ impl OpenRun {
         self.lesson.as_ref().is_some_and(|(_, schedule)| commands.eq(schedule.iter().filter(is_no_caption)))
     }
 
-    fn run_info(&self) -> RunInfo {
+    fn run_info(&self, has_calls: bool) -> RunInfo {
         let (system, settings) = (self.system, &self.branch().settings);
         let sizes = engine::system::size_option_count(system);
+        let main_options = if has_calls { TrafficControls::MAIN_OPTIONS.to_vec() } else { system.main_options() };
         let option = |(index, spec): (usize, &OptionSpec)| OptionView {
             name: spec.name.to_owned(),
             title: spec.title.into(),
@@ -124,7 +126,7 @@ impl OpenRun {
             },
             range: spec.range.description(),
             is_size: index < sizes,
-            is_main: system.main_options().contains(&spec.name),
+            is_main: main_options.contains(&spec.name),
         };
         RunInfo {
             system: system.name().to_owned(),
@@ -182,6 +184,7 @@ impl OpenRun {
             intervals,
             arrivals: data.arrivals[newest(data.arrivals.len())..].to_vec(),
             writes: data.writes[newest(data.writes.len())..].to_vec(),
+            calls: data.calls.clone(),
             branches: self
                 .branches
                 .iter()

@@ -316,8 +316,16 @@ fn observe_service(engine: &dyn Engine, earlier_leader: Option<&LeaderBar>) -> O
 
 /// Two runs have the same status if they report the same faults, or else the same kind of problem.
 fn observe_status(engine: &dyn Engine) -> Observation {
-    let ClusterStatus { level, topic, finding, sentence, .. } = engine.frame().status;
-    let key = if topic == StatusTopic::Problem { format!("{level:?}") } else { format!("{topic:?} {finding}") };
+    let frame = engine.frame();
+    let instances = frame.calls.iter().flat_map(|calls| &calls.instances);
+    let slowed: Vec<NodeId> = instances.filter(|instance| instance.is_slowed).map(|instance| instance.id).collect();
+
+    let ClusterStatus { level, topic, finding, sentence, .. } = frame.status;
+    let key = match topic {
+        StatusTopic::Calls if !slowed.is_empty() => format!("{slowed:?}"),
+        StatusTopic::Problem => format!("{level:?}"),
+        _ => format!("{topic:?} {finding}"),
+    };
     Observation::new(key, finding, text!("the status would be “{sentence}”"))
 }
 

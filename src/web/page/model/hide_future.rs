@@ -22,6 +22,7 @@ pub fn without_future(view: &SharedView) -> SharedView {
     timeline.arrivals.retain(|arrival| arrival.at <= now.time);
     timeline.intervals.retain(|interval| interval.from <= now.time);
     timeline.violations.retain(|(_, violation)| violation.at <= now);
+    timeline.calls = timeline.calls.until(now.time);
     timeline.pacing = segments_until(&timeline.pacing, now.time);
     for interval in &mut timeline.intervals {
         interval.to = interval.to.filter(|to| *to <= now.time);

@@ -83,6 +83,8 @@ pub enum Intent {
     CompareBranches(u32, u32),
     /// Opens the compared branches on the side-by-side page.
     OpenSideBySide,
+    /// Opens the run on the side-by-side page, once with each load balancing policy.
+    ComparePolicies([String; 2]),
     StartFuzzing {
         job: FuzzJob,
         first_seed: u64,

@@ -4,8 +4,8 @@ use std::ops::Deref;
 use std::rc::Rc;
 
 use describe::NodeKind;
-use worker_api::View;
 use worker_api::frame::{Frame, NodeFrame};
+use worker_api::{PLAYGROUND, View};
 
 #[derive(Clone, Debug)]
 pub struct SharedView(pub Rc<View>);
@@ -64,5 +64,5 @@ pub fn empty_view() -> View {
 
 /// Whether the run is a system's unedited opening, which goes on with a workload after its script.
 pub fn is_opening(view: &View) -> bool {
-    view.run.scenario == "opening"
+    ["opening", PLAYGROUND].contains(&view.run.scenario.as_str())
 }

@@ -1,10 +1,11 @@
-//! Chooses the one thing that the slim timeline follows: the lock, the transactions, the leader or a node's health.
+//! Chooses the one thing that the slim timeline follows: calls, a lock, transactions, the leader or a node's health.
 
 use describe::board::Status;
 use describe::{Certainty, TrackKind};
 use worker_api::{TrackInterval, View};
 
 pub enum Subject<'a> {
+    Calls,
     Leader,
     /// The intervals of one lock, of all transactions, or of one node's health.
     Intervals(Vec<&'a TrackInterval>),
@@ -18,6 +19,10 @@ pub fn has_leader_track(view: &View) -> bool {
 }
 
 pub fn subject(view: &View) -> Subject<'_> {
+    if view.frame.calls.is_some() {
+        return Subject::Calls;
+    }
+
     let intervals = || view.timeline.intervals.iter();
     let is_owned = |bar: &&TrackInterval| bar.value.kind == TrackKind::Authoritative;
     if let Some(first) = intervals().find(is_owned) {

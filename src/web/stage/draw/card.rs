@@ -8,6 +8,7 @@ use super::Scene;
 use super::armed::draw_armed_badge;
 use super::data::draw_data;
 use super::header::{draw_header, emblem_centre};
+use super::instance::draw_instance;
 use super::node::{LockRole, NodeStyle};
 use super::operation::draw_operations;
 use super::strip::draw_strip;
@@ -19,6 +20,10 @@ use crate::placement::layout::NodePlacement;
 
 pub fn draw_card(scene: Scene, node: &NodeFrame, placement: &NodePlacement, sections: &Sections, style: &NodeStyle) {
     draw_frame(scene, node, placement.area(), sections, style);
+    if placement.is_row() {
+        return draw_instance(scene, node, placement.area(), sections);
+    }
+
     draw_header(scene, node, sections, style);
     // A crashed node's data is dimmed, because it exists only on disk.
     scene.brush.with_alpha(if node.health.is_down() { 0.4 } else { 1.0 }, || {
@@ -45,11 +50,14 @@ fn draw_frame(scene: Scene, node: &NodeFrame, area: Area, sections: &Sections, s
             brush.stroke(&tint.line, 5.0 * scale);
         });
     }
+    let instance = scene.frame.calls.as_ref().and_then(|calls| calls.instance(node.id));
     let plain = if node.kind == NodeKind::Client { &palette.background_subtle } else { &palette.background };
     let (fill, line, width, is_dashed) = match node.view.role_style {
         _ if node.health.is_down() => (&palette.fault_fill, &palette.fault, 2.4, true),
         _ if style.is_harmed => (&palette.harm_fill, &palette.harm, 2.4, false),
         _ if node.health == Health::Paused => (&palette.fault_fill, &palette.fault, 2.4, false),
+        _ if instance.is_some_and(|it| it.is_bottleneck) => (plain, &palette.warning, 2.4, false),
+        _ if instance.is_some_and(|it| it.is_slowed) => (plain, &palette.fault, 1.6, false),
         _ if style.lock_role == LockRole::Holder => (plain, &palette.text, 2.2, false),
         RoleStyle::Leader => (plain, &tint.line, 2.4, false),
         RoleStyle::UnconfirmedLeader => (plain, &tint.line, 1.8, true),

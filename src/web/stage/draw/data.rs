@@ -52,6 +52,11 @@ fn has_diverged(frame: &Frame, node: &NodeFrame, datum: &Datum) -> bool {
     if !frame.membership.is_empty() && node.view.log.is_none() {
         return false;
     }
+    // A caller's counters are its own.
+    if frame.calls.as_ref().is_some_and(|calls| calls.caller(node.id).is_some()) {
+        return false;
+    }
+
     let sides = &frame.status.sides;
     let others =
         sides.iter().enumerate().filter(|(index, side)| *index != own && (side.can_serve || !sides[own].can_serve));

@@ -86,6 +86,12 @@ fn draw_healthy(scene: Scene, drawn: &DrawnLink, path: &Polyline) {
     let Scene { brush, layout, frame, options } = scene;
     let (palette, link) = (brush.palette, &drawn.link);
     let ends = [link.a, link.b].map(|id| &frame.nodes[usize::from(id.0)]);
+    let has_flow =
+        |(from, to): (&NodeFrame, NodeId)| from.view.call_streams.iter().any(|it| it.to == to && !it.is_suspicion());
+    if [(ends[0], link.b), (ends[1], link.a)].into_iter().any(has_flow) {
+        return;
+    }
+
     let sent = options.followed_operation.as_ref().and_then(|operation| operation.last_sent(frame.at));
     let is_followed = sent.is_some_and(|last| (last.from.min(last.to), last.from.max(last.to)) == (link.a, link.b));
     // Where a leader is elected, only its links carry much.

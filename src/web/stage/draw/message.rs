@@ -6,6 +6,7 @@ use ui_strings::fill;
 use worker_api::frame::{Frame, InFlightMessage};
 
 use super::Scene;
+use super::call::{draw_call, is_call};
 use super::link::stop_distance;
 use super::traffic::is_in_stream;
 use crate::brush::{Align, Brush};
@@ -88,6 +89,11 @@ pub(crate) fn draw_messages(scene: Scene, taken: &mut Vec<Area>) {
             brush.circle(at, size * 0.95 + 3.0);
             brush.stroke(&brush.palette.text, 1.6);
         }
+        if is_call(frame, message) {
+            draw_call(scene, at, message);
+            continue;
+        }
+
         let is_told =
             options.actors.is_empty() || [message.from, message.to].iter().any(|id| options.actors.contains(id));
         brush.with_alpha(if is_told { 1.0 } else { 0.35 }, || {

@@ -5,11 +5,14 @@
 //! stored, and dashed uncertain.
 
 mod armed;
+pub(crate) mod call;
 mod card;
 mod data;
 mod diagram;
 mod dot;
 mod header;
+mod instance;
+mod key_ring;
 pub mod legend;
 pub(crate) mod link;
 pub(crate) mod matrix;
@@ -18,6 +21,7 @@ pub(crate) mod node;
 pub mod operation;
 pub mod panel;
 pub(crate) mod partition;
+mod service_panel;
 mod strip;
 pub(crate) mod stroke;
 mod symbols;

@@ -44,7 +44,7 @@ pub fn draw_nodes(scene: Scene, transitions: &mut Transitions) {
 
         let emphasis = transitions.follow(Key::Emphasis(node.id), None, emphasis(scene, node, &style));
         if emphasis > 0.0 {
-            let margin = (7.0 * scene.layout.scale).min(placement.half_size.x * 0.3);
+            let margin = (7.0 * scene.layout.scale).min(placement.half_size.x.min(placement.half_size.y) * 0.3);
             scene.brush.with_alpha(0.13 * emphasis, || {
                 scene.brush.rounded_area(placement.area().grown(margin), 18.0 * scene.layout.scale);
                 scene.brush.fill(&scene.brush.palette.text);

@@ -6,6 +6,8 @@ use worker_api::frame::{Frame, Health};
 use super::Scene;
 use super::diagram::draw_diagram;
 use super::header::remaining_fraction;
+use super::key_ring::draw_key_ring;
+use super::service_panel::{draw_autoscaler, draw_registry};
 use super::strip::strike_out;
 use super::symbols::draw_padlock;
 use crate::brush::Align;
@@ -23,6 +25,9 @@ pub(crate) fn draw_panels(scene: Scene, transitions: &mut Transitions) {
             Panel::Lock(index) => {
                 scene.frame.locks.get(index).into_iter().for_each(|lock| row.draw_lock(lock, transitions));
             }
+            Panel::Registry => draw_registry(scene, area),
+            Panel::Autoscaler => draw_autoscaler(scene, area),
+            Panel::KeyRing => draw_key_ring(scene, area),
             Panel::LostWrites => row.draw_lost_writes(),
             Panel::Diagram => scene.frame.diagram.iter().for_each(|it| draw_diagram(scene, it, area, transitions)),
         }
@@ -39,7 +44,7 @@ pub fn panel_node_at(layout: &Layout, frame: &Frame, at: Point) -> Option<NodeId
             let index = placed.tiles.iter().position(|tile| tile.distance(at) == 0.0);
             placed.row.tiles.get(index.or(placed.row.is_queue.then_some(0))?)?.node
         }
-        (Panel::LostWrites, _) => None,
+        (Panel::LostWrites | Panel::Registry | Panel::Autoscaler | Panel::KeyRing, _) => None,
     }
 }
 

@@ -1,11 +1,12 @@
-//! The strip at the bottom of a card: the end of a log, the votes on a transaction, the latest writes to a resource, or
-//! an instance's load.
+//! The strip at the bottom of a card: the end of a log, the votes on a transaction, the latest writes to a resource, a
+//! load or a circuit breaker.
 
 use describe::{Admission, CellState, Load, LogCell, LogView, NodeId, ResourceWrite};
 use ui_strings::fill;
 use worker_api::frame::NodeFrame;
 
 use super::Scene;
+use super::call::draw_breaker;
 use crate::brush::{Align, Brush};
 use crate::placement::card::Sections;
 use crate::placement::geometry::{Area, Segment, point};
@@ -27,6 +28,8 @@ pub fn draw_strip(scene: Scene, node: &NodeFrame, sections: &Sections) {
             &palette.text_secondary,
             Align::Left,
         );
+    } else if let Some(state) = scene.frame.calls.as_ref().and_then(|calls| calls.caller(node.id)?.breaker) {
+        draw_breaker(scene, state, strip, size);
     } else if let Some(load) = &node.view.load {
         draw_load(scene, node.id, load, strip, size);
     } else if let Some(log) = &node.view.resource_log {

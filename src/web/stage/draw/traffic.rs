@@ -1,5 +1,7 @@
 //! Aggregate traffic. Calls are lines with moving dots, wider at higher rates.
 
+use std::f64::consts::TAU;
+
 use describe::{NodeId, Shape};
 use worker_api::frame::{Frame, InFlightMessage};
 
@@ -10,7 +12,7 @@ use crate::placement::polyline::Polyline;
 
 /// A common multiple of the dash patterns' lengths, so that the offset wraps without a visible jump.
 const DASH_PERIOD_PX: f64 = 84.0;
-const DASH_PX_PER_MS: f64 = 0.035;
+const DASH_PX_PER_MS: f64 = 0.03;
 
 pub fn advance_dash_offset(dash_offset: f64, milliseconds: f64) -> f64 {
     (dash_offset + milliseconds.min(100.0) * DASH_PX_PER_MS) % DASH_PERIOD_PX
@@ -62,35 +64,50 @@ fn traffic_lines(layout: &Layout, frame: &Frame) -> Vec<TrafficLine> {
     lines
 }
 
+fn draw_dots(brush: &Brush, line: &Polyline, offset: f64, radius: f64) {
+    let length = line.length();
+    let distances = (0..).map(|index| offset + DASH_PERIOD_PX * f64::from(index));
+    brush.canvas.begin_path();
+    for distance in distances.take_while(|distance| *distance < length) {
+        let (at, _) = line.locate(distance);
+        brush.canvas.move_to(at.x + radius, at.y);
+        brush.canvas.arc(at, radius, 0.0..TAU, false);
+    }
+    brush.fill(&brush.palette.text_secondary);
+}
+
+/// The width follows the square root, so that 5 and 500 calls a second both fit.
+fn flow_width(layout: &Layout, rate: u32) -> f64 {
+    (f64::from(rate).sqrt() * layout.scale * if layout.is_compact { 0.6 } else { 1.0 }).clamp(1.5, 26.0)
+}
+
 pub fn draw_streams(brush: &Brush, layout: &Layout, frame: &Frame, dash_offset: f64) {
     let lines = traffic_lines(layout, frame);
     if lines.is_empty() {
         return;
     }
     let palette = brush.palette;
-    let trace = |rates: std::ops::Range<u32>, part: fn(&TrafficLine) -> u32| {
-        brush.canvas.begin_path();
-        for traffic in lines.iter().filter(|traffic| rates.contains(&part(traffic))) {
-            let start = traffic.line.points()[0];
-            brush.canvas.move_to(start.x, start.y);
-            traffic.line.segments().for_each(|Segment { b, .. }| brush.canvas.line_to(b.x, b.y));
-        }
-    };
-    brush.canvas.set_line_cap("round");
+    let flows = || lines.iter().filter(|traffic| traffic.rate > 0);
+    flows().for_each(|flow| brush.polyline(&flow.line, &palette.border_strong, flow_width(layout, flow.rate)));
+
+    // Whole pixels, so that many frames need no repaint.
+    let dash_offset = dash_offset.floor();
     brush.canvas.set_line_dash_offset(-dash_offset);
-    // One line width per order of magnitude.
-    for (rates, width) in [(1..10, 1.5), (10..100, 3.5), (100..1_000, 6.0), (1_000..u32::MAX, 9.0)] {
-        trace(rates, |traffic| traffic.rate);
-        let width = if layout.is_compact { width * 0.6 } else { width };
-        brush.stroke(&palette.border_strong, width);
-        brush.dash(&[0.1, 20.9]);
-        brush.stroke(&palette.text_muted, (width * 0.7).max(1.8));
-        brush.solid();
+    for flow in flows() {
+        // The failing part of a flow has dashes instead of dots.
+        let width = flow_width(layout, flow.rate);
+        if flow.failing > 0 {
+            brush.dash(&[8.0, 6.0]);
+            brush.polyline(
+                &flow.line,
+                &palette.critical,
+                (width * f64::from(flow.failing) / f64::from(flow.rate)).clamp(1.5, width),
+            );
+        } else {
+            draw_dots(brush, &flow.line, dash_offset, (width * 0.3).clamp(1.5, 4.0));
+        }
     }
-    brush.canvas.set_line_cap("butt");
-    brush.dash(&[8.0, 6.0]);
-    trace(1..u32::MAX, |traffic| traffic.failing);
-    brush.stroke(&palette.critical, 2.0);
+
     brush.dash(&[2.0, 4.0]);
     for TrafficLine { line, .. } in lines.iter().filter(|traffic| traffic.is_accusation) {
         brush.polyline(line, &palette.text_secondary, 1.6);

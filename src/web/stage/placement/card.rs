@@ -25,12 +25,20 @@ pub struct Metrics {
     pub thread_rows: usize,
     /// The smallest space between two cards that have a link.
     pub gap: Point,
+    /// The size of an instance's row, and the length of the links that lead to it.
+    pub instance_row: Point,
+    pub call_gap: f64,
 }
 
 impl Metrics {
     /// The space between neighbours that have no link. It leaves room for a crown or a badge on a card's upper edge.
     pub fn spacing(&self) -> Point {
         point(self.gap.x * 0.6, self.gap.y * 0.7)
+    }
+
+    /// The space between the rows of two instances.
+    pub fn row_gap(&self) -> f64 {
+        self.instance_row.y * 0.24
     }
 
     pub fn zone_padding(&self) -> f64 {
@@ -50,6 +58,8 @@ pub static FULL: Metrics = Metrics {
     operation_rows: 2,
     thread_rows: 7,
     gap: point(64.0, 40.0),
+    instance_row: point(370.0, 42.0),
+    call_gap: 210.0,
 };
 
 /// For phones, figures and crowded stages.
@@ -65,10 +75,13 @@ pub static COMPACT: Metrics = Metrics {
     operation_rows: 1,
     thread_rows: 6,
     gap: point(24.0, 28.0),
+    instance_row: point(196.0, 26.0),
+    call_gap: 70.0,
 };
 
 /// For a stage that lacks only height, as on a laptop.
-pub static LOW: Metrics = Metrics { width: 156.0, gap: point(56.0, 28.0), ..COMPACT };
+pub static LOW: Metrics =
+    Metrics { width: 156.0, gap: point(56.0, 28.0), instance_row: point(330.0, 21.0), call_gap: 170.0, ..COMPACT };
 
 /// The sections that the cards of one node kind need.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -78,14 +91,31 @@ pub struct Content {
     /// A log, a resource's writes or a load.
     has_strip: bool,
     threads: usize,
+    form: Form,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Form {
+    #[default]
+    Plain,
+    /// A caller or a database, which leaves the width to the instances.
+    Narrow,
+    /// An instance as one row, with its queue and its workers.
+    Row,
 }
 
 impl Content {
     /// A replica or a resource has a row for data even if the plan has none, because the user may write to it.
-    pub fn of(kind: NodeKind, cards: impl Iterator<Item = CardPlan>) -> Content {
-        let mut all = Content { has_operations: kind == NodeKind::Client, ..Content::default() };
+    pub fn of(kind: NodeKind, cards: impl Iterator<Item = CardPlan>, has_calls: bool) -> Content {
+        let form = match kind {
+            NodeKind::Instance if has_calls => return Content { form: Form::Row, ..Content::default() },
+            NodeKind::Client | NodeKind::Resource if has_calls => Form::Narrow,
+            _ => Form::Plain,
+        };
+
+        let mut all = Content { has_operations: kind == NodeKind::Client, form, ..Content::default() };
         for card in cards {
-            let stores_data = kind == NodeKind::Resource || kind == NodeKind::Server && card.has_log;
+            let stores_data = kind == NodeKind::Resource && !has_calls || kind == NodeKind::Server && card.has_log;
             all.data = all.data.max(card.data).max(usize::from(stores_data));
             all.has_strip |= card.has_log || card.has_activity || kind == NodeKind::Instance;
             all.threads = all.threads.max(card.threads.min(MAX_THREADS));
@@ -143,12 +173,25 @@ impl Card {
         Card { metrics, content }
     }
 
+    pub fn is_row(&self) -> bool {
+        self.content.form == Form::Row
+    }
+
+    /// The space between it and a wall around it.
+    pub fn enclosure_padding(&self) -> f64 {
+        if self.is_row() { self.metrics.row_gap() / 2.0 } else { self.metrics.gap.y * 0.24 }
+    }
+
     fn data_rows(&self) -> usize {
         self.content.data.min(self.metrics.max_data_rows)
     }
 
     fn operation_rows(&self) -> usize {
-        if self.content.has_operations { self.metrics.operation_rows } else { 0 }
+        match self.content.form {
+            _ if !self.content.has_operations => 0,
+            Form::Plain => self.metrics.operation_rows,
+            Form::Narrow | Form::Row => 1,
+        }
     }
 
     /// The heights of the data, the operations, the strip and the threads.
@@ -166,7 +209,11 @@ impl Card {
         let Metrics { width, header, padding, .. } = *self.metrics;
         let body: f64 = self.heights().iter().sum();
         let foot = if body > 0.0 { padding } else { 0.0 };
-        point(width * self.content.threads.max(1) as f64, header + body + foot)
+        match self.content.form {
+            Form::Plain => point(width * self.content.threads.max(1) as f64, header + body + foot),
+            Form::Narrow => point(width * 0.88, header + body + foot),
+            Form::Row => self.metrics.instance_row,
+        }
     }
 
     /// Divides `area`, which is this card at some scale.

@@ -55,6 +55,7 @@ pub struct Layout {
     pub regions: Vec<Region>,
     pub rtt_labels: Vec<RttLabel>,
     pub panels: Vec<(Panel, Area)>,
+    pub can_close_registry: bool,
     /// The area of the membership matrix, without its headings.
     pub matrix: Option<Area>,
     pub routes: RouteCache,
@@ -78,6 +79,11 @@ pub struct NodePlacement {
 impl NodePlacement {
     pub fn area(&self) -> Area {
         Area::around(self.at, self.half_size.x, self.half_size.y)
+    }
+
+    /// Whether it is an instance that is drawn as one row.
+    pub fn is_row(&self) -> bool {
+        self.card.is_some_and(|card| card.is_row())
     }
 
     pub fn sections(&self, node: &NodeFrame) -> Option<Sections> {
@@ -113,6 +119,15 @@ const PROJECTOR_WIDTH_PX: f64 = 960.0;
 /// The sizes of card in order of preference, each with the smallest scale at which it is used.
 const CARD_SIZES: [(Option<&Metrics>, f64); 4] =
     [(Some(&FULL), 0.85), (Some(&LOW), 1.0), (Some(&COMPACT), 0.68), (None, 0.0)];
+/// The rows of instances tell more than dots even when their text is small.
+const SERVICE_CARD_SIZES: [(Option<&Metrics>, f64); 6] = [
+    (Some(&FULL), 0.85),
+    (Some(&LOW), 0.9),
+    (Some(&COMPACT), 0.68),
+    (Some(&LOW), 0.6),
+    (Some(&COMPACT), 0.6),
+    (None, 0.0),
+];
 /// The diagram gives way before the text on cards gets smaller than this.
 const MIN_FONT_PX: f64 = 9.5;
 const MIN_COMPACT_FONT_PX: f64 = 8.0;
@@ -132,16 +147,27 @@ impl Layout {
 
     /// Like [`Layout::for_roster`], with the nodes and walls that the user has placed.
     pub fn sketched(screen: Screen, roster: &Roster, (width, height): (f64, f64), sketch: &Sketch) -> Layout {
-        let empty = Layout { width, height, screen, is_compact: width < COMPACT_WIDTH_PX, ..Layout::default() };
+        let can_close_registry = roster.can_close_registry;
+        let closed = (can_close_registry && !sketch.opens_registry).then(|| roster.without_servers());
+        let roster = closed.as_ref().unwrap_or(roster);
+
+        let empty = Layout {
+            width,
+            height,
+            screen,
+            can_close_registry,
+            is_compact: width < COMPACT_WIDTH_PX,
+            ..Layout::default()
+        };
         let (mut lock_places, top) = empty.lock_rows(roster.planned_locks);
         let mut panels = roster.panels.clone();
 
-        let beside_diagram = empty.beside_diagram(roster);
-        if beside_diagram.is_some() {
+        let beside_panels = empty.beside_service_panels(roster).or_else(|| empty.beside_diagram(roster));
+        if beside_panels.is_some() {
             lock_places.clear();
             panels.retain(|panel| *panel != Panel::Lock(0) || !roster.is_lock_in_diagram);
         }
-        let (mut layout, free) = beside_diagram.unwrap_or_else(|| empty.with_homes(roster, point(0.0, top)));
+        let (mut layout, free) = beside_panels.unwrap_or_else(|| empty.with_homes(roster, point(0.0, top)));
         layout.move_nodes(&sketch.homes);
         let mut layout = Partition::apply(layout, roster, free, &sketch.walls);
 
@@ -168,6 +194,12 @@ impl Layout {
         (layout, free)
     }
 
+    fn beside_service_panels(&self, roster: &Roster) -> Option<(Layout, Area)> {
+        let (panels, corner) = self.service_panel_places(roster.service_panels.as_ref()?);
+        let (layout, free) = self.with_homes(roster, corner);
+        Some((Layout { panels, ..layout }, free))
+    }
+
     /// Gives the diagram the largest place that leaves the cards readable. Returns `None` if there is none.
     fn beside_diagram(&self, roster: &Roster) -> Option<(Layout, Area)> {
         let places = self.diagram_places().filter(|_| roster.has_diagram && roster.members < MATRIX_MEMBERS);
@@ -186,7 +218,8 @@ impl Layout {
     /// Uses the largest size of card that fits into `free`.
     fn place_homes(&mut self, roster: &Roster, free: Area) {
         let space = point(free.w.max(1.0), free.h.max(1.0));
-        for (metrics, min_scale) in CARD_SIZES {
+        let sizes: &[_] = if roster.service_panels.is_some() { &SERVICE_CARD_SIZES } else { &CARD_SIZES };
+        for &(metrics, min_scale) in sizes {
             let style = Style { roster, metrics };
             let block = tiles::arrange(&style, space);
             if block.scale_in(space) >= min_scale {

@@ -21,5 +21,6 @@ mod pattern;
 pub mod polyline;
 pub mod roster;
 pub mod routing;
+pub mod service_panels;
 pub mod sketch;
 mod tiles;

@@ -13,9 +13,9 @@ pub const SLIM_HEIGHT_PX: f64 = 26.0;
 const MAX_WIDTH_PX: f64 = 520.0;
 const MIN_WIDTH_PX: f64 = 340.0;
 /// A narrower stage has its diagram above the cluster.
-const MIN_WIDTH_FOR_COLUMN_PX: f64 = 860.0;
+pub(super) const MIN_WIDTH_FOR_COLUMN_PX: f64 = 860.0;
 const MAX_BAND_PX: f64 = 820.0;
-const GAP_PX: f64 = 8.0;
+pub(super) const GAP_PX: f64 = 8.0;
 
 impl Layout {
     fn panel_scale(&self) -> f64 {

@@ -11,6 +11,7 @@ use super::roster::{Roster, RosterNode};
 /// With more nodes of one kind, they are dots.
 const MAX_SERVER_CARDS: usize = 12;
 const MAX_OTHER_CARDS: usize = 8;
+const MAX_INSTANCE_ROWS: usize = 16;
 /// Dots shrink from the largest size so that this many pixels hold all of a ring.
 const DOT_RING_PX: f64 = 1_000.0;
 const MAX_DOT_PX: f64 = 40.0;
@@ -73,7 +74,11 @@ impl Style<'_> {
     }
 
     fn metrics_for(&self, kind: NodeKind) -> Option<&'static Metrics> {
-        let limit = if kind == NodeKind::Server { MAX_SERVER_CARDS } else { MAX_OTHER_CARDS };
+        let limit = match kind {
+            NodeKind::Server => MAX_SERVER_CARDS,
+            NodeKind::Instance if self.roster.service_panels.is_some() => MAX_INSTANCE_ROWS,
+            _ => MAX_OTHER_CARDS,
+        };
         self.metrics.filter(|_| self.roster.count(kind) <= limit)
     }
 
@@ -105,6 +110,11 @@ impl Group<'_> {
             Pattern::Hub => {
                 stack(vec![self.line(&[Client]), self.line(&[Broker, Coordinator]), self.line(&[Server, Resource])])
             }
+            Pattern::Service
+                if self.style.roster.service_panels.is_some() && self.style.metrics_for(Instance).is_some() =>
+            {
+                Block::stack(self.axis, gap, [self.ring(), self.calls()])
+            }
             Pattern::Service => {
                 stack(vec![self.ring(), self.line(&[Client]), self.line(&[Instance]), self.line(&[Resource])])
             }
@@ -133,6 +143,16 @@ impl Group<'_> {
         let dot_gap = self.style.dot_size(NodeKind::Server) * 0.15;
         let gap = if is_crowded { point(dot_gap, dot_gap) } else { self.style.gap() };
         Block::ring(gap, self.aspect, self.blocks(NodeKind::Server))
+    }
+
+    /// The callers, the rows of the instances and their database, always from left to right.
+    fn calls(&self) -> Block {
+        let metrics = self.style.distances();
+        let column = |kind| Group { axis: Axis::Horizontal, ..*self }.line(&[kind]);
+        let rows = Block::stack(Axis::Vertical, metrics.row_gap(), self.blocks(NodeKind::Instance));
+        let has_space = self.of_kind(NodeKind::Server).chain(self.of_kind(NodeKind::Resource)).next().is_none();
+        let gap = metrics.call_gap * if has_space { 1.0 } else { 0.6 };
+        Block::stack(Axis::Horizontal, gap, [column(NodeKind::Client), rows, column(NodeKind::Resource)])
     }
 
     /// The nodes of some kinds, in lines across the axis.

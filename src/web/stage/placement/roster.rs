@@ -25,6 +25,10 @@ pub struct Roster {
     pub(super) is_lock_in_diagram: bool,
     pub(super) zone_name_lengths: Vec<usize>,
     pub(super) panels: Vec<Panel>,
+    /// The panels that go with calls to a service; `None` unless those are the subject.
+    pub(super) service_panels: Option<Vec<Panel>>,
+    /// Whether the registry's box can stand in for the servers.
+    pub(super) can_close_registry: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -46,6 +50,9 @@ pub enum Panel {
     Lock(usize),
     LostWrites,
     Diagram,
+    Registry,
+    Autoscaler,
+    KeyRing,
 }
 
 impl Roster {
@@ -59,7 +66,7 @@ impl Roster {
         let contents = NodeKind::ALL.map(|kind| {
             let cards =
                 visible().filter(|node| node.kind == kind).filter_map(|node| plan.cards.get(usize::from(node.id.0)));
-            Content::of(kind, cards.copied())
+            Content::of(kind, cards.copied(), frame.calls.is_some())
         });
 
         let bridges = || visible().filter(|node| side_index(frame, node.id).is_none());
@@ -79,15 +86,34 @@ impl Roster {
             content: contents[node.kind as usize],
         };
         let lost_writes = (frame.stats.lost_writes > 0).then_some(Panel::LostWrites);
+
+        let has_servers = visible().any(|node| node.kind == NodeKind::Server);
+        let service_panels = frame.calls.as_ref().map(|calls| {
+            let panels = [
+                has_servers.then_some(Panel::Registry),
+                calls.autoscaler.as_ref().map(|_| Panel::Autoscaler),
+                calls.ring.as_ref().map(|_| Panel::KeyRing),
+            ];
+            panels.into_iter().flatten().collect()
+        });
+        let needs_servers = plan.involves_registry || !frame.zones.is_empty() || !frame.locks.is_empty();
         Roster {
+            service_panels,
+            can_close_registry: !needs_servers && frame.calls.as_ref().is_some_and(|calls| !calls.involves_servers),
             nodes: visible().map(node).collect(),
             members: frame.membership.members,
             planned_locks: plan.locks.min(MAX_LOCKS),
             has_diagram: plan.has_diagram && plan.locks <= 1 && frame.zones.is_empty(),
-            is_lock_in_diagram: plan.locks == 1 || frame.diagram.as_ref().is_some_and(|diagram| diagram.shows_lock),
+            is_lock_in_diagram: plan.locks == 1 && frame.calls.is_none()
+                || frame.diagram.as_ref().is_some_and(|diagram| diagram.shows_lock),
             zone_name_lengths: frame.zones.iter().map(|zone| zone.name.len()).collect(),
             panels: (0..frame.locks.len().min(MAX_LOCKS)).map(Panel::Lock).chain(lost_writes).collect(),
         }
+    }
+
+    pub(super) fn without_servers(&self) -> Roster {
+        let nodes = self.nodes.iter().filter(|node| node.kind != NodeKind::Server).copied().collect();
+        Roster { nodes, members: 0, ..self.clone() }
     }
 
     /// Returns the visible members of each side that has some.

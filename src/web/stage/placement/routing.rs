@@ -1,6 +1,8 @@
 //! Routes links around panels and the nodes that they do not end at, and around the walls that do not cut them.
 //!
-//! A link is straight if that is clear, and otherwise the flattest arc that is. In a grid of instances it follows the gap
+//! A link curves into the end of an instance's row.
+//!
+//! Any other link is straight if that is clear, and otherwise the flattest arc that is. In a grid of instances it follows the gap
 //! above its instance's row. The last resort is the shortest path around the corners of the nodes in its way.
 
 use std::cell::RefCell;
@@ -204,6 +206,11 @@ impl Router<'_> {
         let straight = Polyline::new(self.from.at, [], self.to.at);
         let margins = MARGINS.map(|margin| margin * self.layout.scale);
         let meets_its_wall = |path: &Polyline| !self.is_divided || self.layout.distance_to_wall(path).is_some();
+        let is_clear = |path: &Polyline| self.blocker(path, margins[2]).is_none() && meets_its_wall(path);
+        if let Some(path) = self.curve_to_row().filter(is_clear) {
+            return Route { path, margin: margins[1] };
+        }
+
         let simple = |margin: f64| {
             let mut candidates = [straight.clone()].into_iter().chain(self.along_row()).chain(self.arcs());
             Some(Route {
@@ -246,6 +253,22 @@ impl Router<'_> {
         };
         let arcs = ARC_HEIGHTS.into_iter().flat_map(move |height| [height * inward, -height * inward]).map(arc);
         arcs.filter(|arc| arc.points().iter().all(|at| self.is_allowed(*at)))
+    }
+
+    /// Returns an S-curve between the facing sides, if exactly one end is an instance's row and the other is beside it.
+    fn curve_to_row(&self) -> Option<Polyline> {
+        let Router { from, to, .. } = *self;
+        let direction = point((to.at.x - from.at.x).signum(), 0.0);
+        let lead = (END_GAP_PX + 1.0) * self.layout.scale;
+        let start = from.at.plus(direction, from.half_size.x + lead);
+        let way = start.to(to.at.plus(direction, -to.half_size.x - lead));
+
+        // A cubic Bézier curve whose control points are halfway across.
+        let via = (0..=ARC_SEGMENTS).map(|step| {
+            let t = f64::from(step) / f64::from(ARC_SEGMENTS);
+            point(start.x + way.x * (1.5 * t * (1.0 - t) + t * t * t), start.y + way.y * t * t * (3.0 - 2.0 * t))
+        });
+        (from.is_row() != to.is_row() && way.dot(direction) > lead).then(|| Polyline::new(from.at, via, to.at))
     }
 
     /// Returns the path through the gap above a row of instances, if exactly one end is an instance and others of its row

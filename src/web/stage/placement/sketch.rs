@@ -1,7 +1,7 @@
 //! The nodes and walls that the user has placed by hand. Points are fractions of the unzoomed stage.
 //!
 //! A link carries it as items separated by `*`, with coordinates in ten-thousandths and sets of nodes as hexadecimal bits:
-//! `node_ID_X_Y`, `wall_X_Y_X_Y_LEFT_RIGHT`, and `drop_ID_X_Y` for the wall before it.
+//! `node_ID_X_Y`, `wall_X_Y_X_Y_LEFT_RIGHT`, and `drop_ID_X_Y` for the wall before it. `servers` opens the registry.
 
 use describe::NodeId;
 use itertools::Itertools;
@@ -19,6 +19,8 @@ pub struct Sketch {
     pub homes: LiteMap<NodeId, Point>,
     /// Of those that fit a partition, the first is used first.
     pub walls: Vec<SketchedWall>,
+    /// Whether the servers of a service's registry are shown although they are not the subject.
+    pub opens_registry: bool,
 }
 
 /// A straight wall, for any partition whose sides are each within `left` or within `right`.
@@ -44,6 +46,7 @@ impl Sketch {
             items.push(format!("wall_{}_{}_{:x}_{:x}", coordinates(line.a), coordinates(line.b), left.0, right.0));
             items.extend(places("drop", drops));
         }
+        items.extend(self.opens_registry.then(|| "servers".to_owned()));
         items.join("*")
     }
 
@@ -57,6 +60,7 @@ impl Sketch {
         for (index, item) in text.split_terminator('*').enumerate() {
             match item.split('_').collect_vec()[..] {
                 _ if index >= MAX_ITEMS => return None,
+                ["servers"] => sketch.opens_registry = true,
                 ["node", id, x, y] => _ = sketch.homes.insert(NodeId(id.parse().ok()?), place(x, y)?),
                 ["drop", id, x, y] => _ = sketch.walls.last_mut()?.drops.insert(NodeId(id.parse().ok()?), place(x, y)?),
                 ["wall", ax, ay, bx, by, left, right] => sketch.walls.push(SketchedWall {

@@ -13,6 +13,7 @@ mod resizing;
 mod story;
 
 use describe::board::Section;
+use describe::calls::CallHooks;
 use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
@@ -68,6 +69,8 @@ const OWN_GLOSSARY: &[(&str, &str)] = &[
 ];
 
 impl ClusterView for Consul {
+    const CALLS: Option<CallHooks<Self>> = Some(services::describe::call_hooks());
+    const INTERVENTIONS: &'static [&'static str] = services::describe::INTERVENTIONS;
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -273,6 +276,8 @@ impl Translation for Consul {
 }
 
 impl FuzzHints for Consul {
+    const UNSAMPLED_OPTIONS: &'static [&'static str] = services::config::REMEDY_OPTIONS;
+
     const FUZZ_FORGET: bool = true;
 
     fn survives_disk_loss(world: &World<Self>, server: NodeId) -> bool {

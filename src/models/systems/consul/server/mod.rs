@@ -255,10 +255,15 @@ impl Server {
     }
 
     /// Reports to the ghost the instances that this server no longer lists as healthy.
-    fn report_dropped_instances(&mut self, ctx: &mut Ctx<'_>) {
+    /// The addresses of the service's instances whose checks pass.
+    pub fn passing_instances(&self) -> Vec<Word> {
         let request = Request::Instances { service: SERVICE.into(), passing_only: true };
-        let ReplyBody::Instances(instances) = self.raft.machine.read(&request).body else { return };
-        let healthy = instances.into_iter().map(|instance| instance.address).collect();
+        let ReplyBody::Instances(instances) = self.raft.machine.read(&request).body else { return Vec::new() };
+        instances.into_iter().map(|instance| instance.address).collect()
+    }
+
+    fn report_dropped_instances(&mut self, ctx: &mut Ctx<'_>) {
+        let healthy = self.passing_instances();
         let mut dropped = std::mem::replace(&mut self.healthy_instances, healthy);
         dropped.retain(|address| !self.healthy_instances.contains(address));
         for address in dropped.iter().filter_map(|address| Address::parse(address)) {

@@ -12,6 +12,7 @@ mod revisions;
 mod story;
 
 use describe::board::Section;
+use describe::calls::CallHooks;
 use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
@@ -60,6 +61,8 @@ const OWN_GLOSSARY: &[(&str, &str)] = &[
 ];
 
 impl ClusterView for Etcd {
+    const CALLS: Option<CallHooks<Self>> = Some(services::describe::call_hooks());
+    const INTERVENTIONS: &'static [&'static str] = services::describe::INTERVENTIONS;
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -157,6 +160,7 @@ impl Controls for Etcd {
     const SCENARIOS: &'static [(&'static str, &'static str)] = scenarios![
         "opening",
         "lock_in_line",
+        "playground",
         "leader_crash",
         "registry",
         "old_read",
@@ -180,6 +184,9 @@ impl Controls for Etcd {
         "instance_dies",
         "one_instance",
         "hot_key",
+        "retry_same_instance",
+        "without_ejection",
+        "without_breaker",
         "graceful_shutdown",
         "added_as_learner",
         "added_too_early",
@@ -193,6 +200,9 @@ impl Controls for Etcd {
         "rolling_restart",
         "slow_start",
         "retry_budget",
+        "retry_other_instance",
+        "passive_ejection",
+        "circuit_breaker",
         "modulo",
         "consistent",
         "bottleneck_moves",
@@ -264,6 +274,8 @@ impl Translation for Etcd {
 }
 
 impl FuzzHints for Etcd {
+    const UNSAMPLED_OPTIONS: &'static [&'static str] = services::config::REMEDY_OPTIONS;
+
     /// The liveness properties do not hold with a NOSPACE alarm or with two separate clusters.
     fn is_fuzzable(settings: &Settings) -> bool {
         let is_one_cluster = settings.is("initial_cluster_state", "existing");

@@ -31,3 +31,9 @@ fn properties_hold_with_elections_watches_and_maintenance() {
 fn properties_hold_with_instances_and_callers() {
     fuzz_with(SYSTEM, services::testing::FUZZ_OPTIONS, 1..21);
 }
+
+#[test]
+fn properties_hold_with_the_remedies_of_callers() {
+    let remedies = [("retry_on", "untried"), ("max_fails", "1"), ("fail_timeout", "1s"), ("breaker", "on")];
+    fuzz_with(SYSTEM, &[services::testing::FUZZ_OPTIONS, &remedies].concat(), 1..21);
+}

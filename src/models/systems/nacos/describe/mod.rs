@@ -11,6 +11,7 @@ mod story;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::calls::CallHooks;
 use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
@@ -63,6 +64,8 @@ const STORES: &[StoreMode] = &[
 ];
 
 impl ClusterView for Nacos {
+    const CALLS: Option<CallHooks<Self>> = Some(services::describe::call_hooks());
+    const INTERVENTIONS: &'static [&'static str] = services::describe::INTERVENTIONS;
     const ROLES: &'static [&'static str] = &[
         "leader",
         "follower",
@@ -283,6 +286,8 @@ impl Translation for Nacos {
 }
 
 impl FuzzHints for Nacos {
+    const UNSAMPLED_OPTIONS: &'static [&'static str] = services::config::REMEDY_OPTIONS;
+
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
 

@@ -9,7 +9,7 @@ use crate::tree::{CreateMode, ErrorCode, Request, Response};
 use crate::{Ctx, ZooKeeper};
 
 /// The parent of the instances' znodes.
-const BASE_PATH: &str = "/app";
+pub const BASE_PATH: &str = "/app";
 
 /// The instance that is registered at `path`.
 pub fn instance_address(path: &str) -> Option<Address> {

@@ -12,6 +12,7 @@ mod zxids;
 
 use checker_types::ModelKind;
 use describe::board::Section;
+use describe::calls::CallHooks;
 use describe::diagram::Diagram;
 use describe::experiments::Experiment;
 use describe::resizing::Resizing;
@@ -57,6 +58,8 @@ const OWN_GLOSSARY: &[(&str, &str)] = &[
 ];
 
 impl ClusterView for ZooKeeper {
+    const CALLS: Option<CallHooks<Self>> = Some(services::describe::call_hooks());
+    const INTERVENTIONS: &'static [&'static str] = services::describe::INTERVENTIONS;
     const ROLES: &'static [&'static str] = &[
         "leader", "follower", "looking", "old", "server", "holder", "waiter", "client", "resource", "instance",
         "database", "caller", "scaler",
@@ -253,6 +256,8 @@ impl Translation for ZooKeeper {
 }
 
 impl FuzzHints for ZooKeeper {
+    const UNSAMPLED_OPTIONS: &'static [&'static str] = services::config::REMEDY_OPTIONS;
+
     const FUZZ_STOP: bool = true;
     const FUZZ_FORGET: bool = true;
 

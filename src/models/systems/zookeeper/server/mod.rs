@@ -18,11 +18,11 @@ pub use self::read_only::ReadOnlyMode;
 use self::reads::{ServedRead, update_watches};
 use super::client::registry;
 use super::message::Message;
-use super::omissible::Omissible;
 use super::tracker::SessionTracker;
 use super::tree::{Change, DataTree, EventType, Request, Response, Txn};
 use super::watches::WatchManager;
 use super::{Config, Ctx, Input, Output, Timer, TreeZab, ZooKeeper, config};
+use sim::Omissible;
 
 /// A Zab server with the data tree as its state machine.
 pub type Replica = zab::server::Server<DataTree>;

@@ -27,7 +27,7 @@ pub use request::{CreateMode, MAX_TTL_MS, Request, Rules, Txn, validate_path};
 pub use response::{ErrorCode, Response, Stat};
 pub use syntax::parse_zxid;
 
-use crate::omissible::Omissible;
+use sim::Omissible;
 
 pub const ROOT: &str = "/";
 const CONFIG_ZNODE: &str = "/zookeeper/config";

@@ -10,8 +10,8 @@ use text::{Text, text};
 use zab::Zxid;
 
 use super::{Acl, Data};
-use crate::omissible::Omissible;
 use crate::watches::{WatchMode, WatcherType};
+use sim::Omissible;
 
 /// The longest TTL of a znode (`EphemeralType.TTL.maxValue`).
 pub const MAX_TTL_MS: u64 = (1 << 40) - 1;

@@ -8,7 +8,7 @@ use sim::Span;
 use text::{Text, text};
 
 use super::{Acl, Data, EventType, Znode};
-use crate::omissible::Omissible;
+use sim::Omissible;
 
 /// The reason for which a request fails (`KeeperException.Code`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, text::Inspect)]

@@ -8,8 +8,8 @@ use text::{Text, text};
 use zab::Zxid;
 
 use super::{Acl, AclEntry, CreateMode, Data, MAX_TTL_MS, Request, validate_path};
-use crate::omissible::Omissible;
 use crate::watches::{WatchMode, WatcherType};
+use sim::Omissible;
 
 const WATCH_MODES: &[(&str, WatchMode)] = &[
     ("data", WatchMode::Data),

@@ -6,7 +6,7 @@ use super::{
     Acl, AclEntry, CONFIG_ZNODE, Change, CreateMode, DataTree, ErrorCode, EventType, ROOT, Request, Response, Rules,
     SYSTEM_ZNODES, Stat, Txn, Znode, parent,
 };
-use crate::omissible::Omissible;
+use sim::Omissible;
 
 impl DataTree {
     /// Inserts, overwrites or removes a znode, without changing its parent.

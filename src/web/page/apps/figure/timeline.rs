@@ -17,7 +17,7 @@ use crate::model::shared_view::SharedView;
 use crate::model::subject::has_leader_track;
 use crate::runtime::driver::Driver;
 use crate::ui::panels::interval_rows::{actual_rows, interval_bars};
-use crate::ui::panels::tracks::fault_label;
+use crate::ui::panels::tracks::{call_chart, fault_label};
 use crate::ui::widgets::icons::icon;
 
 const SLIDER_STEPS: f64 = 200.0;
@@ -76,7 +76,9 @@ pub fn Timeline(TimelineProps { strings, driver, view, start, end, is_locked, on
             <div class="figure-scrubber" ref={field} style={format!("--playhead:{:.5};--range-start:{first:.5};--range-length:{length:.6}", axis.fraction_at(now))}>
                 <div class="figure-lanes" aria-hidden="true">
                     <div>
-                        if has_leader_track(view) {
+                        if view.frame.calls.is_some() {
+                            { call_chart(&timeline.calls.until(now), fraction) }
+                        } else if has_leader_track(view) {
                             { for leaders }
                         } else if let Some((_, bars)) = actual_rows(timeline, now, 1).first() {
                             { interval_bars(bars, last, bar_style) }

@@ -32,8 +32,8 @@ use crate::ui::hooks::notice_timeout::use_notice_timeout;
 use crate::ui::hooks::recording::use_recording;
 use crate::ui::live;
 use crate::ui::panels::{
-    LiveRegion, Overlay, SidePanel, TimeControls, Tooltip, dock, drawer, stage_footer, status_bar, toast, top_bar,
-    use_lesson_card,
+    LiveRegion, Overlay, SidePanel, TimeControls, Tooltip, TrafficBar, dock, drawer, stage_footer, status_bar, toast,
+    top_bar, use_lesson_card,
 };
 use crate::ui::projector::projector_panels;
 use crate::ui::stage_view::{Clock, Stage};
@@ -99,6 +99,9 @@ pub fn App(props: &AppProps) -> Html {
             <Stage driver={driver.clone()} view={view.clone()} selection={state.selection} is_playing={state.is_playing}
                 {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view && fragment::current().is_none() && !cluster::is_requested()).then(|| props.first_picture.clone())} tool={state.tool}
                 arrangement={state.arrangement.clone()} hint={state.hint().filter(|_| !is_projected)} projected={is_projected} on_intent={on_intent.clone()} />
+            if let Some(controls) = view.as_ref().and_then(|view| view.controls.traffic.clone()).filter(|_| !shows_recording) {
+                <TrafficBar {strings} {controls} on_intent={on_intent.clone()} />
+            }
             if let (true, Some(view)) = (is_projected, &view) {
                 { projector_panels(&driver, &state, view, &on_intent) }
             } else {

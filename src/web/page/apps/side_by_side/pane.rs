@@ -17,7 +17,8 @@ use crate::runtime::driver_events;
 use crate::runtime::services::AppServices;
 use crate::ui::hooks::driver_sync::use_driver_sync;
 use crate::ui::hooks::notice_timeout::use_notice_timeout;
-use crate::ui::panels::{Caption, Overlay, action_row, readout, status_sentence, toast};
+use crate::ui::panels::tracks::call_legend;
+use crate::ui::panels::{Caption, Overlay, action_row, rate_control, readout, status_sentence, toast};
 use crate::ui::stage_view::{Stage, Toolbar};
 use crate::ui::widgets::icons::icon;
 
@@ -122,7 +123,10 @@ impl Pane {
                         if let Some(selection) = state.selection.filter(|_| is_narrow && !is_presenting) {
                             { action_row(strings, view, selection, on_intent) }
                         }
-                        if !state.shows_details && !is_narrow { <Caption view={view.clone()} is_playing={state.is_playing} /> }
+                        if let Some(controls) = view.controls.traffic.as_ref().filter(|it| !it.callers.is_empty() && !is_narrow) {
+                            { rate_control(strings, controls, on_intent) }
+                            { call_legend(strings, &view.timeline.calls, view.frame.at.time) }
+                        } else if !state.shows_details && !is_narrow { <Caption view={view.clone()} is_playing={state.is_playing} /> }
                         <Toolbar {strings} view={view.clone()} tool={state.tool} has_previous_run=false hint={None} shows_all={state.shows_details} {is_narrow} on_intent={on_intent.clone()} />
                     </div>
                 }

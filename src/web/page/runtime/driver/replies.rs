@@ -54,6 +54,7 @@ impl Driver {
                 self.emit(DriverEvent::History(history));
             }
             Reply::LiveCommand { label, no_effect } => self.send_to_cluster(request.clone(), label, no_effect),
+            Reply::ScriptPair([left, right]) => self.open_side_by_side([&left, &right], self.position()),
             Reply::WhatIfs(what_ifs) => self.emit(DriverEvent::WhatIfs(what_ifs)),
             Reply::SeedOutcomes(outcomes) => {
                 if self.queries.is_sampling.get() {

@@ -85,6 +85,7 @@ impl Reader<'_> {
         self.update(&mut frame.board)?;
         self.update(&mut frame.locks)?;
         self.update(&mut frame.diagram)?;
+        self.update(&mut frame.calls)?;
         self.update(&mut frame.plan)?;
         self.update(&mut frame.status)?;
         self.update(&mut view.run)?;

@@ -110,6 +110,7 @@ impl Handler<'_> {
             Intent::StopSampling => driver.set_sampling(false),
             Intent::CompareBranches(left, right) => driver.send(Request::CompareBranches { left, right }),
             Intent::OpenSideBySide => self.open_side_by_side(),
+            Intent::ComparePolicies(policies) => driver.send(Request::ComparePolicies(policies)),
             Intent::StartFuzzing { job, first_seed } => driver.services.fuzzer.start(job, first_seed),
             Intent::StopFuzzing => driver.services.fuzzer.stop(),
             Intent::AskWhy(question) => self.ask_why(question),

@@ -25,6 +25,7 @@ mod toast;
 mod tooltip;
 mod top_bar;
 pub mod tracks;
+mod traffic;
 
 pub use caption::Caption;
 pub use dock::dock;
@@ -44,3 +45,4 @@ pub use status::{status_bar, status_sentence};
 pub use toast::toast;
 pub use tooltip::Tooltip;
 pub use top_bar::{logo, top_bar};
+pub use traffic::{TrafficBar, rate_control};

@@ -8,6 +8,7 @@ mod clock;
 mod hint_ring;
 pub mod input;
 mod legend;
+mod registry_button;
 
 use std::rc::Rc;
 
@@ -137,6 +138,7 @@ pub fn Stage(props: &StageProps) -> Html {
             if let Some(view) = view {
                 <div class="stage-overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
                     { HitTargets { view, layout: &layout, links: &links, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
+                    { registry_button::registry_button(strings, &view.frame, &layout, arrangement, on_intent) }
                     { hint.and_then(Hint::target).map(|target| hint_ring::hint_ring(view, &layout, target)) }
                     if !*is_narrow || *projected {
                         <ActionMenu view={view.clone()} layout={layout.clone()} selection={*selection} {strings} on_intent={on_intent.clone()} />

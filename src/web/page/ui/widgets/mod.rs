@@ -11,5 +11,6 @@ pub mod learn_link;
 pub mod play_button;
 pub mod qr;
 pub mod qr_path;
+pub mod select;
 pub mod stepped_slider;
 pub mod switch;

@@ -1,4 +1,4 @@
-//! A slider over a few round values, and its two uses: added latency and packet loss.
+//! A slider over a few round values, and its uses: added latency, packet loss and the rate of calls.
 
 use describe::Span;
 use ui_strings::{Strings, string_table};
@@ -7,11 +7,13 @@ use yew::{Callback, Event, Html, InputEvent, Properties, TargetCast, component, 
 
 const LATENCY_STEPS_MS: [u64; 12] = [0, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 const LOSS_STEPS_PERCENT: [u64; 12] = [0, 5, 10, 20, 30, 40, 50, 60, 70, 80, 90, 100];
+const RATE_STEPS: [u64; 14] = [0, 1, 2, 5, 10, 15, 20, 30, 50, 100, 200, 300, 500, 1_000];
 
 string_table! {
     struct SliderStrings {
         latency: "Added latency", "额外延迟";
         loss: "Packet loss", "丢包率";
+        rate: "Calls", "调用量";
     }
 }
 
@@ -39,10 +41,16 @@ pub fn loss_slider(strings: &Strings, percent: u8, on_change: Callback<u64>) -> 
     }
 }
 
+/// `on_change` gets the chosen calls per second.
+pub fn rate_slider(strings: &Strings, rate: u64, on_change: Callback<u64>) -> Html {
+    html! { <SteppedSlider label={SliderStrings::of(strings).rate} scale={Scale::Rate} value={rate} {on_change} /> }
+}
+
 #[derive(Clone, Copy, PartialEq)]
 enum Scale {
     Latency,
     Loss,
+    Rate,
 }
 
 impl Scale {
@@ -50,6 +58,7 @@ impl Scale {
         match self {
             Scale::Latency => &LATENCY_STEPS_MS,
             Scale::Loss => &LOSS_STEPS_PERCENT,
+            Scale::Rate => &RATE_STEPS,
         }
     }
 
@@ -58,6 +67,7 @@ impl Scale {
             Scale::Latency if value >= 1_000 => format!("{} s", value as f64 / 1e3),
             Scale::Latency => format!("{value} ms"),
             Scale::Loss => format!("{value} %"),
+            Scale::Rate => format!("{value}/s"),
         }
     }
 }

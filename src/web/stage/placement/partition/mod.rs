@@ -245,9 +245,9 @@ impl Layout {
     fn enclose(&mut self, id: NodeId) {
         let Some(node) = self.placements.iter_mut().find(|node| node.id == id) else { return };
         node.is_enclosed = true;
-        let padding = node.card.map_or(node.half_size.x * 0.14, |card| card.metrics.gap.y * 0.24 * self.scale);
+        let padding = node.card.map_or(node.half_size.x * 0.14, |card| card.enclosure_padding() * self.scale);
         let area = node.area().grown(padding);
-        let label = node.card.map(|card| {
+        let label = node.card.filter(|card| !card.is_row()).map(|card| {
             let h = (card.metrics.font * self.scale * 1.45).min(22.0);
             Area { x: area.x + h, y: area.y + area.h - padding + 2.0, w: area.w - 2.0 * h, h }
         });

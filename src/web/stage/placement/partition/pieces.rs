@@ -103,6 +103,10 @@ fn resize(nodes: &mut [NodePlacement], old_scale: f64, size: CardSize) {
 fn body(piece: &Piece, roster: &Roster, CardSize { metrics, scale, .. }: CardSize) -> Body {
     let area = bounds(&piece.nodes);
     let Some(zone) = piece.zone else {
+        if piece.nodes[0].is_row() {
+            return Body { area, gap: point(metrics.spacing().x, metrics.row_gap()).times(scale) };
+        }
+
         let is_dot = piece.nodes[0].card.is_none();
         // An enclosure needs space for itself, and for the links that pass around it.
         let area = if piece.is_enclosed && !is_dot { area.grown(metrics.gap.y * 0.35 * scale) } else { area };

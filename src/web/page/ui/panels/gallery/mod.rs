@@ -11,7 +11,7 @@ use picture::picture;
 use ui_strings::{Strings, fill};
 use web_sys::{HtmlElement, HtmlInputElement, KeyboardEvent};
 use worker_api::search::search;
-use worker_api::{ScenarioInfo, Subject, SystemInfo};
+use worker_api::{PLAYGROUND, ScenarioInfo, Subject, SystemInfo};
 use yew::{
     AttrValue, Callback, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with, use_mut_ref,
     use_node_ref, use_state_eq,
@@ -134,6 +134,14 @@ fn front_page(props: &GalleryProps, on_page: &Callback<Page>) -> Html {
         let is_current = current.as_ref().is_some_and(|(name, _)| *name == system.name);
         tile(Page::System(index), &system.name, &system.title, system.scenarios.len(), is_current)
     });
+    let playgrounds =
+        scenarios(catalog).filter(|(_, scenario)| scenario.name == PLAYGROUND).map(|(system, scenario)| {
+            html! {
+                <li><button onclick={open_intent(system, PLAYGROUND).on_click(on_intent)}>
+                    { picture(PLAYGROUND) }<b>{ scenario.title.as_str() }</b>
+                </button></li>
+            }
+        });
     let topics = Subject::ALL.into_iter().map(|subject| {
         let Topic { title, picture } = topic(subject, strings);
         let count = scenarios(catalog).filter(|(_, scenario)| scenario.subjects.contains(&subject)).count();
@@ -144,7 +152,7 @@ fn front_page(props: &GalleryProps, on_page: &Callback<Page>) -> Html {
             <h3>{ strings.group_start }</h3>
             <ul class="featured">{ for featured }</ul>
             <h3>{ strings.gallery_systems }<span class="muted">{ strings.gallery_systems_note }</span></h3>
-            <ul class="tiles">{ for systems }</ul>
+            <ul class="tiles">{ for systems.chain(playgrounds) }</ul>
             <h3>{ strings.gallery_topics }</h3>
             <ul class="tiles">
                 <>{ for topics }</>

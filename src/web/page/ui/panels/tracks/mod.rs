@@ -3,6 +3,7 @@
 
 mod acknowledged_writes;
 mod branches;
+mod calls;
 mod fault_editor;
 mod faults;
 mod heights;
@@ -19,6 +20,8 @@ use std::rc::Rc;
 
 use branches::branch_track;
 pub use branches::{branch_letter, branch_name, branch_origin};
+use calls::CallStrings;
+pub use calls::{call_chart, call_legend};
 use describe::Time;
 use faults::FaultTrack;
 pub use faults::{assign_fault_rows, fault_label};
@@ -93,15 +96,17 @@ pub fn Tracks(props: &TracksProps) -> Html {
     let controls = if is_measuring { ".measure-result button" } else { "button, .fault-actions" };
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, Some(controls), on_scrub);
     let shows_leader = has_leader_track(view);
+    let shows_calls = view.frame.calls.is_some();
     let max_rows = if *is_narrow { MAX_PHONE_ROWS } else { MAX_ROWS };
-    let actual = actual_rows(timeline, now, max_rows - usize::from(shows_leader));
+    let actual = actual_rows(timeline, now, max_rows - usize::from(shows_leader) - usize::from(shows_calls));
     let mut levels = level_rows(timeline);
     levels.truncate(if *is_narrow {
         0
     } else {
         MAX_ROWS_WITH_LEVELS.saturating_sub(actual.len() + usize::from(shows_leader))
     });
-    let available = TrackHeights::available(shows_leader, actual.len() + levels.len(), is_short_window);
+    let available =
+        TrackHeights::available(shows_leader, actual.len() + levels.len() + usize::from(shows_calls), is_short_window);
     let heights = TrackHeights::new(available, assign_fault_rows(&timeline.faults).1, timeline.branches.len());
     let name_column = track_names(strings, view, shows_leader, &actual, &levels, heights);
     html! {
@@ -110,6 +115,9 @@ pub fn Tracks(props: &TracksProps) -> Html {
             <div class={if is_measuring { "track-area measuring" } else { "track-area" }} ref={field.clone()} onpointerdown={on_down} onpointermove={on_move}
                 onpointerup={on_up.clone()} onpointercancel={on_up}>
                 { ruler(strings, &axis, *scale, width, timeline, now, on_intent) }
+                if shows_calls {
+                    <div class="track intervals">{ call_chart(&timeline.calls, |time| axis.fraction_at(time)) }</div>
+                }
                 if shows_leader {
                     <div class="track leaders">{ leader_bars(view, &axis, width, strings) }</div>
                 }
@@ -153,6 +161,7 @@ fn track_names(
     html! {
         <div class="track-names" aria-hidden="true">
             <span class="ruler-spacer"></span>
+            if view.frame.calls.is_some() { <span class="intervals">{ CallStrings::of(strings).calls }</span> }
             if shows_leader { <span>{ leader_terms(view, strings).leader }</span> }
             { for actual.iter().map(|(name, _)| html! { <span class="intervals" title={name.clone()}>{ name }</span> }) }
             if !view.timeline.faults.is_empty() { <span style={height_style(heights.faults)}>{ strings.track_faults }</span> }

@@ -8,6 +8,7 @@ use worker_api::frame::Position;
 use worker_api::{FaultBar, TimelineView};
 use yew::{Callback, Html, Properties, component, html, use_node_ref};
 
+use super::calls::{call_chart, call_legend};
 use super::leaders::leader_bars;
 use super::playhead::{ScrubHandlers, use_playhead, use_scrubbing};
 use super::ruler::on_ruler_key;
@@ -55,11 +56,12 @@ pub fn SlimTimeline(props: &SlimTimelineProps) -> Html {
     let on_scrub = on_intent.reform(move |(time, _): (Time, bool)| Intent::Seek(Position::at(time.min(end))));
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, None, on_scrub);
     let lane = |view: &SharedView| match subject(view) {
+        Subject::Calls => call_chart(&view.timeline.calls, |time| axis.fraction_at(time)),
         Subject::Leader => leader_bars(view, &axis, text_width, strings),
         Subject::Intervals(bars) => interval_bars(&bars, end, |from, to| axis.bar_style(from, to)),
         Subject::None => Html::default(),
     };
-    html! {
+    let slider = html! {
         <div class="slim-timeline" ref={field} role="slider" tabindex="0" aria-label={strings.timeline} aria-valuemin="0"
             aria-valuemax={(end.0 / 100_000).to_string()} aria-valuenow={(now.0 / 100_000).to_string()}
             aria-valuetext={format!("{} s", format::clock_parts(now).0)} onkeydown={on_ruler_key(on_intent)}
@@ -72,6 +74,12 @@ pub fn SlimTimeline(props: &SlimTimelineProps) -> Html {
             }
             { playhead }
         </div>
+    };
+    html! {
+        <>
+            { slider }
+            if view.frame.calls.is_some() && beside.is_none() { { call_legend(strings, &timeline.calls, now) } }
+        </>
     }
 }
 

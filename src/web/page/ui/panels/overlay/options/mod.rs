@@ -7,9 +7,8 @@ use describe::Span;
 use stage::zones::rtt_text;
 use stage::zones::strings::ZoneStrings;
 use ui_strings::{Strings, fill};
-use web_sys::HtmlSelectElement;
 use worker_api::{Diagnostic, NEW_CLUSTER, OptionView, SeededBugView};
-use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
+use yew::{Callback, Event, Html, html};
 
 use self::zones::ZoneEditor;
 use super::workload::WorkloadEditor;
@@ -17,6 +16,7 @@ use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::ui::widgets::diagnostic::diagnostic_view;
 use crate::ui::widgets::field::Field;
+use crate::ui::widgets::select::Select;
 
 pub fn options_panel(
     strings: &'static Strings,
@@ -97,39 +97,6 @@ fn option_row(option: &OptionView, has_error: bool, strings: &Strings, on_intent
        <label class={if is_changed { "option changed" } else { "option" }} key={option.name.clone()} title={format!("option {} {}", option.name, option.value)}>
            <span>{ heading }<small>{ notes }</small></span>{ field }
        </label>
-    }
-}
-
-#[derive(Properties, PartialEq)]
-struct SelectProps {
-    value: String,
-    /// As (value, label).
-    choices: Vec<(String, String)>,
-    #[prop_or_default]
-    label: Option<String>,
-    has_error: bool,
-    on_change: Callback<String>,
-}
-
-/// A drop-down list that returns to the run's value when a choice is refused.
-#[component]
-fn Select(SelectProps { value, choices, label, has_error, on_change }: &SelectProps) -> Html {
-    let select = use_node_ref();
-    {
-        let select = select.clone();
-        use_effect_with((value.clone(), choices.clone(), *has_error), move |(value, ..)| {
-            if let Some(select) = select.cast::<HtmlSelectElement>() {
-                select.set_value(value);
-            }
-        });
-    }
-    let change = on_change.reform(|event: Event| event.target_unchecked_into::<HtmlSelectElement>().value());
-    html! {
-        <select ref={select} aria-label={label.clone()} onchange={change}>
-            { for choices.iter().map(|(choice, label)| html! {
-                <option value={choice.clone()} selected={choice == value}>{ label }</option>
-            }) }
-        </select>
     }
 }
 

@@ -1,22 +1,50 @@
 //! Views of callers and instances, for any system with a registry.
 
-use describe::{CallStream, Fill, Load, LogProgress, MessageView, NodeAction, NodeView, Row, Shape, Table, TimeSeries};
+mod board;
+mod calls;
+mod controls;
+mod ring;
+mod status;
+mod story;
+
+use describe::calls::CallHooks;
+use describe::{
+    CallStream, ClusterView, Datum, Fill, Load, LogProgress, MAX_DATA, MessageView, NodeAction, NodeView, Row, Shape,
+    Table, TimeSeries,
+};
 use sim::{NodeId, Span, Time, World};
 use text::{Text, text};
 
-pub use super::board::board;
-use super::caller::{Caller, MAX_INDIVIDUAL_RATE};
-use super::histogram::{Histogram as Counted, Outcomes};
-use super::instance::{Instance, Phase};
-use super::message::Status;
-use super::scaler::Scaler;
-use super::{Application, Message, Role, ServiceSystem};
+pub use self::board::board;
+use crate::balancer::Policy;
+use crate::caller::{Caller, MAX_INDIVIDUAL_RATE};
+use crate::histogram::{Histogram as Counted, Outcomes};
+use crate::instance::{Instance, Phase};
+use crate::message::Status;
+use crate::scaler::Scaler;
+use crate::{Application, Message, Role, ServiceSystem, callers};
 
-pub const CHINESE: &str = include_str!("chinese.txt");
+pub const CHINESE: &str = include_str!("../chinese.txt");
 
-pub const LEGACY_SPELLINGS: &str = include_str!("released.txt");
+pub const LEGACY_SPELLINGS: &str = include_str!("../released.txt");
 
-pub const GLOSSARY: [(&str, &str); 5] = [
+/// See [`ClusterView::INTERVENTIONS`].
+pub const INTERVENTIONS: &[&str] = &["slowdown"];
+
+/// The factor by which the page slows an instance down.
+const SLOWDOWN: u64 = 4;
+/// With more standby instances, each appears only when it is first started.
+const MAX_SHOWN_STANDBY: u16 = 4;
+/// From this latency on, a call can be followed without slow motion, so calls are drawn one by one up to a higher rate.
+const VISIBLE_LATENCY: Span = Span::millis(100);
+const MAX_VISIBLE_RATE: u64 = 30;
+
+pub const GLOSSARY: [(&str, &str); 7] = [
+    ("circuit breaker", "After many failures it opens, and calls fail at once; it closes when a trial call succeeds"),
+    (
+        "passive ejection",
+        "A caller skips an instance for a while after calls to it have failed, without asking the registry",
+    ),
     ("instance", "One of the processes that provide a service; it gets a new address when it restarts"),
     ("caller", "A service consumer: it discovers instances through the registry and balances requests across them"),
     ("balancer", "The client-side load balancer, which picks an instance for each request"),
@@ -32,9 +60,64 @@ pub const HARMS: &[(&str, &str)] = &[
     ("slow_start_limits_traffic", "a new instance got full traffic before it had warmed up"),
 ];
 
+pub const fn call_hooks<P: ServiceSystem + ClusterView>() -> CallHooks<P> {
+    CallHooks {
+        is_subject: calls::is_subject,
+        involves_servers: calls::involves_servers,
+        view: calls::calls_view,
+        counts: |world, id| caller_on(world, id).map(|caller| caller.stats.0.total).unwrap_or_default(),
+        status: status::clauses,
+        steps: story::steps,
+        experiments: controls::experiments(),
+        controls: controls::traffic_controls,
+        repair: controls::repair,
+    }
+}
+
+/// The first caller's policy.
+fn policy<P: ServiceSystem>(world: &World<P>) -> Policy {
+    callers(world).next().map_or(P::service_config(world.config()).policy, |(_, caller)| caller.policy())
+}
+
+fn policy_label(policy: Policy) -> Text {
+    match policy {
+        Policy::RoundRobin => text!("round robin"),
+        Policy::Weighted => text!("weighted round robin"),
+        Policy::Random => text!("weighted random"),
+        Policy::LeastOutstanding => text!("least outstanding requests"),
+        Policy::TwoChoices => text!("power of two choices"),
+        Policy::Modulo => text!("modulo hashing"),
+        Policy::Consistent => text!("consistent hashing"),
+    }
+}
+
+fn local_time<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Time {
+    world.host(id).clock.monotonic(world.now())
+}
+
+fn instance_on<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Option<&Instance> {
+    match P::application(world.node(id)?)? {
+        Application::Instance(instance) => Some(instance),
+        _ => None,
+    }
+}
+
+fn caller_on<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Option<&Caller> {
+    match P::application(world.node(id)?)? {
+        Application::Caller(caller) => Some(caller),
+        _ => None,
+    }
+}
+
+/// Whether a caller's calls are drawn as flows.
+fn has_flows<P: ServiceSystem>(world: &World<P>, caller: &Caller) -> bool {
+    let is_visible = world.network_config().latency.median() >= VISIBLE_LATENCY;
+    caller.rate > if is_visible { MAX_VISIBLE_RATE } else { MAX_INDIVIDUAL_RATE }
+}
+
 /// The view of the node's application, if it has one, followed by the rows of the registry's client.
 pub fn node_view<P: ServiceSystem>(world: &World<P>, id: NodeId, client_view: NodeView) -> NodeView {
-    let now = world.host(id).clock.monotonic(world.now());
+    let now = local_time(world, id);
     let mut view = match world.node(id).and_then(P::application) {
         Some(Application::Instance(instance)) => instance_view(world, instance, now),
         Some(Application::Caller(caller)) => caller_view(world, caller, now),
@@ -42,7 +125,9 @@ pub fn node_view<P: ServiceSystem>(world: &World<P>, id: NodeId, client_view: No
         None => return client_view,
     };
     view.rows.extend(client_view.rows);
-    NodeView { endpoint: client_view.endpoint, data: client_view.data, ..view }
+    view.data.extend(client_view.data);
+    view.data.truncate(MAX_DATA);
+    NodeView { endpoint: client_view.endpoint, ..view }
 }
 
 /// The role as scripts write it.
@@ -62,12 +147,16 @@ pub fn role_view(role: Role) -> NodeView {
 
 fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: Time) -> NodeView {
     let role = if instance.is_database() { Role::Database } else { Role::Instance };
+    let config = P::service_config(world.config());
+    let index = instance.address.instance;
+    let is_bottleneck = calls::is_bottleneck(world, config.node(index));
     let (label, detail) = match instance.phase {
-        _ if instance.is_database() && !instance.waiting.is_empty() => ("database", "bottleneck"),
+        _ if instance.is_database() && (is_bottleneck || !instance.waiting.is_empty()) => ("database", "bottleneck"),
         _ if instance.is_database() => ("database", ""),
         Phase::Off => ("off", ""),
         Phase::Starting => ("starting", ""),
         Phase::Serving if instance.remaining_warm_up(now).0 > 0 => ("instance", "warming up"),
+        Phase::Serving if is_bottleneck => ("instance", "bottleneck"),
         Phase::Serving => ("instance", ""),
         Phase::Draining => ("draining", ""),
     };
@@ -75,7 +164,7 @@ fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: T
         active: instance.working.len() as u32,
         capacity: instance.capacity(),
         queued: instance.waiting.len() as u32,
-        queue_capacity: P::service_config(world.config()).backlog,
+        queue_capacity: config.backlog,
     };
     let mut rows = vec![
         Row::new("active requests", format!("{} / {}", load.active, load.capacity)),
@@ -88,13 +177,20 @@ fn instance_view<P: ServiceSystem>(world: &World<P>, instance: &Instance, now: T
         rows.extend(OUTCOMES.iter().zip(outcome_counts(&total)).map(|(outcome, number)| Row::new(*outcome, number)));
     }
     let load = (instance.phase != Phase::Off).then_some(load);
-    let status = (instance.is_database() && !instance.waiting.is_empty()).then_some(describe::board::Status::Warning);
-    NodeView { label: label.into(), detail: detail.into(), rows, load, status, ..role_view(role) }
+    let status = is_bottleneck.then_some(describe::board::Status::Warning);
+    let detail = instance.slowdown.0.map_or(detail.into(), |factor| text!("{factor}× slower"));
+    let is_unused = instance.phase == Phase::Off && !P::service_ghost(world.ghost()).has_started(index);
+    let is_idle = is_unused && config.standby > MAX_SHOWN_STANDBY && config.callers > 0;
+
+    let rate = instance.query_rate(now);
+    let database = config.database().filter(|_| rate > 0 && callers(world).any(|(_, caller)| has_flows(world, caller)));
+    let call_streams = database.map(|to| CallStream { to, rate, failing: 0 }).into_iter().collect();
+    NodeView { label: label.into(), detail, rows, call_streams, load, status, is_idle, ..role_view(role) }
 }
 
 fn caller_view<P: ServiceSystem>(world: &World<P>, caller: &Caller, now: Time) -> NodeView {
     let config = P::service_config(world.config());
-    let streams = caller.targets.iter().filter(|_| caller.rate > MAX_INDIVIDUAL_RATE).filter_map(|target| {
+    let streams = caller.targets.iter().filter(|_| has_flows(world, caller)).filter_map(|target| {
         let rate = target.sent.last_second(now);
         let stream =
             CallStream { to: config.node(target.address.instance), rate, failing: target.failing.last_second(now) };
@@ -108,23 +204,27 @@ fn caller_view<P: ServiceSystem>(world: &World<P>, caller: &Caller, now: Time) -
         Row::new("retries", caller.retries),
         Row::new("failed after retries", caller.failed),
         Row::new("late responses", caller.late_responses),
-        Row::new("balancer", Text::verbatim(config.policy.name())),
+        Row::new("balancer", Text::verbatim(caller.policy().name())),
+        Row::new(
+            "answers/s",
+            (1..=2).map(|age| caller.stats.0.recent.seconds_ago(now, age).succeeded).sum::<u64>() / 2,
+        ),
     ];
-    if world
-        .roster()
-        .ids()
-        .filter_map(|id| P::application(world.node(id)?))
-        .filter(|it| matches!(it, Application::Caller(_)))
-        .count()
-        == 1
-    {
-        rows.push(Row::new("answers/s", answers_per_second(world)));
-    }
     let known: Vec<Text> = caller.listed.iter().take(8).map(Text::data).collect();
     rows.push(Row::new("known instances", if known.is_empty() { text!("none") } else { Text::list(known) }));
     let detail = text!("{rate} req/s", rate = caller.rate);
     let listed_instances = caller.listed.iter().map(|address| config.node(address.instance)).collect();
-    NodeView { detail, rows, progress, listed_instances, call_streams: streams.collect(), ..role_view(Role::Caller) }
+    let counts = [(text!("ok"), caller.succeeded), (text!("failed"), caller.failed)];
+    let data = counts.map(|(key, count)| Datum { key, value: count.to_string() }).to_vec();
+    NodeView {
+        detail,
+        data,
+        rows,
+        progress,
+        listed_instances,
+        call_streams: streams.collect(),
+        ..role_view(Role::Caller)
+    }
 }
 
 fn scaler_view(scaler: &Scaler) -> NodeView {
@@ -157,10 +257,15 @@ pub fn node_actions<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Vec<NodeA
         Some(Application::Instance(instance)) if instance.phase == Phase::Off => {
             vec![NodeAction::new("Start", "start")]
         }
-        Some(Application::Instance(instance)) => vec![
-            NodeAction::new("Drain", "drain")
-                .disabled_if(instance.phase == Phase::Draining, "the instance is already draining"),
-        ],
+        Some(Application::Instance(instance)) => {
+            let drain = NodeAction::new("Drain", "drain")
+                .disabled_if(instance.phase == Phase::Draining, "the instance is already draining");
+            let speed = match instance.slowdown.0 {
+                Some(_) => NodeAction::new("Restore speed", "slowdown 1"),
+                None => NodeAction::new("Slow down", format!("slowdown {SLOWDOWN}")),
+            };
+            if instance.is_listening() { vec![drain, speed] } else { vec![drain] }
+        }
         Some(Application::Scaler(_)) | None => Vec::new(),
     }
 }
@@ -169,15 +274,6 @@ const OUTCOMES: [&str; 5] = ["ok", "timed out", "rejected", "failed", "to dead i
 
 fn outcome_counts(bar: &Outcomes) -> [u32; 5] {
     [bar.succeeded, bar.timed_out, bar.rejected, bar.failed, bar.to_dead_instance]
-}
-
-/// The rate of successful requests of all callers, over about the last two seconds.
-fn answers_per_second<P: ServiceSystem>(world: &World<P>) -> u64 {
-    let Some(TimeSeries { bucket_width, buckets, .. }) = time_series(world).into_iter().next() else { return 0 };
-    let complete = world.now().0 / bucket_width.0;
-    let count = (Span::seconds(2).0 / bucket_width.0).min(complete).max(1);
-    let recent = buckets.iter().take(complete as usize).skip(complete.saturating_sub(count) as usize);
-    recent.map(|bucket| u64::from(bucket[0])).sum::<u64>() * Span::seconds(1).0 / (count * bucket_width.0)
 }
 
 /// Request outcomes over time, summed over all instances.

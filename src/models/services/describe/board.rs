@@ -2,13 +2,14 @@
 
 use describe::board::{Cell, HashRing, Section, Status, TableRow};
 use sim::random::mix;
-use sim::{NodeId, Time, World};
+use sim::{NodeId, World};
 use text::{Text, text};
 
-use super::balancer::Policy;
-use super::caller::{Caller, MAX_INDIVIDUAL_RATE};
-use super::instance::{Instance, KEY_COUNT, Phase};
-use super::{Application, ServiceSystem, callers};
+use super::{instance_on, local_time, policy, policy_label};
+use crate::balancer::Policy;
+use crate::caller::{Caller, MAX_INDIVIDUAL_RATE};
+use crate::instance::{Instance, KEY_COUNT, Phase};
+use crate::{ServiceSystem, callers};
 
 const MAX_INSTANCE_ROWS: usize = 10;
 /// The number of keys that are drawn on the ring, and that are listed for modulo hashing.
@@ -24,7 +25,7 @@ pub fn board<P: ServiceSystem>(world: &World<P>) -> Vec<Section> {
     let mut sections = vec![instance_section(world)];
     if config.callers > 0 {
         let first = callers(world).next().map(|(_, caller)| caller);
-        match config.policy {
+        match policy(world) {
             Policy::Consistent => sections.push(ring_section(world, first)),
             Policy::Modulo => sections.push(modulo_section(world, first)),
             _ => {}
@@ -32,29 +33,6 @@ pub fn board<P: ServiceSystem>(world: &World<P>) -> Vec<Section> {
         sections.push(caller_section(world));
     }
     sections
-}
-
-fn policy_label(policy: Policy) -> Text {
-    match policy {
-        Policy::RoundRobin => text!("round robin"),
-        Policy::Weighted => text!("weighted round robin"),
-        Policy::Random => text!("weighted random"),
-        Policy::LeastOutstanding => text!("least outstanding requests"),
-        Policy::TwoChoices => text!("power of two choices"),
-        Policy::Modulo => text!("modulo hashing"),
-        Policy::Consistent => text!("consistent hashing"),
-    }
-}
-
-fn local_time<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Time {
-    world.host(id).clock.monotonic(world.now())
-}
-
-fn instance_on<P: ServiceSystem>(world: &World<P>, id: NodeId) -> Option<&Instance> {
-    match P::application(world.node(id)?)? {
-        Application::Instance(instance) => Some(instance),
-        _ => None,
-    }
 }
 
 /// An instance's state, and whether the callers' lists agree with it.
@@ -135,7 +113,7 @@ fn instance_section<P: ServiceSystem>(world: &World<P>) -> Section {
         );
     }
     Section::table(text!("Load balancer"), &["instance", "status", "load", "req/s", "errors"], rows)
-        .with_note(policy_label(config.policy))
+        .with_note(policy_label(policy(world)))
         .truncated(MAX_INSTANCE_ROWS)
 }
 

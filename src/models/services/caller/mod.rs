@@ -1,14 +1,22 @@
 //! A caller: sends requests to the instances that the registry lists, with a timeout and a retry budget.
 
+pub mod breaker;
+mod choice;
+mod ejection;
+mod stats;
+
 use std::collections::VecDeque;
 
-use sim::{Completion, Event, NodeId, OperationId, Span, Time, Unhashed};
+use sim::{Completion, Event, NodeId, Omissible, OperationId, Span, Time, Unhashed};
 use text::Text;
 
-use super::balancer::{Balancer, Endpoint};
-use super::instance::KEY_COUNT;
-use super::message::{CHANNEL, Status};
-use super::{
+use self::breaker::Breaker;
+use self::ejection::PeerHealth;
+use self::stats::{RateCounter, Stats};
+use crate::balancer::{Balancer, Endpoint, Policy};
+use crate::instance::KEY_COUNT;
+use crate::message::{CHANNEL, Status};
+use crate::{
     Address, AttemptOutcome, Config, Ctx, Input, Message, Operation, Output, Response, Services, Timer, config,
 };
 
@@ -48,6 +56,8 @@ pub struct Caller {
     pub failed: u64,
     /// Responses that arrived after their attempt had timed out.
     pub late_responses: u64,
+    pub breaker: Omissible<Option<Breaker>>,
+    pub stats: Unhashed<Stats>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -62,34 +72,7 @@ pub struct Target {
     /// The rates of attempts and of failed attempts.
     pub sent: RateCounter,
     pub failing: RateCounter,
-}
-
-/// Counts events per second.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub struct RateCounter {
-    second: u64,
-    current: u32,
-    previous: u32,
-}
-
-impl RateCounter {
-    fn increment(&mut self, now: Time) {
-        let second = now.0 / 1_000_000;
-        if second != self.second {
-            self.previous = if second == self.second + 1 { self.current } else { 0 };
-            (self.second, self.current) = (second, 0);
-        }
-        self.current += 1;
-    }
-
-    /// The count of the last complete second.
-    pub fn last_second(&self, now: Time) -> u32 {
-        match (now.0 / 1_000_000).saturating_sub(self.second) {
-            0 => self.previous,
-            1 => self.current,
-            _ => 0,
-        }
-    }
+    health: Omissible<PeerHealth>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -104,11 +87,26 @@ struct Attempt {
     address: Address,
     key: u16,
     started_at: Time,
-    /// The number of earlier attempts of this request.
-    retry_count: u32,
+    progress: Progress,
     operation: Option<OperationId>,
     is_sent: bool,
     has_ended: bool,
+}
+
+/// The state that a request passes from one attempt to the next.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+struct Progress {
+    /// The number of earlier attempts.
+    retry_count: u32,
+    /// The instances that a retry skips, one bit each.
+    tried: Omissible<u128>,
+    called_at: Unhashed<Time>,
+}
+
+impl Progress {
+    fn has_tried(self, address: Address) -> bool {
+        self.tried.0 >> address.instance & 1 == 1
+    }
 }
 
 impl Caller {
@@ -133,6 +131,8 @@ impl Caller {
             retries: 0,
             failed: 0,
             late_responses: 0,
+            breaker: Omissible(config.remedies.0.has_breaker.then_some(Breaker::CLOSED)),
+            stats: Unhashed::default(),
         };
         caller.set_rate(config.rate, ctx);
         if config.bugs.balancer_remembers {
@@ -163,6 +163,7 @@ impl Caller {
                 self.call(Some(operation), ctx);
             }
             Event::Input(Input::Rate(rate)) => self.set_rate(rate, ctx),
+            Event::Input(Input::Balancer(policy)) => self.set_policy(policy),
             Event::Connected { peer, .. } => self.on_link(peer, LinkState::Connected, ctx),
             Event::Disconnected { peer, .. } => self.on_link(peer, LinkState::Closed, ctx),
             _ => {}
@@ -178,6 +179,21 @@ impl Caller {
             }
             None => ctx.cancel_timer(Timer::Call),
         }
+    }
+
+    pub fn policy(&self) -> Policy {
+        self.config.policy
+    }
+
+    fn set_policy(&mut self, policy: Policy) {
+        self.config.policy = policy;
+        self.balancer = Balancer::new(policy);
+        self.balancer.set_endpoints(&self.endpoints);
+    }
+
+    /// The addresses that the balancer chooses from.
+    pub fn addresses(&self) -> Vec<Address> {
+        self.targets.iter().map(|target| target.address).collect()
     }
 
     /// Replaces the instance list, ignoring unknown addresses. An instance without a weight gets [`Config::weight`].
@@ -206,12 +222,14 @@ impl Caller {
     /// Copies the instance list and its weights to the load balancer.
     fn refresh_balancer(&mut self, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
+        let addresses = self.addresses();
+        self.stats.0.record_list(addresses, &self.listed);
+
         let mut previous: Vec<(Target, Endpoint)> = self.targets.drain(..).zip(self.endpoints.drain(..)).collect();
         for (&address, &weight) in self.listed.iter().zip(&self.weights) {
             let known = previous.iter().position(|(target, _)| target.address == address);
             let (target, endpoint) = known.map(|index| previous.swap_remove(index)).unwrap_or_else(|| {
                 let discovered_at = (address.incarnation > 0).then_some(now);
-                let id = u64::from(address.instance) << 48 | address.incarnation;
                 let target = Target {
                     address,
                     discovered_at,
@@ -220,8 +238,9 @@ impl Caller {
                     allowance: 0,
                     sent: RateCounter::default(),
                     failing: RateCounter::default(),
+                    health: Omissible::default(),
                 };
-                (target, Endpoint { id, ..Endpoint::default() })
+                (target, Endpoint { id: address.endpoint_id(), ..Endpoint::default() })
             });
             self.targets.push(target);
             self.endpoints.push(Endpoint { weight, ..endpoint });
@@ -238,71 +257,45 @@ impl Caller {
         self.attempts.back().map(|attempt| (attempt.address, attempt.key))
     }
 
-    /// The progress of an instance's slow start in thousandths, or `None` once it has ended.
-    pub fn slow_start_progress(&self, target: &Target, now: Time) -> Option<u64> {
-        let elapsed = now.since(target.discovered_at?).0 * 1_000;
-        elapsed.checked_div(self.config.warm_up.0).filter(|share| *share < 1_000)
-    }
-
-    /// The targets that may get the next request: all but those that have used up their slow-start allowance.
-    fn eligible(&self, now: Time) -> Vec<u32> {
-        let is_eligible = |index: &u32| {
-            let target = &self.targets[*index as usize];
-            let is_new = self.slow_start_progress(target, now).is_some() && !self.config.bugs.no_slow_start;
-            !is_new || (target.requests_sent + 1) * 1_000 <= target.allowance
-        };
-        (0..self.targets.len() as u32).filter(is_eligible).collect()
-    }
-
     fn call(&mut self, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         self.calls += 1;
         self.retry_budget = (self.retry_budget + 1).min(RETRY_BURST * REQUESTS_PER_RETRY);
         let is_hot = self.config.has_hot_key && ctx.random("hot", 2) == 0;
         let key = if is_hot { 0 } else { ctx.random("key", KEY_COUNT) as u16 };
-        self.send_attempt(key, 0, operation, ctx);
+        let progress = Progress { called_at: Unhashed(ctx.monotonic()), ..Progress::default() };
+        self.send_attempt(key, progress, operation, ctx);
     }
 
-    fn send_attempt(&mut self, key: u16, retry_count: u32, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
+    fn send_attempt(&mut self, key: u16, mut progress: Progress, operation: Option<OperationId>, ctx: &mut Ctx<'_>) {
         let now = ctx.monotonic();
-        let mut eligible = self.eligible(now);
-        let has_choice = !eligible.is_empty();
-        if !has_choice {
-            eligible = (0..self.targets.len() as u32).collect();
+        if self.breaker.0.is_some_and(|breaker| !breaker.allows_attempt(now)) {
+            return self.fail(operation, "circuit breaker open", ctx);
         }
-        let sample = |bound| ctx.random("balancer", bound);
-        let Some(index) = self.balancer.choose(&mut self.endpoints, &eligible, u64::from(key), sample) else {
-            self.fail(operation, "no instances available", ctx);
-            return;
+        let Some(index) = self.choose_target(key, progress, ctx) else {
+            return self.fail(operation, "no instances available", ctx);
         };
-        if has_choice {
-            let even = 1_000 / eligible.len() as u64;
-            for index in 0..self.targets.len() {
-                let slow_start_progress = self.slow_start_progress(&self.targets[index], now).unwrap_or(1_000);
-                let target = &mut self.targets[index];
-                target.even_share += even;
-                target.allowance += even * slow_start_progress / 1_000;
-            }
-            let target = &mut self.targets[index as usize];
-            target.requests_sent += 1;
-            let (address, respects_warm_up) =
-                (target.address, target.requests_sent * 1_000 <= target.even_share / 2 + 3_000);
-            if self
-                .slow_start_progress(&self.targets[index as usize], now)
-                .is_some_and(|slow_start_progress| slow_start_progress < 500)
-            {
-                ctx.output(Output::SentToNewInstance { address, respects_warm_up });
-            }
-        }
-        self.endpoints[index as usize].outstanding += 1;
-        let target = &mut self.targets[index as usize];
+
+        self.endpoints[index].outstanding += 1;
+        let target = &mut self.targets[index];
         target.sent.increment(now);
         let address = target.address;
         self.last_number += 1;
+
+        if self.config.remedies.0.skips_tried_instances {
+            progress.tried.0 |= 1 << address.instance;
+        }
+        if let Some(ejection) = self.config.remedies.0.ejection {
+            target.health.0.on_chosen(ejection, now);
+        }
+        if let Some(breaker) = &mut self.breaker.0 {
+            breaker.on_sent(self.last_number);
+        }
+
         self.attempts.push_back(Attempt {
             address,
             key,
             started_at: now,
-            retry_count,
+            progress,
             operation,
             is_sent: false,
             has_ended: false,
@@ -375,10 +368,50 @@ impl Caller {
             if status != AttemptOutcome::Succeeded {
                 self.targets[index].failing.increment(ctx.monotonic());
             }
+            self.update_health(index, status, ctx);
         }
+        self.update_breaker(number, status, ctx);
+
         let latency_micros = ctx.monotonic().since(attempt.started_at).0 as u32;
         ctx.output(Output::CallEnded { address: attempt.address, status, latency_micros });
         Some(attempt)
+    }
+
+    fn update_health(&mut self, index: usize, outcome: AttemptOutcome, ctx: &mut Ctx<'_>) {
+        if self.config.remedies.0.ejection.is_none() {
+            return;
+        }
+
+        let now = ctx.monotonic();
+        let was_ejected = self.is_ejected(&self.targets[index], now);
+        self.targets[index].health.0.record(outcome, now);
+
+        let template = match (was_ejected, self.is_ejected(&self.targets[index], now)) {
+            (false, true) => "{0} ejects {1} after a failed attempt",
+            (true, false) => "{1} has answered a trial, so {0} uses it again",
+            _ => return,
+        };
+        ctx.note(template, [ctx.me().into(), self.config.node(self.targets[index].address.instance).into()]);
+    }
+
+    fn update_breaker(&mut self, attempt: u64, outcome: AttemptOutcome, ctx: &mut Ctx<'_>) {
+        let Some(breaker) = &mut self.breaker.0 else { return };
+        let before = *breaker;
+        breaker.record(attempt, outcome != AttemptOutcome::Succeeded, ctx.monotonic());
+
+        let template = match (before, *breaker) {
+            (Breaker::Closed { .. }, Breaker::Open { .. }) => {
+                "{0} opens its circuit breaker, because half of its attempts fail"
+            }
+            (Breaker::HalfOpen { .. }, Breaker::Open { .. }) => {
+                "{0}'s trial call fails, so its circuit breaker opens again"
+            }
+            (Breaker::HalfOpen { .. }, Breaker::Closed { .. }) => {
+                "{0}'s trial call succeeds, so its circuit breaker closes"
+            }
+            _ => return,
+        };
+        ctx.note(template, [ctx.me().into()]);
     }
 
     fn on_response(&mut self, number: u64, status: Status, ctx: &mut Ctx<'_>) {
@@ -394,6 +427,8 @@ impl Caller {
         match status {
             Status::Done => {
                 self.succeeded += 1;
+                let now = ctx.monotonic();
+                self.stats.0.record_success(now.since(attempt.progress.called_at.0), now);
                 if let Some(operation) = attempt.operation {
                     self.unanswered.0.retain(|other| *other != operation);
                     ctx.complete(operation, Completion::Ok(Response(attempt.address)));
@@ -433,25 +468,32 @@ impl Caller {
     }
 
     fn retry_or_fail(&mut self, attempt: Attempt, reason: &'static str, ctx: &mut Ctx<'_>) {
-        let has_budget = self.retry_budget >= REQUESTS_PER_RETRY || self.config.bugs.no_retry_budget;
-        if attempt.retry_count >= self.config.retries || !has_budget {
-            self.fail(attempt.operation, reason, ctx);
-            return;
+        let Attempt { key, mut progress, operation, .. } = attempt;
+        let is_budgeted = !self.config.remedies.0.has_no_retry_budget;
+        let has_budget = self.retry_budget >= REQUESTS_PER_RETRY || self.config.bugs.no_retry_budget || !is_budgeted;
+        let has_tried_all =
+            !progress.tried.is_default() && self.targets.iter().all(|target| progress.has_tried(target.address));
+        let is_tripped = self.breaker.0.is_some_and(|breaker| !breaker.is_closed());
+        if progress.retry_count >= self.config.retries || !has_budget || has_tried_all || is_tripped {
+            return self.fail(operation, reason, ctx);
         }
-        self.retry_budget = self.retry_budget.saturating_sub(REQUESTS_PER_RETRY);
+
         self.retries += 1;
-        let (retries, calls) = (self.retries, self.calls);
-        ctx.output(Output::Retried {
-            retries,
-            calls,
-            is_within_budget: retries * REQUESTS_PER_RETRY <= calls + RETRY_BURST * REQUESTS_PER_RETRY,
-        });
-        self.send_attempt(attempt.key, attempt.retry_count + 1, attempt.operation, ctx);
+        if is_budgeted {
+            self.retry_budget = self.retry_budget.saturating_sub(REQUESTS_PER_RETRY);
+            let Caller { retries, calls, .. } = *self;
+            let is_within_budget = retries * REQUESTS_PER_RETRY <= calls + RETRY_BURST * REQUESTS_PER_RETRY;
+            ctx.output(Output::Retried { retries, calls, is_within_budget });
+        }
+
+        progress.retry_count += 1;
+        self.send_attempt(key, progress, operation, ctx);
     }
 
     /// Ends a request. It is indeterminate if any of its attempts was sent and not answered.
     fn fail(&mut self, operation: Option<OperationId>, reason: &'static str, ctx: &mut Ctx<'_>) {
         self.failed += 1;
+        self.stats.0.record_failure(ctx.monotonic());
         if let Some(operation) = operation {
             let may_be_served = self.unanswered.0.contains(&operation);
             self.unanswered.0.retain(|other| *other != operation);
