@@ -17,10 +17,12 @@ mod summary;
 mod tests;
 mod transport;
 
+use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
-use live::{Cluster, FrontEnd, Listener, MessageNames, OutputHandler, Relays};
+use live::{Cluster, FrontEnd, Listener, MessageNames, OutputHandler, Relays, WatchEvent};
+use sim::NodeId;
 use tokio::sync::mpsc;
 
 use link::Link;
@@ -56,6 +58,10 @@ impl FrontEnd for EtcdApi {
 
     fn default_options(&self) -> &'static [(&'static str, &'static str)] {
         &[("clients", "0")]
+    }
+
+    fn watch_events(&self, world: &dyn Any, member: NodeId, relay: NodeId) -> Vec<WatchEvent> {
+        world.downcast_ref().map(|world| summary::watch_events(world, member, relay)).unwrap_or_default()
     }
 
     fn start(&self, cluster: Cluster, listeners: Vec<Listener>) -> OutputHandler {

@@ -1,9 +1,10 @@
 //! Describes requests and messages to `live`, which aims faults at them.
 
-use etcd::relay::{Call, Input, StreamRequest};
+use etcd::relay::{Call, Input, StreamRequest, StreamResponse};
 use etcd::store::Request;
-use live::{MessageNames, RequestSummary};
-use sim::{Settings, Span};
+use etcd::{Etcd, Message};
+use live::{MessageNames, RequestSummary, WatchEvent};
+use sim::{NodeId, Settings, Span, World};
 
 use crate::link::Link;
 
@@ -34,6 +35,16 @@ pub const MESSAGES: MessageNames = MessageNames {
         "Drain",
     ],
 };
+
+pub fn watch_events(world: &World<Etcd>, member: NodeId, relay: NodeId) -> Vec<WatchEvent> {
+    let events = world.network().in_flight(member, relay).filter_map(|message| {
+        let Message::StreamResponse { response: StreamResponse::Events { events, .. }, .. } = &**message.body else {
+            return None;
+        };
+        Some(WatchEvent { id: message.id.packed(), key: String::from_utf8_lossy(&events.first()?.kv.key).into_owned() })
+    });
+    events.collect()
+}
 
 /// Returns `None` for an input that gets no response, or that only tidies up.
 pub fn summarize(input: &Input, link: &Link) -> Option<RequestSummary> {

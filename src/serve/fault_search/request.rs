@@ -1,17 +1,23 @@
 //! Names requests so that they can be recognised in another run.
 
-use sim::Span;
+use sim::{Span, Time};
+
+/// The operation under which a watch event is logged.
+pub const WATCH_EVENT: &str = "event";
 
 /// A longer path segment that has a digit is taken to be generated.
 const MAX_LITERAL_SEGMENT: usize = 8;
 const MAX_SEGMENT: usize = 40;
 const MAX_SEGMENTS: usize = 8;
 
-/// A request of the application.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// A request of the application, or a watch event that was sent to it.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Request {
     /// The application's node, such as `c1`.
     pub client: String,
+    /// The other end of the connection.
+    pub member: String,
+    pub sent_at: Time,
     pub operation: String,
     /// The operation and its masked key, such as `create /lock/*`.
     pub label: String,
@@ -24,7 +30,11 @@ impl Request {
     /// A read. `key` is empty if the operation has none.
     pub fn new(client: &str, operation: &str, key: &str) -> Request {
         let label = if key.is_empty() { operation.to_owned() } else { format!("{operation} {}", mask(key)) };
-        Request { client: client.into(), operation: operation.into(), label, is_write: false, expires_after: None }
+        Request { client: client.into(), operation: operation.into(), label, ..Request::default() }
+    }
+
+    pub fn is_event(&self) -> bool {
+        self.operation == WATCH_EVENT
     }
 }
 
@@ -49,6 +59,12 @@ pub struct Trigger {
     pub pattern: String,
     /// Counts the client's matching requests, from 1.
     pub nth: u32,
+}
+
+impl Trigger {
+    pub fn is_event(&self) -> bool {
+        self.pattern.split(' ').next() == Some(WATCH_EVENT)
+    }
 }
 
 /// Finds a trigger's request among those of a run.

@@ -23,6 +23,8 @@ pub trait FrontEnd: Sync {
     fn required_options(&self) -> &'static [(&'static str, &'static str)] {
         &[]
     }
+    /// The watch events that are in flight from a member to a relay. `world` is the system's `World`.
+    fn watch_events(&self, world: &dyn Any, member: NodeId, relay: NodeId) -> Vec<WatchEvent>;
     /// Spawns the tasks that serve `listeners`. Called once, inside a tokio runtime.
     fn start(&self, cluster: Cluster, listeners: Vec<Listener>) -> OutputHandler;
 }
@@ -67,6 +69,14 @@ pub struct RequestSummary {
     pub reply: &'static str,
     /// If it opens a session or a lease: the silence after which that has certainly expired.
     pub expires_after: Option<Span>,
+}
+
+/// Describes a message that notifies a watch.
+pub struct WatchEvent {
+    /// The packed packet id.
+    pub id: u64,
+    /// The first key that has changed.
+    pub key: String,
 }
 
 /// An address at which one application reaches a member.

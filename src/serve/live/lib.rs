@@ -30,7 +30,7 @@ mod validation;
 
 pub use cluster::Cluster;
 pub use connection::Connection;
-pub use front_end::{Endpoint, FrontEnd, MessageNames, OutputHandler, Relays, RequestSummary};
+pub use front_end::{Endpoint, FrontEnd, MessageNames, OutputHandler, Relays, RequestSummary, WatchEvent};
 pub use listener::Listener;
 pub use recording::RECORDED_BY;
 pub use server::{Advertised, Server, Setup, StartError};

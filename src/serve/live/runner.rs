@@ -101,7 +101,7 @@ impl Runner {
                 Request::Input { relay, input, summary } => {
                     self.execute_input(relay, input);
                     if let Some(summary) = summary {
-                        self.injector.observe(relay, &summary, &self.info.roster, self.engine.position().time);
+                        self.injector.observe(relay, &summary, self.engine.position().time);
                         self.inject_due_fault();
                     }
                 }
@@ -127,6 +127,7 @@ impl Runner {
             let stop = self.next_deadline().map_or(now, |deadline| deadline.min(now));
             if self.engine.next_event_time().is_some_and(|next| next <= stop) {
                 self.engine.step();
+                self.injector.observe_events(&*self.engine);
                 self.inject_due_fault();
                 if self.jobs.iter().any(|job| job.is_ready(&*self.engine)) {
                     self.poll_jobs();
@@ -142,7 +143,7 @@ impl Runner {
     }
 
     fn inject_due_fault(&mut self) {
-        let Some(lines) = self.injector.take_due(&*self.engine, &self.info.roster) else { return };
+        let Some(lines) = self.injector.take_due(&*self.engine) else { return };
         match validation::parse_lines(&lines) {
             Ok(script) => self.start_job(script, None),
             Err(error) => (self.info.warn)(&format!("a fault was dropped: {}", error.message)),

@@ -153,7 +153,7 @@ impl Server {
             file: setup.record_to.as_ref().map(|path| path.display().to_string()),
         };
         tokio::spawn(control.serve(control_socket, setup.page.clone()));
-        let injector = Injector::new(setup.faults.unwrap_or_default());
+        let injector = Injector::new(setup.faults.unwrap_or_default(), setup.front_end, info.clone());
         let mut runner = Runner::new(engine, info, recording, injector, is_hashing, status_sender, on_output);
         let thread = thread::spawn(move || {
             runner.start_job(script, None);

@@ -23,7 +23,7 @@ use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use live::{Cluster, FrontEnd, Listener, MessageNames, OutputHandler, Relays};
+use live::{Cluster, FrontEnd, Listener, MessageNames, OutputHandler, Relays, WatchEvent};
 use sim::{NodeId, Protocol};
 use zookeeper::relay::Command;
 use zookeeper::{Output, ZooKeeper};
@@ -65,6 +65,10 @@ impl FrontEnd for ZooKeeperApi {
 
     fn default_options(&self) -> &'static [(&'static str, &'static str)] {
         &[("clients", "0")]
+    }
+
+    fn watch_events(&self, world: &dyn Any, member: NodeId, relay: NodeId) -> Vec<WatchEvent> {
+        world.downcast_ref().map(|world| summary::watch_events(world, member, relay)).unwrap_or_default()
     }
 
     fn start(&self, cluster: Cluster, listeners: Vec<Listener>) -> OutputHandler {

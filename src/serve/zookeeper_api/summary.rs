@@ -1,11 +1,11 @@
 //! Describes requests and messages to `live`, which aims faults at them.
 
-use live::{MessageNames, RequestSummary};
-use sim::{Settings, Span};
+use live::{MessageNames, RequestSummary, WatchEvent};
+use sim::{NodeId, Settings, Span, World};
 use zab::Call;
-use zookeeper::Config;
 use zookeeper::relay::{Command, Handshake};
 use zookeeper::tree::Request;
+use zookeeper::{Config, Message, ZooKeeper};
 
 use crate::pool::Route;
 
@@ -31,6 +31,14 @@ pub const MESSAGES: MessageNames = MessageNames {
         "Drain",
     ],
 };
+
+pub fn watch_events(world: &World<ZooKeeper>, member: NodeId, relay: NodeId) -> Vec<WatchEvent> {
+    let events = world.network().in_flight(member, relay).filter_map(|message| {
+        let Message::Event { path, .. } = &**message.body else { return None };
+        Some(WatchEvent { id: message.id.packed(), key: path.to_string() })
+    });
+    events.collect()
+}
 
 /// Returns `None` for a ping and a disconnect.
 pub fn summarize(command: &Command, route: Route, settings: &Settings) -> Option<RequestSummary> {

@@ -4,15 +4,20 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::{env, fs};
 
+use engine::script::Script;
 use serde_json::Value;
 
 use crate::command_line::{json, netsplit};
 
-/// `call PATH BODY` posts to the first member's gateway, and prints the response if it is a success.
-const CALL: &str = r#"call() {
-    address=${NETSPLIT_ENDPOINTS%%,*}
+/// `call PATH BODY` posts to the gateway of `$member` or the first member, and prints the response if it is a success.
+/// `post` leaves the response in file descriptor 3.
+const CALL: &str = r#"post() {
+    address=${member:-${NETSPLIT_ENDPOINTS%%,*}}
     exec 3<>/dev/tcp/${address%:*}/${address#*:}
     printf 'POST /v3/%s HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s' "$1" ${#2} "$2" >&3
+}
+call() {
+    post "$@"
     grep '"header"' <&3
 }
 "#;
@@ -51,6 +56,15 @@ fn a_retry_that_writes_twice_is_found_and_its_command_and_recording_repeat_it() 
     let recording = failure["recording"].as_str().expect("a path");
     let transcript = String::from_utf8(netsplit(&["play", recording]).stdout).expect("text");
     assert!(transcript.contains("as recorded") && transcript.contains("`put x` was lost"), "{transcript}");
+
+    assert_eq!((&failure["control_runs"], &failure["control_failures"]), (&2.into(), &0.into()));
+    assert_eq!(failure["requests_after"][0]["request"], "put x");
+    let text = fs::read_to_string(recording).expect("a file");
+    let parsed = Script::parse(&text).expect("a script");
+    assert!(parsed.title.starts_with("The command exited with code 1 when the reply"), "{text}");
+    let playhead = parsed.playhead.expect("a playhead").to_script();
+    assert!(text.contains(&format!("at {playhead}\nsay \"Fault: ")), "{text}");
+
     let command = failure["command"].as_str().expect("a command").replacen("netsplit", "\"$0\"", 1);
     let mut shell = Command::new("sh");
     shell.args(["-c", &command, env!("CARGO_BIN_EXE_netsplit")]).current_dir(&folder);
@@ -66,6 +80,61 @@ fn a_retry_that_writes_twice_is_found_and_its_command_and_recording_repeat_it() 
 }
 
 #[test]
+fn untried_single_faults_make_the_search_incomplete() {
+    let flags = ["--jobs", "1", "--timeout", "120", "--time-limit", "600", "--only", "lose-reply,expire"];
+    let (report, code) = test_script(&folder("test-incomplete"), &flags, r#"call lease/grant '{"TTL": 700}'; true"#);
+    assert_eq!((code, &report["verdict"]), (Some(3), &"incomplete".into()), "{report}");
+    assert_eq!(report["says"], "no run failed, but the search tried only 1 of 2 single faults; never tried: expire");
+    assert_eq!(report["coverage"][1]["untried"], 1);
+    assert!(report["seconds_needed"].as_f64() > Some(700.0), "{report}");
+}
+
+#[test]
+fn a_watch_that_resumes_without_a_revision_misses_the_lost_event() {
+    // The first event must be that of the first put, at revision 2.
+    let script = |resumption: &str| {
+        format!(
+            r#"await() {{ while read -r line <&3; do [[ $line = *$1* ]] && return; done; false; }}
+            watch() {{
+                member=${{NETSPLIT_ENDPOINTS##*,}} post watch '{{"create_request": {{"key": "eA=="'"$1"'}}}}'
+                await created && ({PUT}) && await events
+            }}
+            watch || until watch '{resumption}'; do :; done
+            [[ $line = *'"mod_revision":"2"'* ]]"#
+        )
+    };
+    let folder = folder("test-watch");
+    let flags = ["--jobs", "1", "--runs", "1", "--repeat", "1", "--timeout", "120", "--only", "lose-event"];
+
+    let (report, code) = test_script(&folder, &flags, &script(""));
+    assert_eq!(report["failure"]["faults"][0]["fault"], "lose-event c1 event x #1", "{report}");
+    assert_eq!(code, Some(1), "{report}");
+
+    let (report, code) = test_script(&folder, &flags, &script(r#", "start_revision": 2"#));
+    assert_eq!(code, Some(0), "{report}");
+}
+
+#[test]
+fn a_lagging_member_serves_a_stale_read() {
+    let read = r#"member=${NETSPLIT_ENDPOINTS##*,} call kv/range '{"key": "eA==", "serializable": true}'"#;
+    let script = format!("{PUT} sleep 0.2; {read} | grep -v kvs");
+    let (report, code) = test_script(&folder("test-lag"), &["--fault", "lag c1 put x #1 on n3 for 600s"], &script);
+    assert_eq!(code, Some(0), "{report}");
+}
+
+#[test]
+fn a_command_that_also_fails_in_a_control_run_is_flaky() {
+    // It fails from its third run on, which is the first with a fault.
+    let folder = folder("test-flaky");
+    let script = format!("{PUT} cd '{}'; echo >>runs; (( $(wc -l <runs) < 3 ))", folder.display());
+    fs::write(folder.join("runs"), "").expect("a file");
+
+    let (report, code) = test_script(&folder, &["--jobs", "1", "--repeat", "1", "--timeout", "120"], &script);
+    assert_eq!((code, &report["verdict"]), (Some(3), &"flaky".into()), "{report}");
+    assert_eq!((&report["failure"]["control_failures"], &report["failure"]["command"]), (&1.into(), &Value::Null));
+}
+
+#[test]
 fn an_expiry_lets_the_reply_through_and_ends_the_lease() {
     let script = r#"call lease/grant '{"TTL": 1, "ID": 7}' && call lease/timetolive '{"ID": 7}' | grep '"TTL":"-1"'"#;
     let flags = ["--option", "election_timeout=500ms", "--fault", "expire c1 lease grant #1 for 2s"];
@@ -75,7 +144,13 @@ fn an_expiry_lets_the_reply_through_and_ends_the_lease() {
 
 #[test]
 fn crashes_and_isolations_are_injected_and_healed() {
-    for (kind, healing) in [("crash-before", "restart n"), ("crash-after", "restart n"), ("isolate", "rejoin c1")] {
+    for (kind, healing) in [
+        ("crash-before", "restart n"),
+        ("crash-after", "restart n"),
+        ("isolate", "rejoin c1"),
+        ("crash-member", "restart n1"),
+        ("isolate-member", "heal n1 | n2 n3"),
+    ] {
         let script = format!(
             r#"call kv/put '{{"key": "eA=="}}' &
             until grep '^{healing}' <&4; do
@@ -107,6 +182,7 @@ fn a_command_that_cannot_be_tested_has_no_verdict() {
         (&["raft", "--", "true"], "etcd and zookeeper"),
         (&["etcd", "--only", "lose", "--", "true"], "available: lose-reply"),
         (&["etcd", "--fault", "lose-reply c2 put #1", "--", "true"], "unknown application `c2`"),
+        (&["etcd", "--fault", "lag c1 put #1 on n9 for 1s", "--", "true"], "unknown member `n9`"),
     ] {
         let output = netsplit(&[&["test"], arguments].concat());
         let error = String::from_utf8_lossy(&output.stderr);

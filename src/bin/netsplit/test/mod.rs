@@ -1,8 +1,11 @@
 //! `netsplit test`: runs a command under many faults, and reports the smallest set that makes it fail. The search is in
 //! the crate `fault_search`. See `docs/test.md`.
 
+mod files;
+mod json;
 mod process;
 mod report;
+mod summary;
 mod tester;
 
 use std::io;
@@ -14,6 +17,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use fault_search::{Fault, FaultKind, Options};
+use sim::NodeKind;
 
 use self::tester::CommandTester;
 use crate::error::BadInput;
@@ -32,15 +36,15 @@ static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 #[command(
     after_help = "The command finds the cluster in $NETSPLIT_ENDPOINTS, or in {endpoints} among its arguments. It fails \
                         if it exits with a code other than 0, or times out.\n\n\
-                        Exit codes: 0 no run failed; 1 a fault makes the command fail; 2 invalid input; 3 the command \
-                        fails without faults, or no fault was injected; 130 interrupted."
+                        Exit codes: 0 the command passed every single fault; 1 a fault makes it fail; 2 invalid input; \
+                        3 single faults remain untried, or the command is flaky or cannot be tested; 130 interrupted."
 )]
 pub struct TestArgs {
     #[command(flatten)]
     cluster: ClusterArgs,
-    /// Start no run with faults after this many seconds
-    #[arg(long, value_name = "SECONDS", default_value = "60", value_parser = parse_seconds)]
-    time_limit: Duration,
+    /// Start no run with faults after this many seconds [default: until every single fault has been tried]
+    #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
+    time_limit: Option<Duration>,
     /// Make at most this many runs with faults
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     runs: Option<u32>,
@@ -50,10 +54,11 @@ pub struct TestArgs {
     /// The number of runs at a time [default: one per core, from 4 to 16]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=256))]
     jobs: Option<u64>,
-    /// Try only these faults: lose-reply, crash-before, crash-after, expire, isolate, lose-request
+    /// Try only these faults: lose-reply, lose-event, crash-before, crash-after, expire, isolate, lose-request, lag,
+    /// crash-member, isolate-member
     #[arg(long, value_name = "KIND,...", value_delimiter = ',')]
     only: Vec<FaultKind>,
-    /// How often to repeat a failure
+    /// How often to repeat a failure, beside as many runs without faults; more follow if the result is unclear
     #[arg(long, value_name = "N", default_value_t = 4)]
     repeat: u8,
     /// Do not search: run once with this fault, such as 'lose-reply c1 create /lock/* #2' (repeatable)
@@ -78,6 +83,7 @@ fn parse_seconds(text: &str) -> Result<Duration, &'static str> {
 pub fn test(args: &TestArgs) -> Result<ExitCode, BadInput> {
     let target = Target::load(&args.cluster)?;
     check_clients(&args.faults, &target)?;
+    check_members(&args.faults, &target)?;
     watch_signals().map_err(|error| BadInput::io("handle signals", "netsplit test", &error))?;
     let options = Options {
         kinds: if args.only.is_empty() { FaultKind::ALL.to_vec() } else { args.only.clone() },
@@ -109,6 +115,15 @@ fn check_clients(faults: &[Fault], target: &Target) -> Result<(), BadInput> {
     };
     let message = format!("unknown application `{}`", fault.trigger.client);
     Err(BadInput::new("--fault", message, format!("available: {}; --clients N adds more", names.join(", "))))
+}
+
+/// Checks that the members that faults name exist.
+fn check_members(faults: &[Fault], target: &Target) -> Result<(), BadInput> {
+    let roster = target.system.roster(&target.settings);
+    let names: Vec<&str> = roster.of_kind(NodeKind::Server).map(|id| roster.name(id)).collect();
+    let mut members = faults.iter().filter_map(|fault| fault.member.as_deref());
+    let Some(member) = members.find(|member| !names.contains(member)) else { return Ok(()) };
+    Err(BadInput::new("--fault", format!("unknown member `{member}`"), format!("available: {}", names.join(", "))))
 }
 
 /// Starts a thread that sets [`IS_INTERRUPTED`]. The handlers are installed before this returns.

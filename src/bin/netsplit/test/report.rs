@@ -1,131 +1,94 @@
-//! The result of `netsplit test`: text or JSON, the files of a failed run, and the exit code.
+//! Prints the result of `netsplit test`, and chooses the exit code.
 
-use std::fs::{self, File};
-use std::io::{self, Write as _};
-use std::path::Path;
 use std::process::ExitCode;
 use std::time::Duration;
 
-use fault_search::{Abort, Counterexample, Coverage, Failure, Fault, Report, Run, Verdict, sentence};
-use serde_json::{Value, json};
+use fault_search::{Abort, Coverage, Evidence, KindCoverage, Log, Report, Request, Verdict};
 
-use super::{TestArgs, tester};
+use super::files::{self, Files};
+use super::summary::{counted, headline, hint, quote, repeat_command, rounded_time};
+use super::{TestArgs, json, tester};
 use crate::error::BadInput;
 use crate::terminal::{BAD, GOOD, UNDECIDED, columns, print, styled};
 
 const SHOWN_OUTPUT_LINES: usize = 10;
 const SHOWN_LINE_LENGTH: usize = 200;
-
-/// The paths of a failed run's files.
-struct Files {
-    recording: String,
-    output: String,
-}
+const SHOWN_REQUEST_LINES: usize = 8;
 
 pub fn show(report: &Report, args: &TestArgs, elapsed: Duration) -> Result<ExitCode, BadInput> {
-    let (name, style, code, run) = match &report.verdict {
-        Verdict::Passed => ("passed", GOOD, 0, None),
-        Verdict::Failed(Counterexample { run, .. }) => ("failed", BAD, 1, Some(run)),
-        Verdict::FailsWithoutFaults { run, .. } | Verdict::NoRequests(run) => ("untested", UNDECIDED, 3, Some(run)),
-        Verdict::NotInjected => ("untested", UNDECIDED, 3, None),
-        Verdict::Aborted(Abort::Cancelled) => ("interrupted", UNDECIDED, 130, None),
+    let (name, style, code) = match &report.verdict {
+        Verdict::Passed => ("passed", GOOD, 0),
+        Verdict::Failed(_) => ("failed", BAD, 1),
+        Verdict::Incomplete => ("incomplete", UNDECIDED, 3),
+        Verdict::Flaky(_) => ("flaky", UNDECIDED, 3),
+        Verdict::FailsWithoutFaults(_) | Verdict::NoRequests(_) | Verdict::NotInjected => ("untested", UNDECIDED, 3),
+        Verdict::Aborted(Abort::Cancelled) => ("interrupted", UNDECIDED, 130),
         Verdict::Aborted(Abort::Error(error)) => return Err(BadInput::new("netsplit test", error.clone(), "")),
     };
-    let mut warnings = tester::warnings();
+    let run = report.verdict.run();
+    let headline = headline(report, args);
+
     // The result of a long search is still printed if its files cannot be written.
+    let mut warnings = tester::warnings();
     let files = run.filter(|run| run.failure.is_some()).and_then(|run| {
         let warn = |error| warnings.push(format!("cannot write to {}: {error}", args.output.display()));
-        save(run, &args.output).map_err(warn).ok()
+        files::save(run, &headline, &args.output).map_err(warn).ok()
     });
     for warning in &warnings {
         anstream::eprintln!("netsplit test: {warning}");
     }
-    let says = headline(report, args);
+
     if args.json {
-        let Coverage { requests, single_faults, single_runs, combination_runs, missed_runs } = report.coverage;
-        let failure = run.and_then(|run| failure_json(run, report, args, files.as_ref()));
-        let result = json!({
-            "verdict": name, "says": says, "seconds": elapsed.as_secs_f64(), "timeout": report.timeout.as_secs_f64(),
-            "requests": requests, "single_faults": single_faults, "single_runs": single_runs,
-            "combination_runs": combination_runs, "missed_runs": missed_runs, "failure": failure, "warnings": warnings,
-        });
-        print(&format!("{result}\n"));
+        print(&format!("{}\n", json::result(name, report, args, files.as_ref(), elapsed, &warnings)));
     } else {
         print(&run.map(|run| output_end(&run.output)).unwrap_or_default());
         let rows = columns("  ", &details(report, args, files.as_ref(), elapsed));
-        print(&format!("{}: {says}\n{rows}", styled(style, name.to_uppercase())));
+        print(&format!("{}: {headline}\n{rows}", styled(style, name.to_uppercase())));
     }
     Ok(ExitCode::from(code))
 }
 
-fn headline(report: &Report, args: &TestArgs) -> String {
-    let ending = |run: &Run| run.failure.map(Failure::description).unwrap_or_default();
-    match &report.verdict {
-        Verdict::Passed if args.faults.is_empty() => {
-            let Coverage { single_faults, single_runs, missed_runs, .. } = report.coverage;
-            let runs = counted(report.coverage.runs() - missed_runs, "run");
-            match single_faults.saturating_sub(single_runs) {
-                0 => format!("the command passed {runs} with faults"),
-                untried => format!("the command passed {runs} with faults; single faults not tried: {untried}"),
-            }
-        }
-        Verdict::Passed => format!("the command passed when {}", sentence(&args.faults)),
-        Verdict::Failed(Counterexample { run, .. }) => {
-            format!("the command {} when {}", ending(run), sentence(&run.log.faults()))
-        }
-        Verdict::FailsWithoutFaults { run, is_first: true } => format!("the command {} without any fault", ending(run)),
-        Verdict::FailsWithoutFaults { run, is_first: false } => {
-            format!("the command passed once, but then {} without any fault", ending(run))
-        }
-        Verdict::NoRequests(_) => "the command passed, but sent no request to the cluster".to_owned(),
-        Verdict::NotInjected if args.faults.is_empty() => {
-            "the command passed, but no run got all its faults".to_owned()
-        }
-        Verdict::NotInjected => "the command passed, but not every fault was injected".to_owned(),
-        Verdict::Aborted(_) => format!("no failure in {} with faults", counted(report.coverage.runs(), "run")),
-    }
-}
-
-fn hint(report: &Report, args: &TestArgs) -> Option<&'static str> {
-    let Coverage { single_faults, single_runs, .. } = report.coverage;
-    Some(match &report.verdict {
-        Verdict::FailsWithoutFaults { is_first: false, .. } => {
-            "it is flaky, or its runs share a file or a port: use $NETSPLIT_RUN_DIR, or --jobs 1"
-        }
-        Verdict::FailsWithoutFaults { run, .. } | Verdict::NoRequests(run) if run.log.requests.is_empty() => {
-            "it must connect to $NETSPLIT_ENDPOINTS, and must not use a cached result (`go test -count=1`)"
-        }
-        Verdict::Passed | Verdict::NotInjected if single_runs < single_faults => {
-            "raise --time-limit or --runs to try the other single faults; one that outlasts the time limit is skipped"
-        }
-        Verdict::NotInjected if single_faults == 0 && args.faults.is_empty() => {
-            "the kinds in --only apply to none of its requests"
-        }
-        Verdict::NotInjected => "the request that a fault is aimed at must occur in every run",
-        Verdict::Failed(Counterexample { repeats: 1.., repeated_failures: 0, .. }) => {
-            "the failure also depends on timing or chance, and may not be due to these faults"
-        }
-        _ => return None,
-    })
-}
-
 fn details(report: &Report, args: &TestArgs, files: Option<&Files>, elapsed: Duration) -> Vec<Vec<String>> {
+    let Report { verdict, coverage, timeout, is_timeout_extended } = report;
     let mut rows = Vec::new();
-    let mut add = |name: &str, value: String| rows.push(vec![name.to_owned(), value]);
-    let Coverage { requests, single_faults, single_runs, combination_runs, missed_runs } = report.coverage;
-    if single_faults > 0 {
-        let (requests, combinations) = (counted(requests, "request"), counted(combination_runs, "combination"));
-        let singles = format!("{single_runs} of {} aimed at {requests}", counted(single_faults, "single fault"));
-        add("Tried", format!("{singles}, and {combinations}, in {:.0} s", elapsed.as_secs_f64()));
-        if missed_runs > 0 {
-            add("Missed", format!("in {}, a fault's request or reply never came", counted(missed_runs, "run")));
+    let mut add = |mut name: &str, text: String| {
+        rows.extend(text.lines().map(|line| vec![std::mem::take(&mut name).to_owned(), line.to_owned()]));
+    };
+
+    let faulty_log = verdict.run().map(|run| &run.log).filter(|log| !log.injections.is_empty());
+    if let Some(log) = faulty_log {
+        add("Afterwards", requests_after_fault(log));
+    }
+
+    if coverage.single_faults() > 0 {
+        add("Tried", totals(coverage, elapsed));
+        if verdict.run().is_none() {
+            add("Coverage", columns("", &coverage.kinds.iter().map(coverage_row).collect::<Vec<_>>()));
+        }
+        if verdict.run().is_none() && coverage.untried() > 0 {
+            add("Needs", format!("about {} more", rounded_time(coverage.time_needed)));
+        }
+        if coverage.missed_runs > 0 {
+            add(
+                "Missed",
+                format!("in {}, a fault's request or reply never came", counted(coverage.missed_runs, "run")),
+            );
         }
     }
-    if let Verdict::Failed(Counterexample { run, repeats, repeated_failures }) = &report.verdict {
-        if *repeats > 0 {
-            add("Repeated", format!("failed again in {repeated_failures} of {}", counted(*repeats, "run")));
-        }
-        add("Repeat it", repeat_command(&run.log.faults(), report.timeout, args));
+    if *is_timeout_extended {
+        add("Timeout", format!("raised to {} s after a run timed out; --timeout sets a fixed one", timeout.as_secs()));
+    }
+
+    let Evidence { repeats, repeated_failures, control_runs, control_failures } = verdict.evidence();
+    if repeats > 0 {
+        add("Repeated", format!("failed in {repeated_failures} of {} with the same faults", counted(repeats, "run")));
+    }
+    if control_runs > 0 {
+        add("Control", format!("failed in {control_failures} of {} without faults", counted(control_runs, "run")));
+    }
+
+    if let Some(log) = faulty_log {
+        add("Repeat it", repeat_command(&log.faults(), *timeout, args));
     }
     if let Some(Files { recording, output }) = files {
         add("Recording", format!("netsplit open {}", quote(recording)));
@@ -137,44 +100,49 @@ fn details(report: &Report, args: &TestArgs, files: Option<&Files>, elapsed: Dur
     rows
 }
 
-fn failure_json(run: &Run, report: &Report, args: &TestArgs, files: Option<&Files>) -> Option<Value> {
-    let (failure, faults) = (run.failure?, run.log.faults());
-    let (repeats, repeated_failures) = match &report.verdict {
-        Verdict::Failed(found) => (found.repeats, found.repeated_failures),
-        _ => (0, 0),
+fn totals(coverage: &Coverage, elapsed: Duration) -> String {
+    format!(
+        "{} of {} aimed at {}, and {}, in {:.0} s",
+        coverage.tried(),
+        counted(coverage.single_faults(), "single fault"),
+        counted(coverage.requests, "request"),
+        counted(coverage.combination_runs, "combination"),
+        elapsed.as_secs_f64()
+    )
+}
+
+fn coverage_row(coverage: &KindCoverage) -> Vec<String> {
+    let counts = match (coverage.total(), coverage.unreachable) {
+        (0, _) => "does not apply".to_owned(),
+        (total, 0) => format!("{} of {total}", coverage.tried),
+        (total, unreachable) => format!("{} of {total}, {unreachable} unreachable", coverage.tried),
     };
-    let fault =
-        |fault: &Fault| json!({"fault": fault.to_string(), "kind": fault.kind.name(), "says": fault.description()});
-    Some(json!({
-        "exit_code": if let Failure::ExitCode(code) = failure { Some(code) } else { None },
-        "signal": if let Failure::Signal(signal) = failure { Some(signal) } else { None },
-        "timed_out": matches!(failure, Failure::Timeout(_)),
-        "faults": faults.iter().map(fault).collect::<Vec<_>>(),
-        "repeats": repeats,
-        "repeated_failures": repeated_failures,
-        "command": (!faults.is_empty()).then(|| repeat_command(&faults, report.timeout, args)),
-        "recording": files.map(|files| &files.recording),
-        "output": files.map(|files| &files.output),
-    }))
+    vec![coverage.kind.name().to_owned(), counts]
 }
 
-/// The shell command that makes one run with these faults.
-fn repeat_command(faults: &[Fault], timeout: Duration, args: &TestArgs) -> String {
-    let mut words = args.cluster.words();
-    words.extend(["--timeout".to_owned(), timeout.as_secs_f64().to_string()]);
-    words.extend(faults.iter().flat_map(|fault| ["--fault".to_owned(), fault.to_string()]));
-    words.push("--".to_owned());
-    let words: Vec<String> = words.iter().chain(&args.command).map(|word| quote(word)).collect();
-    format!("netsplit test {}", words.join(" "))
-}
+/// The first requests and watch events after the last fault. Repetitions share a line.
+fn requests_after_fault(log: &Log) -> String {
+    let (fault_time, requests) = log.after_last_fault();
+    if requests.is_empty() {
+        return "the cluster got no further request".to_owned();
+    }
 
-fn quote(word: &str) -> String {
-    // Quoting fails only for a NUL, which no argument contains.
-    shlex::try_quote(word).map_or_else(|_| word.to_owned(), Into::into)
-}
+    let describe = |request: &Request| {
+        let arrow = if request.is_event() { "<-" } else { "->" };
+        format!("{} {arrow} {}  {}", request.client, request.member, request.label)
+    };
+    let row = |group: &[Request]| {
+        let delay = Duration::from_micros(group[0].sent_at.since(fault_time).0);
+        let repetitions = if group.len() > 1 { format!(" ({} times)", group.len()) } else { String::new() };
+        vec![format!("+{:.3} s", delay.as_secs_f64()), describe(&group[0]) + &repetitions]
+    };
+    let mut groups = requests.chunk_by(|earlier, later| describe(earlier) == describe(later));
+    let shown = columns("", &groups.by_ref().take(SHOWN_REQUEST_LINES).map(row).collect::<Vec<_>>());
 
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+    match groups.flatten().count() {
+        0 => shown,
+        others => format!("{shown}and {others} more"),
+    }
 }
 
 /// The last lines of the command's output, marked as a quotation.
@@ -187,17 +155,4 @@ fn output_end(output: &str) -> String {
         text.push('\n');
     }
     text
-}
-
-fn save(run: &Run, folder: &Path) -> io::Result<Files> {
-    fs::create_dir_all(folder)?;
-    let write = |name: &str, text: &str| {
-        let (path, mut options) = (folder.join(name), File::options());
-        // The files contain the application's data.
-        #[cfg(unix)]
-        std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-        options.write(true).create(true).truncate(true).open(&path)?.write_all(text.as_bytes())?;
-        io::Result::Ok(path.display().to_string())
-    };
-    Ok(Files { recording: write("recording.txt", &run.recording)?, output: write("output.log", &run.output)? })
 }

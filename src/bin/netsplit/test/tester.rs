@@ -5,18 +5,18 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, OnceLock, PoisonError};
+use std::sync::{Mutex, Once, PoisonError};
 use std::time::{Duration, Instant};
 
 use fault_search::{Abort, Failure, Fault, Run, Stage, Tester};
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::{ProgressBar, ProgressFinish};
 use live::{Server, Setup};
 
 use super::process::{self, ProcessTree};
+use super::summary::{counted, rounded_time};
 use super::{IS_INTERRUPTED, TestArgs};
 use crate::serve::endpoint_lists;
 use crate::serve::target::Target;
-use crate::terminal::time_limit_bar;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 const LEADER_TIMEOUT: Duration = Duration::from_secs(60);
@@ -42,10 +42,8 @@ pub struct CommandTester<'a> {
     target: &'a Target,
     args: &'a TestArgs,
     bar: ProgressBar,
-    /// The style for the runs with faults. The other stages have no time limit, and show a spinner.
-    time_limit_style: ProgressStyle,
-    /// The start of the runs with faults, from which the time limit counts.
-    search_start: OnceLock<Instant>,
+    /// Prints the first estimate, which a log without the spinner needs too.
+    announcement: Once,
 }
 
 /// Returns a function that turns an error into "cannot ACTION: ERROR".
@@ -55,8 +53,8 @@ fn cannot<E: std::fmt::Display>(action: &str) -> impl Fn(E) -> Abort {
 
 impl<'a> CommandTester<'a> {
     pub fn new(target: &'a Target, args: &'a TestArgs) -> CommandTester<'a> {
-        let bar = if args.faults.is_empty() { time_limit_bar(args.time_limit) } else { ProgressBar::hidden() };
-        CommandTester { target, args, time_limit_style: bar.style(), bar, search_start: OnceLock::new() }
+        let bar = if args.faults.is_empty() { ProgressBar::new_spinner() } else { ProgressBar::hidden() };
+        CommandTester { target, args, bar: bar.with_finish(ProgressFinish::AndClear), announcement: Once::new() }
     }
 
     /// The command for a cluster, with its environment.
@@ -101,7 +99,7 @@ impl<'a> CommandTester<'a> {
     /// Resolves when the run is no longer wanted. Until then it keeps the progress bar moving.
     async fn cancellation(&self, cancel: &AtomicBool) {
         while !cancel.load(Ordering::Relaxed) && !IS_INTERRUPTED.load(Ordering::Relaxed) {
-            self.bar.set_position(self.search_start.get().map_or(0, |start| start.elapsed().as_millis() as u64));
+            self.bar.tick();
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
@@ -144,23 +142,23 @@ impl Tester for CommandTester<'_> {
     }
 
     fn progress(&self, stage: Stage) {
-        let has_time_limit = matches!(stage, Stage::Faults { .. });
-        let style = if has_time_limit { self.time_limit_style.clone() } else { ProgressStyle::default_spinner() };
-        self.bar.set_style(style);
+        if let Stage::SingleFaults { total, time_needed, .. } = stage
+            && !self.args.json
+        {
+            let estimate = format!("{} to try, in about {}", counted(total, "single fault"), rounded_time(time_needed));
+            self.announcement.call_once(|| self.bar.suspend(|| anstream::eprintln!("netsplit test: {estimate}")));
+        }
+
         self.bar.set_message(match stage {
             Stage::WithoutFaults => "Running without faults".to_owned(),
-            Stage::Faults { runs, single_faults } => {
-                self.search_start.get_or_init(|| {
-                    self.bar.reset_eta();
-                    Instant::now()
-                });
-                match runs.checked_sub(single_faults) {
-                    None => format!("({runs} of {single_faults} single faults)"),
-                    Some(combinations) => format!("({single_faults} single faults, {combinations} combinations)"),
-                }
+            Stage::SingleFaults { done, total, time_needed } => {
+                format!("{done} of {total} single faults; the others need about {}", rounded_time(time_needed))
+            }
+            Stage::Combinations { runs } => {
+                format!("The single faults passed; {} so far", counted(runs, "combination"))
             }
             Stage::Shrinking => "A run failed; removing the faults that it does not need".to_owned(),
-            Stage::Repeating => "A run failed; repeating it".to_owned(),
+            Stage::Repeating => "A run failed; repeating it with and without its faults".to_owned(),
         });
     }
 }
