@@ -1,6 +1,7 @@
 //! The native integration tests, in one binary so that they link once.
 
 mod assess;
+mod assess_files;
 mod bad_input;
 mod boards;
 mod checkers;

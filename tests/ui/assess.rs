@@ -58,3 +58,17 @@ async fn a_report_asks_for_what_the_files_leave_open_and_a_tried_value_can_be_ap
     assert!(!page.has("button", "Skip zones"), "{}", page.text());
     page.press("Escape").await;
 }
+
+#[wasm_bindgen_test]
+async fn a_report_asks_about_guessed_zones_and_unknown_hosts() {
+    let script =
+        "# Imported\n# Guessed zones: n1 n2\n# Unknown hosts: n1 n2 n3\nsystem etcd\nzone a n1\nzone b n2\nrun 3s";
+    let page = Page::open_run(&link(script, "3s")).await;
+    page.choose_from_menu("Assess").await;
+    page.wait_for_text("No verdict: the zones of n1, n2 are guessed").await;
+    page.click("button", "Confirm the zones").await;
+    page.wait_for_text("No verdict: nothing keeps the servers from sharing a machine").await;
+    page.click("button", "Confirm separate hosts").await;
+    page.wait_until("nothing is open", |page| !page.has("button", "Confirm separate hosts")).await;
+    page.press("Escape").await;
+}

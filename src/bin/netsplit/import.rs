@@ -22,7 +22,16 @@ pub const STANDARD_INPUT: &str = "-";
 /// More than any configuration or script, except a recorded session, in any encoding.
 const MAX_READ_BYTES: u64 = 8 << 20;
 /// The endings of the files that are read from a folder that a configuration names.
-const FOLDER_FILES: [&str; 5] = [".hcl", ".json", ".cfg", "application.properties", "cluster.conf"];
+const FOLDER_FILES: [&str; 8] = [
+    ".hcl",
+    ".json",
+    ".cfg",
+    "application.properties",
+    "custom.properties",
+    "cluster.conf",
+    "java.env",
+    "zookeeper-env.sh",
+];
 /// The options that count nodes, which the report gives apart from the others.
 const SIZE_OPTIONS: [&str; 4] = ["voters", "servers", "members", "observers"];
 
@@ -56,6 +65,7 @@ pub enum Loaded {
 /// An imported cluster. See [`Cluster`] for the fields.
 pub struct Imported {
     pub import: Import,
+    pub replaceable: Vec<(&'static str, Text)>,
     product: &'static str,
     options: Vec<&'static str>,
     notes: Vec<Text>,
@@ -78,10 +88,18 @@ pub fn load(paths: &[String], with_sessions: bool) -> Result<Loaded, BadInput> {
     let missing = add_referenced_files(&mut files)?;
     let mut request = ImportRequest { files, with_sessions };
     match configurations::import(&request) {
-        Ok(Cluster { import, product, options, notes, dynamic_file }) => {
+        Ok(Cluster { import, product, options, notes, replaceable, dynamic_file }) => {
             let options = options.into_iter().map(|(name, _)| name).collect();
             let paths = request.files.into_iter().map(|file| file.name).collect();
-            Ok(Loaded::Configuration(Box::new(Imported { import, product, options, notes, dynamic_file, paths })))
+            Ok(Loaded::Configuration(Box::new(Imported {
+                import,
+                replaceable,
+                product,
+                options,
+                notes,
+                dynamic_file,
+                paths,
+            })))
         }
         Err(error) if error.is_unknown_kind && request.files.len() == 1 => {
             Ok(Loaded::Other { bytes: request.files.remove(0).bytes, diagnostic: error.diagnostic })
@@ -132,7 +150,8 @@ fn add_referenced_files(files: &mut Vec<InputFile>) -> Result<Vec<Diagnostic>, B
             }
             for path in paths {
                 let is_same = |file: &InputFile| Path::new(&file.name).canonicalize().ok() == path.canonicalize().ok();
-                if files.len() < MAX_FILES && !files.iter().any(is_same) {
+                // One file too many makes the import fail, so that none is left out silently.
+                if files.len() <= MAX_FILES && !files.iter().any(is_same) {
                     files.push(read(&path.display().to_string())?);
                 }
             }
@@ -164,7 +183,8 @@ fn locate(referrer: &Path, reference: &Reference) -> Vec<PathBuf> {
             && let Ok(entries) = candidate.read_dir()
         {
             paths = entries.flatten().map(|entry| entry.path()).collect();
-            paths.retain(|path| FOLDER_FILES.iter().any(|ending| path.to_string_lossy().ends_with(ending)));
+            let endings: &[&str] = if reference.path.ends_with(".service.d") { &[".conf"] } else { &FOLDER_FILES };
+            paths.retain(|path| endings.iter().any(|ending| path.to_string_lossy().ends_with(ending)));
             paths.sort();
         }
         paths.retain(is_usable);

@@ -92,6 +92,15 @@ pub fn read_input(argument: &str) -> Result<Input, BadInput> {
 /// Like [`read_input`], and also takes several configuration files of one cluster. See [`import::load`] for
 /// `with_sessions`.
 pub fn read_inputs(arguments: &[String], with_sessions: bool) -> Result<Input, BadInput> {
+    read(arguments, with_sessions, resembles_script)
+}
+
+/// Like [`read_inputs`], where a configuration is expected: only a file with a `system` line counts as a script.
+pub fn read_cluster(arguments: &[String]) -> Result<Input, BadInput> {
+    read(arguments, true, |text| worker_api::system_name::find_system_line(text).is_some())
+}
+
+fn read(arguments: &[String], with_sessions: bool, is_script: fn(&str) -> bool) -> Result<Input, BadInput> {
     let argument = arguments.first().map_or("", String::as_str);
     let bad = |diagnostic| BadInput::of(argument, diagnostic);
     let parse = |text: &str| Script::parse(text).map_err(|diagnostic| BadInput::in_file(argument, text, diagnostic));
@@ -110,11 +119,7 @@ pub fn read_inputs(arguments: &[String], with_sessions: bool) -> Result<Input, B
         Loaded::Other { bytes, diagnostic } => {
             let text = recordings::decode(bytes).map_err(bad)?;
             // An error in a script quotes its line, which in any other file may hold a secret.
-            if resembles_script(&text) {
-                Ok(Input { script: parse(&text)?, imported: None })
-            } else {
-                Err(bad(diagnostic))
-            }
+            if is_script(&text) { Ok(Input { script: parse(&text)?, imported: None }) } else { Err(bad(diagnostic)) }
         }
     }
 }

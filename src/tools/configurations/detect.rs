@@ -1,9 +1,12 @@
 //! Recognises the kind of a file by its content, and parses it.
 
+use std::collections::BTreeSet;
+
 use text::{Text, text};
 use worker_api::import::{ImportError, InputFile, MAX_FILE_BYTES};
 use worker_api::system_name::find_system_line;
 
+use crate::accounting::{Part, Skipped};
 use crate::etcd::{self, kubeadm, member_list};
 use crate::launch::{self, Launch, helm};
 use crate::product::Product;
@@ -47,6 +50,8 @@ pub struct Document {
     pub launches: Vec<Launch>,
     /// The documents of a Compose file or a Kubernetes manifest.
     pub manifests: Vec<Node>,
+    /// The lines that are not part of the format.
+    pub skipped: Vec<Skipped>,
 }
 
 impl Document {
@@ -62,6 +67,24 @@ impl Document {
             settings,
             ..Document::default()
         })
+    }
+
+    /// For a format with one setting per line: reports the other lines, such as those of a script around the file.
+    fn with_other_lines(mut self, source: &Source, is_comment: fn(&str) -> bool) -> Document {
+        let is_command =
+            |setting: &Setting| crate::accounting::is_listed(". bash eval exec export sh source", &setting.name);
+        let read: BTreeSet<u32> =
+            self.settings.iter().filter(|setting| !is_command(setting)).map(|setting| setting.place.line).collect();
+
+        let mut is_continued = false;
+        for (line, number) in source.text.lines().map(str::trim).zip(1..) {
+            let place = source.at(number, 1);
+            if !(is_continued || line.is_empty() || is_comment(line) || read.contains(&place.line)) {
+                self.skipped.push(Skipped::new(place, "line", Part::Other));
+            }
+            is_continued = line.ends_with('\\');
+        }
+        self
     }
 }
 
@@ -94,10 +117,16 @@ pub fn parse_source(name: &str, source: &Source, product: Option<Product>) -> Re
     let format = format(name, &source.text, product).ok_or_else(unknown)?;
     let document = |product, settings| Document::new(name, source, product, settings);
     let roots = match format {
-        Format::ZooCfg => return document(Product::ZooKeeper, properties::parse(source)?),
-        Format::NacosProperties => return document(Product::Nacos, properties::parse(source)?),
+        Format::ZooCfg | Format::NacosProperties => {
+            let product = if format == Format::ZooCfg { Product::ZooKeeper } else { Product::Nacos };
+            let document = document(product, properties::parse(source)?)?;
+            return Ok(document.with_other_lines(source, |line| line.starts_with(['#', '!'])));
+        }
         Format::ClusterConf => return document(Product::Nacos, nacos::cluster_conf(source)?),
-        Format::MemberList => return document(Product::Etcd, member_list::from_text(source)?),
+        Format::MemberList => {
+            let document = document(Product::Etcd, member_list::from_text(source)?)?;
+            return Ok(document.with_other_lines(source, member_list::is_decoration));
+        }
         Format::Shell => {
             let launches = launch::launches_in_text(source)?;
             if launches.iter().map(Launch::size).sum::<usize>() > MAX_SETTINGS {
@@ -114,14 +143,18 @@ pub fn parse_source(name: &str, source: &Source, product: Option<Product>) -> Re
     let roots = roots.map_err(|error| if is_foreign { unknown() } else { error })?;
     let is_consul = |root| product == Some(Product::Consul) || consul::is_agent_config(root);
     let members = roots.first().map(member_list::from_json).unwrap_or_default();
+    let with_other_roots = |root: &Node, settings| {
+        let manifests = roots.iter().filter(|other| other.place != root.place).cloned().collect();
+        Ok(Document { manifests, ..document(Product::Etcd, settings)? })
+    };
     match (roots.iter().find(|root| kubeadm::is_cluster_configuration(root)), roots.first()) {
-        (Some(root), _) => document(Product::Etcd, kubeadm::settings(root)),
+        (Some(root), _) => with_other_roots(root, kubeadm::settings(root)),
         _ if !members.is_empty() => document(Product::Etcd, members),
         (_, Some(root)) if format != Format::Yaml && is_consul(root) => {
             document(Product::Consul, consul::settings(root))
         }
         _ if format == Format::Hcl => Err(unknown()),
-        (_, Some(root)) if etcd::is_config_file(root, product.is_some()) => document(Product::Etcd, root.settings(&[])),
+        (_, Some(root)) if etcd::is_config_file(root, product.is_some()) => with_other_roots(root, root.settings(&[])),
         (_, Some(root)) if format == Format::Yaml && helm::is_values(name, root) => {
             Err(helm::error(source, Some(name)))
         }
@@ -161,7 +194,8 @@ fn format(name: &str, text: &str, product: Option<Product>) -> Option<Format> {
     let is_deployment = has(&|key| DEPLOYMENT_KEYS.contains(&key), &[':'])
         && (is_yaml || product.is_some() || Product::named_in(text).is_some());
     let is_environment = keys.iter().all(|(key, rest)| rest.starts_with('=') || *key == "export");
-    let has_variable = has(&|key| !key.contains(|char: char| char.is_ascii_lowercase()), &['=']);
+    let has_variable =
+        has(&|key| key == "export", &[]) || has(&|key| !key.contains(|char: char| char.is_ascii_lowercase()), &['=']);
     Some(match extension.as_str() {
         _ if first.is_some_and(|line| line.starts_with('{') && !line.starts_with("{{")) => Format::Json,
         _ if is_deployment || is_yaml && name.contains("values") => Format::Yaml,

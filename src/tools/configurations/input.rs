@@ -3,8 +3,9 @@
 use text::{Text, text};
 use worker_api::import::{ImportError, InputFile};
 
+use crate::accounting::{self, Part, Skipped, manifests};
 use crate::detect::{self, Document, unknown_kind};
-use crate::launch::{Launch, Resolver, add_environment_files};
+use crate::launch::{Launch, Resolver, add_environment_files, systemd};
 use crate::product::Product;
 use crate::servers::Workload;
 use crate::setting::{Place, Setting};
@@ -18,6 +19,8 @@ pub struct Input {
     /// The product's processes.
     pub launches: Vec<Launch>,
     pub assumptions: Vec<Text>,
+    /// The parts that are neither read nor known to be irrelevant.
+    pub not_understood: Vec<Skipped>,
 }
 
 impl Input {
@@ -39,27 +42,33 @@ impl Input {
         }
         let by_file = parsed.iter().find_map(|(_, result)| result.as_ref().ok()?.product);
         let Some(product) = by_file.or_else(|| largest_product(&containers)) else {
-            return Err(parsed.into_iter().find_map(|(_, result)| result.err()).unwrap_or_else(|| unknown_kind(0)));
+            let error = parsed.into_iter().find_map(|(_, result)| result.err());
+            return Err(error.or_else(|| manifests::explain_unread(&manifests)).unwrap_or_else(|| unknown_kind(0)));
         };
 
-        let (mut documents, mut launches) = (Vec::new(), Vec::new());
+        let mut skipped = resolver.skipped;
+        let mut documents = Vec::new();
         for (index, result) in parsed {
-            let mut document = match result {
-                Err(error) if error.is_unknown_kind => detect::parse(index, &files[index as usize], Some(product))
-                    .map_err(|error| ImportError { is_unknown_kind: false, ..error })?,
+            let document = match result {
+                Err(error) if error.is_unknown_kind => {
+                    let document = parse_as(index, &files[index as usize], product)?;
+                    skipped.extend(manifests::skipped(&document.manifests, &containers, product));
+                    document
+                }
                 result => result?,
             };
             if document.product.is_some_and(|own| own != product) {
                 return Err(different_products(index));
             }
-            if !document.launches.is_empty() {
-                launches.append(&mut document.launches);
-            } else if document.product.is_some() {
-                documents.push(document);
-            } else if let Some(root) = document.manifests.iter().find(|root| !is_understood(root, &containers)) {
-                return Err(ImportError { is_unknown_kind: false, ..unknown_kind(root.place.file) });
-            }
+            documents.push(document);
         }
+        systemd::merge_drop_ins(&mut documents, files)?;
+        skipped.extend(manifests::skipped(&manifests, &containers, product));
+        skipped.extend(documents.iter_mut().flat_map(|document| document.skipped.drain(..)));
+
+        let scripts = documents.extract_if(.., |document| !document.launches.is_empty() || document.product.is_none());
+        let mut launches: Vec<Launch> = scripts.flat_map(|document| document.launches).collect();
+        skipped.extend(launches.iter_mut().flat_map(|launch| launch.skipped.drain(..)));
         if !containers.is_empty() && containers.iter().all(|launch| launch.product != Some(product)) {
             return Err(different_products(containers[0].place.file));
         }
@@ -78,13 +87,27 @@ impl Input {
         }
         let names: Vec<&str> = files.iter().map(|file| file_name(&file.name)).collect();
         let mut launches = add_environment_files(own, &names);
-        if documents.is_empty() {
-            for launch in &mut launches {
-                let name = |path: &Setting| printable(file_name(path.value.trim_end_matches('/')));
-                launch.missing.extend(launch.config_paths.iter().map(name));
+        for launch in &mut launches {
+            // Each file stands in for one path at most.
+            if documents.len() < launch.config_paths.len() {
+                let paths = launch.config_paths.iter().map(|path| file_name(path.value.trim_end_matches('/')));
+                let missing = paths.filter(|name| documents.iter().all(|document| document.name != *name));
+                launch.missing.extend(missing.map(printable));
             }
+            skipped.append(&mut launch.skipped);
         }
-        Ok(Input { product, documents, launches, assumptions })
+
+        let not_understood = accounting::not_understood(skipped, product);
+        Ok(Input { product, documents, launches, assumptions, not_understood })
+    }
+
+    /// The oldest version among the images, and the setting that stands for it.
+    pub fn version(&self) -> Option<((u32, u32), Setting)> {
+        let versions = self
+            .launches
+            .iter()
+            .filter_map(|launch| Some((launch.version()?, Setting::new(launch.place, "image", ""))));
+        versions.min_by_key(|(version, _)| *version)
     }
 
     /// The files in the product's own formats, including the mounted ones.
@@ -98,14 +121,33 @@ impl Input {
 
     pub fn is_incomplete(&self) -> bool {
         self.launches.iter().any(|launch| !launch.missing.is_empty())
+            || self.not_understood.iter().any(|skipped| matches!(skipped.part, Part::Command(_)))
     }
 }
 
-/// Whether a manifest may be part of the input: any Kubernetes object, or a Compose file that starts a product.
-fn is_understood(root: &Node, containers: &[Launch]) -> bool {
-    root.get("kind").is_some()
-        || root.entries().is_empty()
-        || containers.iter().any(|launch| launch.place.file == root.place.file)
+/// Parses a file that was not recognised by itself. If it still is not, all of it is skipped.
+fn parse_as(index: u32, file: &InputFile, product: Product) -> Result<Document, ImportError> {
+    match detect::parse(index, file, Some(product)) {
+        Err(error) if error.is_unknown_kind => {
+            let place = Place { file: index, ..Place::default() };
+            Ok(Document { skipped: vec![Skipped::new(place, "file", Part::Other)], ..Document::default() })
+        }
+        result => result,
+    }
+}
+
+/// The files that Compose or systemd merges into a file of this name without being told to.
+fn implicit_overrides(name: &str) -> Vec<Reference> {
+    let beside = |name: String| Reference { is_exact: true, may_be_folder: true, ..Reference::beside(&name) };
+    match name.rsplit_once('.') {
+        Some((_, "service")) => vec![beside(format!("{name}.d"))],
+        Some(("compose" | "docker-compose", "yml" | "yaml")) => {
+            let names = ["compose", "docker-compose"]
+                .map(|stem| ["yml", "yaml"].map(|ending| format!("{stem}.override.{ending}")));
+            names.into_iter().flatten().map(beside).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// The product with the most containers.
@@ -128,6 +170,7 @@ pub fn references(file: &InputFile) -> Vec<Reference> {
     let mut resolver = Resolver::new(std::slice::from_ref(file), &document.manifests);
     let containers = resolver.launches(&document.manifests).unwrap_or_default();
     let mut references = resolver.references;
+    references.extend(implicit_overrides(&document.name));
     for launch in &document.launches {
         references.extend(launch.environment_files.iter().map(|path| Reference::of(path, false)));
         references.extend(

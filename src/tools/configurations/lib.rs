@@ -3,19 +3,23 @@
 //! `detect` recognises each file and parses it (`syntax`) into settings, or into the processes that it starts (`launch`).
 //! `input` puts the files together. The product's module maps the settings that it knows to options of a `Draft`, which
 //! validates them and lists all others as ignored. Unknown sizes and zones are recorded in a `Deployment`.
+//! So is the input that `accounting` finds to be neither used nor irrelevant.
 //!
 //! Files contain secrets. Only numbers, switches and the names of zones, members, files and settings may leave this crate,
 //! also in errors.
 //!
 //! The crate reads no files. The caller looks for those that [`references`] names, and adds them to the request.
 
+mod accounting;
 mod consul;
 mod detect;
 mod draft;
+mod durability;
 mod etcd;
 mod input;
 mod launch;
 mod nacos;
+mod processes;
 mod product;
 mod script;
 mod servers;
@@ -41,6 +45,11 @@ pub use self::script::comments;
 /// The most files that one import takes.
 pub const MAX_FILES: usize = 32;
 
+/// The subject of the assumptions about zones.
+pub const ZONES: &str = "zones";
+/// The subject of the assumptions about machines.
+pub const HOSTS: &str = "hosts";
+
 /// The simulated cluster that a configuration describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cluster {
@@ -51,6 +60,8 @@ pub struct Cluster {
     pub options: Vec<(&'static str, String)>,
     /// The assumptions that are about a value that could not be used as it is.
     pub notes: Vec<Text>,
+    /// The assumptions that the user can replace, each with its subject: an option's name, [`ZONES`] or [`HOSTS`].
+    pub replaceable: Vec<(&'static str, Text)>,
     /// The index of ZooKeeper's dynamic configuration file, if one was read.
     pub dynamic_file: Option<u32>,
 }

@@ -1,5 +1,7 @@
 //! A Nacos server's `application.properties` and `cluster.conf`.
 
+use std::collections::BTreeSet;
+
 use catalogue::Nacos;
 use text::text;
 use worker_api::import::ImportError;
@@ -9,6 +11,7 @@ use crate::detect::Document;
 use crate::draft::{Draft, Model, USUAL_SIZE};
 use crate::input::Input;
 use crate::launch::{Kind, Launch};
+use crate::processes::{Process, differing_list};
 use crate::servers::{Server, started_count};
 use crate::setting::Setting;
 use crate::syntax::Source;
@@ -22,6 +25,8 @@ const STANDALONE: &str = "nacos.standalone";
 const MEMBER_LIST: &str = "nacos.member.list";
 const EMBEDDED_STORAGE: &str = "embeddedStorage";
 const DATABASE_URL: &str = "db.url.0";
+/// With these, Spring reads further properties.
+const OTHER_SOURCES: [&str; 3] = ["spring.application.json", "spring.config.import", "spring.profiles.active"];
 /// The usual ports of ZooKeeper, etcd and Consul. A list of addresses with one of them is no `cluster.conf`.
 const OTHER_PORTS: [&str; 8] = [":2181", ":2888", ":2379", ":2380", ":8300", ":8301", ":8500", ":8501"];
 
@@ -144,9 +149,16 @@ pub fn import(input: &Input) -> Result<Draft, ImportError> {
             setting.value = value.trim_matches('"').to_owned();
         }
     }
+    let processes = processes(&settings, input);
     settings.extend(input.launches.iter().flat_map(launch_settings));
     let mut draft = Draft::new(Model::of::<Nacos>("Nacos", COMMANDS), settings);
     draft.workloads = input.workloads();
+    draft.skipped.extend(differing_list(&processes, |setting| (setting.key == MEMBER).then(|| setting.value.clone())));
+    draft.processes = processes;
+    for key in OTHER_SOURCES {
+        draft.all(key).iter().for_each(|setting| draft.mark_not_understood(setting));
+    }
+
     let is_standalone = import_servers(&mut draft)?;
     let needs_file = |launch: &Launch| launch.kind == Kind::Command && launch.image.is_empty();
     if input.launches.iter().any(needs_file) && input.documents.is_empty() {
@@ -177,6 +189,20 @@ pub fn import(input: &Input) -> Result<Draft, ImportError> {
     Ok(draft)
 }
 
+/// One process per file and per launch. `in_files` are the settings of all files, which a launch's properties override.
+fn processes(in_files: &[Setting], input: &Input) -> Vec<Process> {
+    let mut processes: Vec<Process> =
+        input.launches.iter().map(|launch| Process::of_launch(launch, launch_settings(launch))).collect();
+    let overridden: BTreeSet<String> =
+        processes.iter().flat_map(|process| &process.settings).map(|setting| setting.key.clone()).collect();
+
+    for file in in_files.chunk_by(|a, b| a.place.file == b.place.file) {
+        let effective = file.iter().filter(|setting| setting.key == MEMBER || !overridden.contains(&setting.key));
+        processes.push(Process::new(effective.cloned().collect(), false));
+    }
+    processes
+}
+
 /// Finds the servers like `LookupFactory` and `EnvUtil.readClusterConf`. Returns whether Nacos runs standalone.
 fn import_servers(draft: &mut Draft) -> Result<bool, ImportError> {
     let noun = text!("servers");
@@ -196,7 +222,7 @@ fn import_servers(draft: &mut Draft) -> Result<bool, ImportError> {
     if let Some(member) = members.iter().find(|member| !is_address(&member.value) && !member.is_placeholder()) {
         return Err(member.invalid(text!("write HOST:PORT for each server")));
     }
-    let mut seen = std::collections::BTreeSet::new();
+    let mut seen = BTreeSet::new();
     members.retain(|member| seen.insert(member.value.split('?').next().unwrap_or_default().to_owned()));
     let lookup = draft.get("nacos.core.member.lookup.type");
     let started = started_count(&draft.workloads);
@@ -226,7 +252,7 @@ fn import_storage(draft: &mut Draft, is_standalone: bool) {
         (None, Some(embedded)) => return draft.set("storage", "embedded", Some(&embedded)),
         (None, None) if is_standalone => return,
         (None, None) => {
-            draft.assume(text!(
+            draft.assume_about("storage", text!(
                 "No database platform is given; a cluster then uses MySQL, unless it is started with -p embedded (option storage)"
             ));
             draft.set("storage", "mysql", None);

@@ -113,6 +113,14 @@ impl Product {
             _ if next == Some("agent") && Product::of_image(name.trim_end_matches(".exe")) == Some(Product::Consul) => {
                 Some(Product::Consul)
             }
+            // An entry point may supply `agent`.
+            _ if next.is_some_and(|next| next.starts_with('-') && !next.starts_with("--") && next.len() > 3)
+                && !DOCKER_NAME_FLAGS.contains(&previous)
+                && Product::of_image(text) == Some(Product::Consul)
+                && is_docker_run(words) =>
+            {
+                Some(Product::Consul)
+            }
             "nacos-server.jar" => Some(Product::Nacos),
             "startup.sh" | "startup.cmd" if text.contains("nacos") || matches!(next, Some("-m" | "-p")) => {
                 Some(Product::Nacos)

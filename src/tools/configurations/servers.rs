@@ -54,10 +54,10 @@ pub struct Workload {
     pub replicas: Option<Setting>,
     /// Whether the servers are named `NAME-0`, `NAME-1` and so on.
     pub is_numbered: bool,
-    /// Whether a scheduler is free to put them on one machine.
-    pub may_share_machine: bool,
-    /// The machine that all of them run on, if any.
-    pub machine: String,
+    /// The servers of all workloads with the same value are kept on different machines.
+    pub separation: Option<String>,
+    /// The machines that they may run on. Empty for any.
+    pub machines: Vec<String>,
     pub zone: Option<Setting>,
 }
 
@@ -68,7 +68,7 @@ impl Workload {
         Some(Workload { name: name.to_owned(), count: count.into(), replicas, ..Workload::default() })
     }
 
-    /// Their `host` is the workload's machine.
+    /// Their hosts are the workload's machines in turn, which is the best case.
     pub fn servers(&self) -> impl Iterator<Item = Server> {
         (0..self.count).map(|index| {
             let name = match self.count {
@@ -76,13 +76,21 @@ impl Workload {
                 1 => self.name.clone(),
                 _ => String::new(),
             };
-            Server { name, host: self.machine.clone(), zone: self.zone.clone() }
+            let host = self.machines.get(index % self.machines.len().max(1)).cloned().unwrap_or_default();
+            Server { name, host, zone: self.zone.clone() }
         })
     }
 }
 
 pub fn started_count(workloads: &[Workload]) -> usize {
     workloads.iter().map(|workload| workload.count).sum()
+}
+
+/// Whether the files say which containers share a machine: each is pinned, or a rule keeps all of them apart.
+pub fn is_placement_known(workloads: &[Workload]) -> bool {
+    let is_apart =
+        |workload: &Workload| workload.separation.is_some() && workload.separation == workloads[0].separation;
+    workloads.iter().all(|workload| workload.machines.len() == 1) || workloads.iter().all(is_apart)
 }
 
 /// Adds their containers' names, hosts and zones to `servers`. They are paired by name, or else in order. Returns whether
@@ -122,9 +130,16 @@ pub fn names(servers: &[Server]) -> Vec<(String, String)> {
 /// Whether a name consists of words and numbers, as opposed to an address, a placeholder or a token.
 fn is_member_name(name: &str) -> bool {
     let is_word = |word: &str| {
+        let word = word.replace(|char: char| !char.is_ascii() && char.is_alphabetic(), "x");
         let mut runs = word.as_bytes().chunk_by(|a, b| a.is_ascii_digit() == b.is_ascii_digit());
         let is_number = |run: &[u8]| run.len() <= 6 && run[0].is_ascii_digit();
-        runs.clone().count() <= 3 && runs.all(|run| is_number(run) || is_plausible_name(&String::from_utf8_lossy(run)))
+
+        // A token has more digits between its letters than `k8smaster1` has, or is hexadecimal or in mixed case.
+        let is_lower_word = |run: &[u8]| run.len() >= 3 && !run.iter().all(u8::is_ascii_hexdigit);
+        let is_readable = !word.contains(char::is_uppercase) && runs.clone().any(is_lower_word);
+        let max_runs = if is_readable { 6 } else { 3 };
+        runs.clone().count() <= max_runs
+            && runs.all(|run| is_number(run) || is_plausible_name(&String::from_utf8_lossy(run)))
     };
     (1..=MAX_NAME_BYTES).contains(&name.len())
         && name.parse::<IpAddr>().is_err()
@@ -143,6 +158,11 @@ pub fn shared_hosts(nodes: &[(String, &Server)]) -> Vec<Vec<String>> {
         }
     }
     groups.into_iter().map(|(_, group)| group).filter(|group| group.len() > 1).collect()
+}
+
+/// Whether a label gives the server's zone. Racks may share a zone.
+pub fn has_zone_label(server: &Server) -> bool {
+    server.zone.as_ref().is_some_and(|label| !label.is_placeholder() && !label.key.ends_with(".rack"))
 }
 
 /// The zone of each server: from its label, or else from its name or host. A label that cannot be shown is replaced.

@@ -27,6 +27,10 @@ pub struct Answers {
     pub confirms_size: bool,
     /// The loss of a zone is not to be assessed.
     pub skips_zones: bool,
+    /// The zones that were guessed from names are right.
+    pub confirms_zones: bool,
+    /// No servers share a machine, except those that the script names.
+    pub confirms_hosts: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +77,10 @@ pub struct RenderedReport {
     pub needs_size: bool,
     /// Whether the verdict waits for the servers' zones.
     pub needs_zones: bool,
+    /// Whether the verdict waits for guessed zones to be confirmed.
+    pub has_guessed_zones: bool,
+    /// Whether the verdict waits for the servers' machines.
+    pub needs_hosts: bool,
     pub sweep: Vec<RenderedValue>,
     /// The index in `sweep` of the cluster's own value.
     pub current_value: u32,

@@ -13,6 +13,15 @@ const NAMES: &str = "Member names";
 const SAME_HOST: &str = "Same host";
 const MISSING: &str = "Missing input";
 const REFUSED: &str = "Refused setting";
+const STARTED_SERVERS: &str = "Servers started";
+const GUESSED_ZONES: &str = "Guessed zones";
+const UNKNOWN_HOSTS: &str = "Unknown hosts";
+const FILE_ORDER: &str = "Order in the files";
+const NOT_UNDERSTOOD: &str = "Not understood";
+const GIVE_INSTEAD: &str = "Give instead";
+const CONFLICTS: &str = "Conflicting setting";
+const UNSAFE_DURABILITY: &str = "Unsafe durability";
+const MISSPELLED: &str = "Misspelled setting";
 const IGNORED: &str = "Ignored";
 
 /// The number of names on one comment line.
@@ -35,6 +44,24 @@ pub struct Deployment {
     pub missing: Vec<String>,
     /// The settings, as `NAME (FILE:LINE)`, with which the product would refuse to start.
     pub refused: Vec<String>,
+    /// The number of containers if it differs from the number of servers in the settings, or else 0.
+    pub started_servers: u32,
+    /// The servers whose zone is guessed from a name or a rack.
+    pub guessed_zones: Vec<String>,
+    /// The servers that may share a machine.
+    pub unknown_hosts: Vec<String>,
+    /// The servers in the order of the files. Empty if that is n1, n2 and so on.
+    pub file_order: Vec<String>,
+    /// The parts of the input, as `NAME (FILE:LINE)`, that are neither used nor known to be irrelevant.
+    pub not_understood: Vec<String>,
+    /// The commands that print the effective configuration, which replaces those parts.
+    pub give_instead: Vec<String>,
+    /// The settings with which the servers would not form the configured cluster.
+    pub conflicts: Vec<String>,
+    /// The settings that turn fsync off or keep the data in memory.
+    pub unsafe_durability: Vec<String>,
+    /// The settings that the product ignores because of their spelling.
+    pub misspelled: Vec<String>,
     /// The names of the settings that have no counterpart in the simulation.
     pub ignored: Vec<String>,
 }
@@ -68,6 +95,15 @@ impl Deployment {
                 SAME_HOST => deployment.shared_hosts.push(words().collect()),
                 MISSING => deployment.missing.push(value.to_owned()),
                 REFUSED => deployment.refused.push(value.to_owned()),
+                STARTED_SERVERS => deployment.started_servers = value.parse().unwrap_or_default(),
+                GUESSED_ZONES => deployment.guessed_zones.extend(words()),
+                UNKNOWN_HOSTS => deployment.unknown_hosts.extend(words()),
+                FILE_ORDER => deployment.file_order.extend(words()),
+                NOT_UNDERSTOOD => deployment.not_understood.push(value.to_owned()),
+                GIVE_INSTEAD => deployment.give_instead.push(value.to_owned()),
+                CONFLICTS => deployment.conflicts.push(value.to_owned()),
+                UNSAFE_DURABILITY => deployment.unsafe_durability.push(value.to_owned()),
+                MISSPELLED => deployment.misspelled.push(value.to_owned()),
                 IGNORED => deployment.ignored.extend(value.split(", ").map(str::to_owned)),
                 _ => {}
             }
@@ -87,17 +123,37 @@ impl fmt::Display for Deployment {
         if let Some(AssumedSize { option, count }) = &self.unknown_size {
             line(UNKNOWN_SIZE, &format!("{option} {count}"))?;
         }
-        if !self.unknown_zones.is_empty() {
-            line(UNKNOWN_ZONES, &self.unknown_zones.join(" "))?;
+        for (field, nodes) in [
+            (UNKNOWN_ZONES, &self.unknown_zones),
+            (GUESSED_ZONES, &self.guessed_zones),
+            (UNKNOWN_HOSTS, &self.unknown_hosts),
+            (FILE_ORDER, &self.file_order),
+        ] {
+            if !nodes.is_empty() {
+                line(field, &nodes.join(" "))?;
+            }
         }
-        if self.omitted_servers > 0 {
-            line(OMITTED_SERVERS, &self.omitted_servers.to_string())?;
+        for (field, count) in [(OMITTED_SERVERS, self.omitted_servers), (STARTED_SERVERS, self.started_servers)] {
+            if count > 0 {
+                line(field, &count.to_string())?;
+            }
         }
+
         let names: Vec<String> = self.names.iter().map(|(node, name)| format!("{node}={name}")).collect();
         names.chunks(NAMES_PER_LINE).try_for_each(|names| line(NAMES, &names.join(" ")))?;
         self.shared_hosts.iter().try_for_each(|nodes| line(SAME_HOST, &nodes.join(" ")))?;
-        self.missing.iter().try_for_each(|input| line(MISSING, input))?;
-        self.refused.iter().try_for_each(|setting| line(REFUSED, setting))?;
+
+        for (field, items) in [
+            (MISSING, &self.missing),
+            (REFUSED, &self.refused),
+            (NOT_UNDERSTOOD, &self.not_understood),
+            (GIVE_INSTEAD, &self.give_instead),
+            (CONFLICTS, &self.conflicts),
+            (UNSAFE_DURABILITY, &self.unsafe_durability),
+            (MISSPELLED, &self.misspelled),
+        ] {
+            items.iter().try_for_each(|item| line(field, item))?;
+        }
         self.ignored.chunks(NAMES_PER_LINE).try_for_each(|names| line(IGNORED, &names.join(", ")))
     }
 }
@@ -117,6 +173,15 @@ mod tests {
             shared_hosts: vec![strings(&["n1", "n2"]), strings(&["n3", "mysql"])],
             missing: strings(&["tuning.env", "ConfigMap etcd"]),
             refused: strings(&["tickTime (zoo.cfg:1)"]),
+            started_servers: 1,
+            guessed_zones: strings(&["n1"]),
+            unknown_hosts: strings(&["n1", "n2"]),
+            file_order: strings(&["n2", "n1"]),
+            not_understood: strings(&["sed (start.sh:2)"]),
+            give_instead: strings(&["docker compose config"]),
+            conflicts: strings(&["ZOO_MY_ID (b.env:1)"]),
+            unsafe_durability: strings(&["forceSync (zoo.cfg:2)"]),
+            misspelled: strings(&["ticktime (zoo.cfg:3)"]),
             ignored: strings(&["a", "b", "c", "d", "member list"]),
         };
         assert_eq!(Deployment::parse(&format!("# Title: none\n{deployment}system etcd\n")), deployment);

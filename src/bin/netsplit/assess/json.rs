@@ -24,6 +24,7 @@ pub fn report(report: &Report, site: &str) -> Value {
         "sweep": report.assessment.sweep.as_ref().map(|plan| sweep(report, plan)),
         "assumptions": texts(&report.assumptions()),
         "ignored": cluster.deployment.ignored,
+        "not_understood": cluster.deployment.not_understood,
         "conformance": report.evidence(site).1,
     })
 }

@@ -1,8 +1,9 @@
 //! `netsplit assess`: a resilience report for a cluster.
 
+mod cluster;
 mod json;
+mod placement;
 mod table;
-mod zones;
 
 use std::fs::File;
 use std::io::Write as _;
@@ -13,14 +14,13 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use lab::assess::html::Renderer;
-use lab::assess::{Assessment, Cluster, Interface, JobResult, Report, Sweep, Verdict, report_settings};
+use lab::assess::{Assessment, JobResult, Report, Sweep, Verdict};
 use netsplit::parallel_fuzz::jobs;
 use text::Catalog;
-use worker_api::assess::{Answers, DEFAULT_PAUSE, DEFAULT_SEEDS, SweepSpec};
-use worker_api::deployment::Deployment;
+use worker_api::assess::{DEFAULT_PAUSE, DEFAULT_SEEDS, SweepSpec};
 
 use crate::error::BadInput;
-use crate::run::{Overrides, duration, read_inputs};
+use crate::run::{Overrides, duration};
 use crate::terminal::{print, progress_bar};
 
 /// How often the results so far are shown.
@@ -30,7 +30,7 @@ const EXIT_UNDETERMINED: u8 = 3;
 #[derive(Args)]
 #[command(
     after_help = "Exit codes: 0 the loss of any single server, host or zone is survived; 1 it is not; 2 invalid input; \
-                  3 the files leave the size, the zones or a setting open."
+                  3 the files leave something open, or were not fully understood."
 )]
 pub struct AssessArgs {
     /// The configuration files of one cluster, a script with its options and zones, or SYSTEM/SCENARIO
@@ -38,9 +38,15 @@ pub struct AssessArgs {
     files: Vec<String>,
     #[command(flatten)]
     overrides: Overrides,
-    /// The zone of each server, in order, such as `a,a,b`; or `none` to run no zone failure
+    /// The zone of each server, as `a,a,b` in the order of the files or as `NAME=ZONE,…`; or `none` to run no zone failure
     #[arg(long, value_name = "ZONES")]
-    zones: Option<String>,
+    zones: Vec<String>,
+    /// The machine of each server, written like the zones; or `separate` if they share none beyond what the files say
+    #[arg(long, value_name = "HOSTS")]
+    hosts: Vec<String>,
+    /// Declare that the input that was not understood at this place does not change the cluster (repeatable)
+    #[arg(long, value_name = "FILE[:LINE]")]
+    reviewed: Vec<String>,
     /// Run each failure, and each value of the sweep, with this many seeds
     #[arg(long, value_name = "N", default_value_t = DEFAULT_SEEDS, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     seeds: u32,
@@ -88,37 +94,7 @@ pub fn assess(args: &AssessArgs) -> Result<ExitCode, BadInput> {
 }
 
 fn plan(args: &AssessArgs) -> Result<Assessment, BadInput> {
-    let input = read_inputs(&args.files, true)?;
-    let (origin, mut script) = (&args.files[0], input.script);
-    if input.imported.is_some() {
-        script.statements.clear();
-    }
-    let source = script.source.clone();
-    let bad = |diagnostic| BadInput::in_file(origin, &source, diagnostic);
-    let (system, mut settings) = report_settings(catalogue::PROFILES, catalogue::SYSTEMS, &script).map_err(bad)?;
-    let roster = system.roster(&settings);
-    args.overrides.apply(system, &mut settings)?;
-    if input.imported.is_some() || Deployment::parse(&source) != Deployment::default() {
-        script.source += &zones::unassign_added_servers(system, &mut settings, &roster).to_string();
-    }
-    let skips_zones = args.zones.as_deref() == Some(zones::NONE);
-    let zones = args.zones.as_deref().filter(|_| !skips_zones);
-    zones.map_or(Ok(()), |zones| zones::assign(system, &mut settings, zones))?;
-    let size_flag = Deployment::parse(&source).unknown_size.map(|size| format!("{}=", size.option));
-    let confirms_size =
-        size_flag.is_some_and(|flag| args.overrides.options.iter().any(|given| given.starts_with(&flag)));
-    let answers = Answers { confirms_size, skips_zones };
-    let mut cluster =
-        Cluster::new(catalogue::PROFILES, system, settings, &script, answers, Interface::CommandLine).map_err(bad)?;
-    if let Some(imported) = input.imported {
-        cluster.notes.extend(imported.import.assumptions);
-        if zones.is_some() || !args.overrides.options.is_empty() {
-            cluster.notes.push(
-                "Where `--option` or `--zones` differs from the files or from these assumptions, the flag was used"
-                    .into(),
-            );
-        }
-    }
+    let cluster = cluster::read(args)?;
     let pause = args.pause.as_deref().map_or(Ok(DEFAULT_PAUSE), |pause| duration("pause", pause))?;
     let sweep = |range: &String| {
         Sweep::new(&cluster, &SweepSpec { range: range.clone(), pause })

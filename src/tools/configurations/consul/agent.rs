@@ -8,6 +8,7 @@ use crate::detect;
 use crate::draft::refusal;
 use crate::input::Input;
 use crate::launch::Launch;
+use crate::processes::Process;
 use crate::product::Product;
 use crate::servers::Workload;
 use crate::setting::Setting;
@@ -48,6 +49,21 @@ impl Agent {
         last.filter(|setting| !setting.is_placeholder())
     }
 
+    /// The number of processes with these settings.
+    pub fn count(&self) -> usize {
+        self.workload.as_ref().map_or(1, |workload| workload.count)
+    }
+
+    pub fn process(&self) -> Process {
+        Process { is_replicated: self.count() > 1, ..Process::new(self.settings.clone(), true) }
+    }
+
+    /// The setting with which it elects itself, without waiting for other servers.
+    pub fn bootstrap(&self) -> Option<&Setting> {
+        let flag = self.get("bootstrap").filter(|flag| flag.boolean() == Ok(true));
+        flag.or(self.get("bootstrap_expect").filter(|expect| expect.value == "1"))
+    }
+
     pub fn zone(&self) -> Option<&Setting> {
         let redundancy = self.get("autopilot.redundancy_zone_tag").map(|tag| tag.value.to_ascii_lowercase());
         redundancy.as_deref().into_iter().chain(ZONE_TAGS).find_map(|tag| self.get(&format!("node_meta.{tag}")))
@@ -85,9 +101,14 @@ pub fn agents(input: &Input) -> Result<Vec<Agent>, ImportError> {
         .iter()
         .map(|document| Agent { settings: document.settings.clone(), ..Agent::default() })
         .collect();
+    let has_several_images = input.launches.iter().filter(|launch| !launch.image.is_empty()).count() > 1;
     for launch in &input.launches {
         let (settings, workload) = (launch_settings(launch)?, launch.workload.clone());
-        parts.push(Agent { settings, workload, is_container: launch.is_container() });
+        parts.push(Agent {
+            settings,
+            workload,
+            is_container: launch.is_container() || has_several_images && !launch.image.is_empty(),
+        });
     }
     let count = |has: fn(&Agent) -> bool| parts.iter().filter(|part| has(part)).count();
     let says =

@@ -29,6 +29,14 @@ pub fn is_member_list(text: &str) -> bool {
     text.lines().any(|line| row(line, Place::default()).is_some())
 }
 
+/// Whether a line is a comment, the table's frame or heading, or the command above it.
+pub fn is_decoration(line: &str) -> bool {
+    !line.contains(char::is_alphanumeric)
+        || line.starts_with('#')
+        || line.contains("STATUS")
+        || line.contains("member list")
+}
+
 /// Skips the table's frame, and the command above it.
 ///
 /// # Errors

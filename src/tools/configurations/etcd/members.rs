@@ -13,12 +13,12 @@ use crate::servers::{Server, started_count};
 use crate::setting::{Setting, is_placeholder};
 
 const OPTION: &str = "members";
-const INITIAL_CLUSTER: &str = "initial-cluster";
-const STATE: &str = "initial-cluster-state";
+pub const INITIAL_CLUSTER: &str = "initial-cluster";
+pub const STATE: &str = "initial-cluster-state";
 const DISCOVERY: [&str; 3] = ["discovery", "discovery-srv", "discovery-endpoints"];
 
 /// The name and peer URL of each entry; a member with several URLs has several. `None` if a template generates the list.
-fn entries(list: &Setting) -> Result<Option<Vec<(&str, &str)>>, ImportError> {
+pub fn entries(list: &Setting) -> Result<Option<Vec<(&str, &str)>>, ImportError> {
     let parts = list.value.split(',').map(str::trim).filter(|part| !part.is_empty());
     let entry = |part| str::split_once(part, '=').filter(|(_, url)| url.contains("://") || is_placeholder(url));
     match parts.map(entry).collect::<Option<Vec<_>>>() {
@@ -56,7 +56,7 @@ pub fn validate(settings: &[Setting]) -> Result<(), ImportError> {
 /// Sets the members: from `etcdctl member list`, or else from `initial-cluster`.
 pub fn import(draft: &mut Draft, input: &Input) -> Result<(), ImportError> {
     draft.workloads = input.workloads();
-    if let Some(flag) = draft.all("force-new-cluster").into_iter().find(|flag| flag.boolean() == Ok(true)) {
+    if let Some(flag) = draft.all("force-new-cluster").into_iter().find(|flag| flag.boolean() != Ok(false)) {
         draft.assume_size(text!("With {name}, a member removes all others whenever it starts", name = flag.label()));
     }
     let voters = draft.all(member_list::VOTER);
@@ -67,7 +67,9 @@ pub fn import(draft: &mut Draft, input: &Input) -> Result<(), ImportError> {
     }
     // A member that joins lists only those before it.
     let mut longest = None;
-    for list in draft.all(INITIAL_CLUSTER) {
+    let lists: Vec<Setting> =
+        draft.processes.iter().filter_map(|process| process.get(INITIAL_CLUSTER)).cloned().collect();
+    for list in lists {
         let mut names = BTreeSet::new();
         let members = entries(&list)?.unwrap_or_default().into_iter().filter(|(name, _)| names.insert(*name));
         let members: Vec<Server> = members.map(|(name, url)| Server::named(name, url)).collect();
@@ -97,6 +99,9 @@ pub fn import(draft: &mut Draft, input: &Input) -> Result<(), ImportError> {
 }
 
 fn import_member_list(draft: &mut Draft, voters: &[Setting]) {
+    // More than can be simulated.
+    const MAX_ORDERED: usize = 16;
+
     // etcdctl sorts by ID, which is a hash.
     let members: BTreeSet<(&str, &str)> = voters.iter().filter_map(|voter| voter.value.split_once('=')).collect();
     if members.iter().any(|(name, _)| name.is_empty()) {
@@ -105,6 +110,9 @@ fn import_member_list(draft: &mut Draft, voters: &[Setting]) {
     if !draft.all(member_list::LEARNER).is_empty() {
         draft.assume(text!("Learners do not vote, and are not simulated"));
     }
+
+    let position = |voter: &Setting| members.iter().position(|member| Some(*member) == voter.value.split_once('='));
+    draft.file_order = voters.iter().take(members.len().min(MAX_ORDERED)).map(position).collect();
     draft.servers = members.into_iter().map(|(name, url)| Server::named(name, url)).collect();
 }
 
@@ -128,7 +136,7 @@ fn import_without_list(draft: &mut Draft, input: &Input) {
         draft.assume_usual_size(OPTION);
         draft.set_count(OPTION, USUAL_SIZE, noun, None);
     } else {
-        draft.assume(text!("Without initial-cluster or discovery, etcd starts a cluster of one member"));
+        draft.assume_about(OPTION, text!("Without initial-cluster or discovery, etcd starts a cluster of one member"));
         draft.servers = draft.all("name").pop().map(|name| Server::named(&name.value, "")).into_iter().collect();
         draft.set_count(OPTION, 1, noun, None);
     }

@@ -1,16 +1,18 @@
 //! etcd's settings, with the precedence of `etcdmain.config.parse` and the checks of `embed.Config.Validate`.
 
+mod bootstrap;
 pub mod kubeadm;
 pub mod member_list;
 mod members;
 
 use catalogue::Etcd;
-use text::text;
+use text::{Text, text};
 use worker_api::import::ImportError;
 
 use crate::draft::{Draft, Model, refusal};
 use crate::input::Input;
 use crate::launch::Launch;
+use crate::processes::Process;
 use crate::product::Product;
 use crate::setting::Setting;
 use crate::syntax::tree::Node;
@@ -82,14 +84,19 @@ pub fn import(input: &Input) -> Result<Draft, ImportError> {
             config_files.push(path);
         } else {
             duplicates.extend(duplicate_variables(&environment, &launch.flags)?);
-            processes.push([environment, launch.flags.clone()].concat());
+            processes.push(Process::of_launch(launch, [environment, launch.flags.clone()].concat()));
         }
     }
-    processes.extend(input.all_documents().map(|document| document.settings.clone()));
-    processes.iter().try_for_each(|settings| members::validate(settings))?;
+    processes.extend(input.all_documents().map(|document| Process::new(document.settings.clone(), false)));
+    for process in &mut processes {
+        process.is_whole |= process.get("name").is_some();
+        members::validate(&process.settings)?;
+    }
 
-    let settings = processes.into_iter().flatten().chain(overridden).collect();
+    let settings = processes.iter().flat_map(|process| process.settings.clone()).chain(overridden).collect();
     let mut draft = Draft::new(Model::of::<Etcd>(PRODUCT, COMMANDS), settings);
+    bootstrap::check(&mut draft, &processes);
+    draft.processes = processes;
     members::import(&mut draft, input)?;
     for variable in duplicates {
         draft.mark_refused(&variable);
@@ -107,8 +114,27 @@ pub fn import(input: &Input) -> Result<Draft, ImportError> {
     }
     import_tuning(&mut draft)?;
     import_compaction(&mut draft)?;
-    draft.assume(text!("Settings that are not given have the defaults of etcd 3.6"));
+    import_version(&mut draft, input);
     Ok(draft)
+}
+
+/// Sets the defaults in which the image's version differs from the model, which is etcd 3.6.
+fn import_version(draft: &mut Draft, input: &Input) {
+    let Some((version, image)) = input.version().filter(|(version, _)| ((2, 0)..(3, 6)).contains(version)) else {
+        return draft.assume(text!(
+            "Settings that are not given have the defaults of etcd {version}",
+            version = Text::verbatim("3.6")
+        ));
+    };
+
+    if version >= (3, 2) && draft.all("snapshot-count").is_empty() {
+        draft.set("snapshot_count", 100_000, Some(&image));
+    }
+    if version < (3, 5) && draft.all("pre-vote").is_empty() {
+        draft.set_switch("pre_vote", false, &image);
+    }
+    let version = Text::verbatim(format!("{}.{}", version.0, version.1));
+    draft.assume(text!("Settings that are not given have the defaults of etcd {version}"));
 }
 
 /// The variables that repeat a flag. etcd 3.3 lets the flag win; later versions refuse to start (`flags.verifyEnv`).

@@ -3,11 +3,12 @@
 use text::text;
 use worker_api::import::ImportError;
 
-use super::{Kind, Launch, MAX_LAUNCHES};
+use super::script::holds_flags;
+use super::{Kind, Launch, MAX_LAUNCHES, docker};
+use crate::accounting::{Part, Skipped};
 use crate::detect::MAX_SETTINGS;
 use crate::draft::refusal;
 use crate::product::{Product, is_docker_run};
-use crate::servers::Workload;
 use crate::setting::{Place, Setting};
 use crate::syntax::shell::{self, Variables, Word, assignment};
 use crate::{etcd, file_name};
@@ -42,13 +43,19 @@ impl Interpreter {
     pub fn run(&mut self, words: &[Word], depth: usize) -> Result<(), ImportError> {
         let is_shell_flag =
             |word: &Word| word.text.starts_with('-') && word.text.ends_with('c') && word.text.len() <= 5;
-        if let Some([_, script]) = words.windows(2).find(|pair| is_shell_flag(&pair[0]) && pair[1].text.contains(' '))
+        if let Some(at) = words.windows(2).position(|pair| is_shell_flag(&pair[0]) && pair[1].text.contains(' '))
             && depth < MAX_NESTED_SHELLS
         {
-            return shell::commands(&script.text, script.place)?
-                .iter()
-                .try_for_each(|words| self.run(words, depth + 1));
+            // The flags of a `docker run` around the shell are not read.
+            let shell = &words[..=at];
+            self.pending.skipped.push(Skipped::command(shell, Part::Command));
+            self.assign_all(shell, true);
+
+            let script = &words[at + 1];
+            let commands = shell::script_commands(&script.text, script.place)?;
+            return commands.iter().try_for_each(|words| self.run(words, depth + 1));
         }
+
         let program = find_program(words);
         let is_flag = |word: &Word| word.text.starts_with('-');
         let has_flags = words.first().is_some_and(is_flag) || words.iter().any(is_etcd_flag);
@@ -58,23 +65,35 @@ impl Interpreter {
             self.exports_all || program.is_some() || words.first().is_some_and(|word| word.text == "export");
         // The variables of one `docker run` do not reach the next.
         let outer = (program.is_some() && is_docker_run(words)).then_some(self.pending.environment.len());
-        for word in &words[..start] {
-            if let Some((name, value)) = assignment(word.text.trim_start_matches("--env=")) {
-                self.assign(word.place, name, value, is_exported);
-            }
-        }
+        self.assign_all(&words[..start], is_exported);
+
         if let Some((index, product)) = program {
             self.start(product, &words[..=index]);
-        } else if !has_flags {
-            self.is_in_launch = false;
+            self.pending.skipped.push(Skipped::command(&words[..index], Part::Wrapper));
+        } else {
+            self.is_in_launch &= has_flags;
+            self.pending.skipped.push(Skipped::command(&words[..start], Part::Command));
         }
         if let Some(outer) = outer {
             self.pending.environment.truncate(outer);
         }
         if self.is_in_launch || self.launches.is_empty() || has_flags && words.iter().any(is_etcd_flag) {
             self.add_arguments(&words[start..])?;
+        } else if let Some(flag) = words.get(start) {
+            self.pending.skipped.push(Skipped::new(flag.place, "flag", Part::Other));
         }
         Ok(())
+    }
+
+    fn assign_all(&mut self, words: &[Word], is_exported: bool) {
+        for word in words {
+            let Some((name, value)) = assignment(word.text.trim_start_matches("--env=")) else { continue };
+            // A variable that has been exported stays so. The search is limited, because it takes quadratic time.
+            let is_exported = is_exported
+                || self.pending.variables.len() > MAX_SETTINGS
+                || self.pending.environment.iter().any(|known| known.name == name);
+            self.assign(word.place, name, value, is_exported);
+        }
     }
 
     /// Adds a launch. `words` are those of its command up to the program.
@@ -82,6 +101,7 @@ impl Interpreter {
         let Some(program) = words.last() else { return };
         self.is_in_launch = self.launches.len() < MAX_LAUNCHES;
         if !self.is_in_launch {
+            self.pending.skipped.push(Skipped::new(program.place, "command", Part::Other));
             return;
         }
         let mut launch = Launch {
@@ -95,14 +115,7 @@ impl Interpreter {
             ..Launch::default()
         };
         if is_docker_run(words) {
-            let image = words.iter().rfind(|word| word.text.contains(['/', ':']) && is_image(word, product));
-            launch.image = image.unwrap_or(program).text.clone();
-            launch.workload = bridged_container(words);
-            for (flag, next) in words.iter().zip(&words[1..]) {
-                let path =
-                    if flag.text == "--env-file" { Some(&*next.text) } else { flag.text.strip_prefix("--env-file=") };
-                launch.environment_files.extend(path.map(|path| Setting::new(flag.place, "--env-file", path)));
-            }
+            docker::add_flags(&mut launch, product, words);
         }
         self.launches.push(launch);
     }
@@ -119,6 +132,7 @@ impl Interpreter {
             }
         }
         let launch = self.launches.last_mut().unwrap_or(&mut self.pending);
+        launch.open_arguments.extend(take_open_arguments(&mut expanded));
         let flags = parse_flags(&expanded)?;
         match launch.product {
             Some(Product::Consul) => {
@@ -142,19 +156,28 @@ impl Interpreter {
         by_variable.or(words.iter().any(is_etcd_flag).then_some(Product::Etcd))
     }
 
+    /// Accounts for a command that runs beside the server, such as a hook.
+    pub fn skip(words: &[Word]) -> Vec<Skipped> {
+        let mut interpreter = Interpreter::default();
+        let is_plain =
+            interpreter.run(words, 0).is_ok() && !interpreter.has_launches() && interpreter.pending.flags.is_empty();
+        if is_plain { interpreter.pending.skipped } else { vec![Skipped::command(words, |_| Part::Other)] }
+    }
+
     pub fn has_launches(&self) -> bool {
         !self.launches.is_empty()
     }
 
     /// Returns the launches, or else one for the environment and the flags without a program.
     pub fn finish(mut self) -> Vec<Launch> {
+        let mut skipped = std::mem::take(&mut self.pending.skipped);
         if self.launches.is_empty() {
             // Without the program's name, only a flag that etcd alone has shows that these are its flags.
             if self.pending.flags.iter().any(|flag| etcd::is_distinctive(&flag.key)) {
                 (self.pending.kind, self.pending.product) = (Kind::Command, Some(Product::Etcd));
             } else {
-                self.pending.flags.clear();
-                self.pending.environment_files.clear();
+                let unused = self.pending.flags.drain(..).chain(self.pending.environment_files.drain(..));
+                skipped.extend(unused.map(|setting| Skipped::setting(&setting, Part::Other)));
                 let by_prefix = |variable: &Setting| Product::of_variable_prefix(&variable.name);
                 self.pending.product =
                     self.server_product(&[]).or_else(|| self.pending.environment.iter().find_map(by_prefix));
@@ -162,6 +185,7 @@ impl Interpreter {
             }
             self.launches.push(self.pending);
         }
+        self.launches[0].skipped.extend(skipped);
         self.launches.iter_mut().for_each(|launch| launch.expanded = self.variables.expanded());
         self.launches
     }
@@ -172,8 +196,17 @@ pub fn find_program(words: &[Word]) -> Option<(usize, Product)> {
     (0..words.len()).rev().find_map(|index| Some((index, Product::of_program(words, index)?)))
 }
 
-fn is_image(word: &Word, product: Product) -> bool {
-    !word.text.starts_with(['/', '-']) && !word.text.contains('=') && Product::of_image(&word.text) == Some(product)
+/// Removes the variables and command substitutions that may expand to flags, as opposed to a flag's value.
+pub fn take_open_arguments(words: &mut Vec<Word>) -> Vec<Word> {
+    let mut is_value = false;
+    let is_open = |word: &mut Word| {
+        let name = word.text.trim_matches(['$', '{', '}', '(', ')']);
+        let is_open =
+            word.text.starts_with(['$', '`']) && (!is_value || ["@", "*"].contains(&name) || holds_flags(name));
+        is_value = word.text.starts_with('-') && !word.text.contains('=') || word.text.ends_with('>');
+        is_open
+    };
+    words.extract_if(.., is_open).collect()
 }
 
 fn is_etcd_flag(word: &Word) -> bool {
@@ -219,15 +252,4 @@ pub fn parse_flags(words: &[Word]) -> Result<Vec<Setting>, ImportError> {
         flags.push(Setting { key, ..Setting::new(word.place, name, value.trim_end_matches(';')) });
     }
     Ok(flags)
-}
-
-/// The container of a `docker run` on a named network. Such a network is taken to be a bridge on one machine.
-fn bridged_container(words: &[Word]) -> Option<Workload> {
-    let value = |flag: &str| {
-        let separate = || words.windows(2).find(|pair| pair[0].text == flag).map(|pair| pair[1].text.as_str());
-        words.iter().find_map(|word| word.text.strip_prefix(flag)?.strip_prefix('=')).or_else(separate)
-    };
-    let network = value("--network").or_else(|| value("--net")).filter(|name| !["host", "bridge"].contains(name))?;
-    let workload = Workload::new(value("--name").unwrap_or_default(), None)?;
-    Some(Workload { machine: format!("Docker network {network}"), ..workload })
 }

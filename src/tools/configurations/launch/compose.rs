@@ -4,6 +4,8 @@ use worker_api::import::MAX_FILE_BYTES;
 
 use super::Kind;
 use super::container::{Container, MAX_CONTAINERS, Mount, UNKNOWN_VALUE, Variables, other_fields, words};
+use crate::accounting::{Part, Skipped};
+use crate::durability::is_in_memory;
 use crate::servers::Workload;
 use crate::setting::{Place, Setting};
 use crate::syntax::shell::assignment;
@@ -19,7 +21,8 @@ const MAX_BASES: usize = 4;
 pub fn containers(root: &Node) -> Vec<Container> {
     let mut networks = root.get("networks").map_or(&[][..], Node::entries).iter();
     let is_swarm = networks.any(|(_, network)| network.text_at(&["driver"]) == "overlay");
-    let mut reader = Reader { is_swarm, containers: Vec::new(), extended_bytes: 0 };
+    let mut reader =
+        Reader { is_swarm, volumes: root.get("volumes").cloned(), containers: Vec::new(), extended_bytes: 0 };
     let services = root.get("services").unwrap_or(root);
     reader.visit("", services, services);
     reader.containers
@@ -27,6 +30,8 @@ pub fn containers(root: &Node) -> Vec<Container> {
 
 struct Reader {
     is_swarm: bool,
+    /// The definitions of the named volumes.
+    volumes: Option<Node>,
     containers: Vec<Container>,
     /// The size of the services that others extend. It is limited like that of YAML's aliases.
     extended_bytes: usize,
@@ -41,12 +46,32 @@ impl Reader {
                 let (layers, missing) = self.layers(node, services);
                 if let Some(mut container) = service(name, &layers, self.is_swarm) {
                     container.missing.extend(missing);
+                    layers.iter().for_each(|layer| self.add_volumes(layer, &mut container));
                     self.containers.push(container);
                 }
             }
             Value::Scalar(_) => {}
             Value::List(items) => items.iter().for_each(|item| self.visit(name, item, node)),
             Value::Map(entries) => entries.iter().for_each(|(key, value)| self.visit(key, value, node)),
+        }
+    }
+
+    /// Adds the volumes in memory, and accounts for those whose content is not on the host.
+    fn add_volumes(&self, service: &Node, container: &mut Container) {
+        let items = |key| service.get(key).map_or(&[][..], Node::items);
+        for tmpfs in items("tmpfs") {
+            let target = tmpfs.text().split(':').next().unwrap_or_default();
+            container.memory_volumes.push(Setting::new(tmpfs.place, "tmpfs", target));
+        }
+
+        for volume in items("volumes").iter().chain(items("secrets")) {
+            let Some((source, target)) = paths(volume) else { continue };
+            let options = self.volumes.as_ref().and_then(|volumes| volumes.at(&[source, "driver_opts"]));
+            if options.unwrap_or(volume).text_at(&["type"]) == "tmpfs" || is_in_memory(source) {
+                container.memory_volumes.push(Setting::new(volume.place, "tmpfs", target));
+            } else if mount(volume).is_none() {
+                container.skipped.push(Skipped::new(volume.place, "volumes", Part::Mount(target.to_owned())));
+            }
         }
     }
 
@@ -87,6 +112,8 @@ fn service(name: &str, layers: &[&Node], is_swarm: bool) -> Option<Container> {
     }
     container.environment.extend(all("environment").chain(all("env")).flat_map(variables).map(Variables::One));
     container.mounts = all("volumes").filter_map(mount).collect();
+    container.owner = name.to_owned();
+    container.has_own_network = get(&["network_mode"]).is_none_or(|mode| mode.text() != "host");
     container.unread = layers.iter().flat_map(|layer| other_fields(layer, &READ_FIELDS)).collect();
     container.unread.extend(get(&["deploy"]).map(|deploy| other_fields(deploy, &["replicas"])).unwrap_or_default());
 
@@ -102,17 +129,18 @@ fn service(name: &str, layers: &[&Node], is_swarm: bool) -> Option<Container> {
         })
     };
     // With the host's network, the addresses tell which machine a server is on.
-    let is_on_one_host = !is_swarm
-        && get(&["deploy", "placement"]).is_none()
-        && get(&["network_mode"]).is_none_or(|mode| mode.text() != "host");
-    let machine = match constraint("node.hostname") {
-        Some(hostname) => hostname.value,
-        None if is_on_one_host => format!("Docker host {}", node.place.file),
-        None => String::new(),
+    let is_on_one_host = !is_swarm && get(&["deploy", "placement"]).is_none() && container.has_own_network;
+    let machines = match constraint("node.hostname").or_else(|| constraint("node.id")) {
+        Some(node) => vec![node.value],
+        None if is_on_one_host => vec![format!("Docker host {}", node.place.file)],
+        None => Vec::new(),
     };
+    let is_spread = get(&["deploy", "placement", "max_replicas_per_node"]).is_some_and(|max| max.text() == "1");
+    let separation = is_spread.then(|| name.to_owned());
     let is_global = get(&["deploy", "mode"]).is_some_and(|mode| mode.text() == "global");
     let workload = Workload::new(name, replicas).filter(|_| !is_global);
-    container.workload = workload.map(|workload| Workload { machine, zone: constraint("zone"), ..workload });
+    container.workload =
+        workload.map(|workload| Workload { machines, separation, zone: constraint("zone"), ..workload });
     Some(container).filter(|container| container.workload.as_ref().is_none_or(|workload| workload.count > 0))
 }
 
@@ -132,13 +160,18 @@ fn variables(item: &Node) -> Vec<Setting> {
     }
 }
 
+/// The source and the target of a volume.
+fn paths(volume: &Node) -> Option<(&str, &str)> {
+    let mut parts = volume.text().split(':');
+    match volume.get("target") {
+        Some(target) => Some((volume.text_at(&["source"]), target.text())),
+        None => Some((parts.next()?, parts.find(|part| part.starts_with('/'))?)),
+    }
+}
+
 /// `None` for a named volume.
 fn mount(volume: &Node) -> Option<Mount> {
-    let mut parts = volume.text().split(':');
-    let (source, target) = match volume.get("source").zip(volume.get("target")) {
-        Some((source, target)) => (source.text(), target.text()),
-        None => (parts.next()?, parts.find(|part| part.starts_with('/'))?),
-    };
+    let (source, target) = paths(volume)?;
     source.starts_with(['.', '/', '~', '$']).then(|| Mount {
         source: Setting::new(volume.place, "volumes", source.trim_start_matches("${PWD}/").trim_start_matches("$PWD/")),
         is_config_map: false,

@@ -7,6 +7,7 @@ use worker_api::import::{ImportError, InputFile, MAX_FILE_BYTES};
 
 use super::command::Interpreter;
 use super::{Kind, Launch, MAX_LAUNCHES, compose, kubernetes, script};
+use crate::accounting::{Part, Skipped};
 use crate::detect::{self, Document, MAX_SETTINGS, too_large, too_many_settings};
 use crate::product::Product;
 use crate::servers::Workload;
@@ -41,6 +42,12 @@ pub struct Container {
     pub workload: Option<Workload>,
     pub missing: Vec<String>,
     pub unread: Vec<Setting>,
+    pub skipped: Vec<Skipped>,
+    pub memory_volumes: Vec<Setting>,
+    pub owner: String,
+    pub has_own_network: bool,
+    /// Whether it runs to completion, so that it is no server.
+    pub is_job: bool,
 }
 
 /// A source of a container's variables. The value of a `path` or a `map` is the name of the file or ConfigMap.
@@ -55,6 +62,8 @@ pub enum Variables {
         map: Setting,
         prefix: String,
     },
+    /// Only the names of its variables are read.
+    Secret(Setting),
     ConfigMapKey {
         variable: Setting,
         map: String,
@@ -78,6 +87,10 @@ pub struct Resolver<'a> {
     files: &'a [InputFile],
     /// The `data` of each ConfigMap.
     config_maps: BTreeMap<String, Node>,
+    /// The keys of each Secret.
+    secrets: BTreeMap<String, Vec<String>>,
+    /// The commands of the containers that are no servers, but have the means to change them.
+    pub skipped: Vec<Skipped>,
     /// The indices of the files that containers read.
     pub read_files: BTreeSet<u32>,
     /// The files that the products' containers read, whether or not they were given.
@@ -106,7 +119,16 @@ impl<'a> Resolver<'a> {
     /// `manifests` are those of all files.
     pub fn new(files: &'a [InputFile], manifests: &[Node]) -> Resolver<'a> {
         let config_maps = manifests.iter().flat_map(kubernetes::config_maps).collect();
-        Resolver { files, config_maps, read_files: BTreeSet::new(), references: Vec::new(), read_bytes: 0 }
+        let secrets = manifests.iter().flat_map(kubernetes::secrets).collect();
+        Resolver {
+            files,
+            config_maps,
+            secrets,
+            skipped: Vec::new(),
+            read_files: BTreeSet::new(),
+            references: Vec::new(),
+            read_bytes: 0,
+        }
     }
 
     /// The containers of a Compose file or a Kubernetes manifest that run one of the products.
@@ -130,10 +152,17 @@ impl<'a> Resolver<'a> {
     }
 
     /// The files in ConfigMaps that are recognised by themselves.
-    pub fn config_map_documents(&self) -> Vec<Document> {
-        let entries = self.config_maps.values().flat_map(Node::entries).take(MAX_LAUNCHES);
-        let documents = entries.filter_map(|(key, node)| detect::parse_source(key, &embedded(node), None).ok());
-        documents.filter(|document| document.product.is_some()).collect()
+    pub fn config_map_documents(&mut self) -> Vec<Document> {
+        let mut documents = Vec::new();
+        for (index, (key, node)) in self.config_maps.values().flat_map(Node::entries).enumerate() {
+            let document = (index < MAX_LAUNCHES).then(|| detect::parse_source(key, &embedded(node), None).ok());
+            match document.flatten().filter(|document| document.product.is_some()) {
+                Some(document) => documents.push(document),
+                None if key.contains("log") => {}
+                None => self.skipped.push(Skipped::new(node.place, key, Part::Other)),
+            }
+        }
+        documents
     }
 
     fn launch(&mut self, container: Container) -> Result<Option<Launch>, ImportError> {
@@ -144,6 +173,10 @@ impl<'a> Resolver<'a> {
         }
         let image = interpreter.variables.expand(&container.image);
         let Some(mut launch) = run(&container, &image, interpreter)? else {
+            if Product::of_image(&image).is_some() || container.command.iter().any(|word| names_admin_tool(&word.text))
+            {
+                self.skipped.extend(Interpreter::skip(&container.command));
+            }
             // The files that are still missing may show that it is a server.
             if Product::named_in(&container.name).is_none() {
                 self.references.truncate(first_reference);
@@ -155,7 +188,13 @@ impl<'a> Resolver<'a> {
         launch.followed = found.followed;
         launch.environment_files = found.environment_files;
         launch.missing = [container.missing, found.missing].concat();
-        launch.unread.extend(container.unread);
+        launch.owner = container.owner;
+        launch.has_own_network = container.has_own_network;
+        launch.memory_volumes = container.memory_volumes;
+        launch.skipped.extend(container.skipped.into_iter().chain(found.skipped));
+        launch.skipped.extend(container.unread.iter().map(|field| Skipped::setting(field, Part::Field)));
+        launch.unread.extend(container.unread.into_iter().chain(found.unread));
+
         let paths = std::mem::take(&mut launch.config_paths);
         for mount in &container.mounts {
             self.count(launch.size(), mount.source.place)?;
@@ -166,6 +205,11 @@ impl<'a> Resolver<'a> {
         if launch.documents.is_empty() && launch.missing.is_empty() && launch.config_paths.is_empty() {
             // These are part of the image, whose folders are usually empty.
             launch.config_paths = paths.into_iter().filter(|path| path.key != "config-dir").collect();
+        } else if !launch.documents.is_empty() {
+            let is_read =
+                |path: &Setting| launch.documents.iter().any(|document| document.name == file_name(&path.value));
+            let unread = paths.iter().filter(|path| path.key == "config-file" && !is_read(path));
+            launch.skipped.extend(unread.map(|path| Skipped::setting(path, Part::Other)));
         }
         Ok(Some(launch))
     }
@@ -202,6 +246,12 @@ impl<'a> Resolver<'a> {
                 }
                 None => found.missing.push(labelled_config_map(map).value),
             },
+            Variables::Secret(secret) => {
+                let keys = self.secrets.get(&secret.value).cloned();
+                self.count(keys.iter().flatten().map(String::len).sum(), secret.place)?;
+                found.skipped.push(Skipped::setting(secret, keys.map_or(Part::Other, Part::Secret)));
+                found.unread.push(secret.clone());
+            }
             Variables::ConfigMapKey { variable, map, key } => {
                 // A missing value matters only if the setting is simulated, and is reported then.
                 let node = self.config_maps.get(map).and_then(|data| data.get(key)).cloned();
@@ -245,6 +295,9 @@ impl<'a> Resolver<'a> {
             for (key, node) in data.iter().flat_map(Node::entries) {
                 self.count(if is_wanted(key) { node.text().len() } else { 0 }, mount.source.place)?;
                 sources.extend(is_wanted(key).then(|| (key.to_string(), embedded(node))));
+                if !is_wanted(key) && mount.key.is_empty() && has_files {
+                    launch.skipped.push(Skipped::new(node.place, key, Part::Mount(format!("{target}/{key}"))));
+                }
             }
             if !sources.is_empty() {
                 launch.followed.push(labelled_config_map(&mount.source));
@@ -272,6 +325,9 @@ impl<'a> Resolver<'a> {
             if sources.is_empty() {
                 launch.config_paths.push(mount.source.clone());
             }
+        }
+        if sources.is_empty() && !has_files && !is_read(target) {
+            launch.skipped.push(Skipped::setting(&mount.source, Part::Mount(target.to_owned())));
         }
         if !mount.is_config_map && !sources.is_empty() {
             let value = printable(file_name(mount.source.value.trim_end_matches('/')));
@@ -312,6 +368,10 @@ impl<'a> Resolver<'a> {
 
 /// Runs the container's command. If it starts a product in several ways, the last one counts.
 fn run(container: &Container, image: &str, mut interpreter: Interpreter) -> Result<Option<Launch>, ImportError> {
+    if container.is_job {
+        return Ok(None);
+    }
+
     let mut words = container.command.clone();
     let by_image = Product::of_image(image);
     let by_settings = interpreter.server_product(&words);
@@ -326,7 +386,8 @@ fn run(container: &Container, image: &str, mut interpreter: Interpreter) -> Resu
     }
     match interpreter.run(&words, 0) {
         Err(error) if by_image.is_some() || interpreter.has_launches() => return Err(error),
-        _ => {}
+        Err(_) => interpreter.pending.skipped.push(Skipped::command(&words, |_| Part::Other)),
+        Ok(()) => {}
     }
     if !interpreter.has_launches() {
         // Charts start the server from a script. Other containers use the same image as a client.
@@ -334,14 +395,29 @@ fn run(container: &Container, image: &str, mut interpreter: Interpreter) -> Resu
             return Ok(None);
         };
         interpreter.start(product, &[program("script")]);
+        interpreter.pending.skipped.push(Skipped::command(&words, |_| Part::Other));
     }
     let mut launches = interpreter.finish();
     let mut last = launches.pop();
     if let Some(last) = &mut last {
+        if by_image.is_none() && last.program.is_empty() {
+            last.skipped.push(Skipped::new(container.place, "entry point of the image", Part::Other));
+        }
+        for earlier in &mut launches {
+            last.skipped.append(&mut earlier.skipped);
+            last.skipped.push(Skipped::new(earlier.place, "command", Part::Other));
+        }
         let earlier = launches.into_iter().flat_map(|launch| launch.flags);
         last.unread.extend(earlier.filter(|flag| last.flags.iter().all(|known| known.key != flag.key)));
     }
     Ok(last)
+}
+
+/// Whether a command may use a tool that can add or remove servers.
+pub fn names_admin_tool(text: &str) -> bool {
+    ["etcdctl", "etcdutl", "zkCli", "kubectl", "consul ", "/operator/raft", "/cluster/"]
+        .iter()
+        .any(|tool| text.contains(tool))
 }
 
 /// The setting that names a ConfigMap, with a value that says so.

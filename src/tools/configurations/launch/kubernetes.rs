@@ -1,20 +1,23 @@
 //! The containers and ConfigMaps of Kubernetes manifests.
 
 use super::Kind;
-use super::container::{Container, MAX_CONTAINERS, MAX_FIELDS, Mount, UNKNOWN_VALUE, Variables, other_fields, words};
-use crate::servers::Workload;
+use super::command::Interpreter;
+use super::container::{
+    Container, MAX_CONTAINERS, MAX_FIELDS, Mount, UNKNOWN_VALUE, Variables, names_admin_tool, other_fields, words,
+};
+use super::placement::workload;
+use crate::accounting::{Part, Skipped};
+use crate::durability::is_in_memory;
 use crate::setting::Setting;
+use crate::syntax::shell::Word;
 use crate::syntax::tree::{Node, Value};
 
 const READ_FIELDS: [&str; 6] = ["name", "image", "command", "args", "env", "envFrom"];
-const ZONE_LABELS: [&str; 2] = ["topology.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/zone"];
-const HOSTNAME_LABEL: &str = "kubernetes.io/hostname";
 /// The limit on the sources of one projected volume.
 const MAX_PROJECTED: usize = 8;
-const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 
 /// The object itself, or those in a `List` or an OpenShift `Template`.
-fn objects(root: &Node) -> &[Node] {
+pub fn objects(root: &Node) -> &[Node] {
     root.get("items").or(root.get("objects")).unwrap_or(root).items()
 }
 
@@ -26,10 +29,19 @@ pub fn config_maps(root: &Node) -> Vec<(String, Node)> {
     maps.map(named).map(|(name, data)| (name, data.unwrap_or_else(|| empty.clone()))).collect()
 }
 
-/// Leaves out init containers and jobs, which use the products' images as clients.
+/// The name and keys of each Secret.
+pub fn secrets(root: &Node) -> Vec<(String, Vec<String>)> {
+    let named = |secret: &Node| {
+        let entries = ["data", "stringData"].into_iter().filter_map(|field| secret.get(field)).flat_map(Node::entries);
+        (secret.text_at(&["metadata", "name"]).to_owned(), entries.map(|(key, _)| key.to_string()).collect())
+    };
+    objects(root).iter().filter(|object| object.text_at(&["kind"]) == "Secret").map(named).collect()
+}
+
+/// Leaves out init containers, which count as part of the others.
 pub fn containers(root: &Node) -> Vec<Container> {
     let mut containers = Vec::new();
-    for object in objects(root).iter().filter(|object| !object.text_at(&["kind"]).ends_with("Job")) {
+    for object in objects(root) {
         let Some(pod) = find_pod(object) else { continue };
         let workload = workload(object, pod);
         if workload.as_ref().is_some_and(|workload| workload.count == 0) {
@@ -50,26 +62,32 @@ pub fn containers(root: &Node) -> Vec<Container> {
                 let read: &[&str] = if workload.is_some() { &["template", "replicas"] } else { &["template"] };
                 unread.extend(other_fields(spec, read));
             }
-            let environment = environment(node, &mut unread);
-            containers.push(Container {
+            let mut container = Container {
                 place: node.get("image").unwrap_or(node).place,
                 name: node.text_at(&["name"]).to_owned(),
                 image: node.text_at(&["image"]).to_owned(),
-                command: ["command", "args"].into_iter().filter_map(|key| node.get(key)).flat_map(words).collect(),
-                environment,
+                command: command(node),
+                environment: environment(node),
                 mounts: all_mounts.take(MAX_FIELDS).flat_map(|mount| mounts(mount, pod)).collect(),
                 kind: if kind == "Pod" { Kind::Pod } else { Kind::Container },
                 is_stateful: kind == "StatefulSet",
                 workload: workload.clone(),
                 missing: Vec::from_iter(lacks_count.then(|| "replicas".to_owned())),
                 unread,
-            });
+                skipped: other_commands(node, pod),
+                memory_volumes: Vec::new(),
+                owner: object.text_at(&["metadata", "name"]).to_owned(),
+                has_own_network: pod.text_at(&["hostNetwork"]) != "true" && kind != "DaemonSet",
+                is_job: kind.ends_with("Job"),
+            };
+            own_mounts.iter().take(MAX_FIELDS).for_each(|mount| add_volume(mount, pod, &mut container));
+            containers.push(container);
         }
     }
     containers
 }
 
-fn items<'a>(node: &'a Node, path: &[&str]) -> &'a [Node] {
+pub fn items<'a>(node: &'a Node, path: &[&str]) -> &'a [Node] {
     node.at(path).map_or(&[][..], Node::items)
 }
 
@@ -78,37 +96,66 @@ fn find_pod(node: &Node) -> Option<&Node> {
     node.get("containers").map(|_| node).or_else(|| node.entries().iter().find_map(|(_, child)| find_pod(child)))
 }
 
-/// `None` for the kinds whose number of pods the manifest does not give, and for a Pod that may run anywhere.
-fn workload(object: &Node, pod: &Node) -> Option<Workload> {
-    let kind = object.text_at(&["kind"]);
-    if !["StatefulSet", "Deployment", "ReplicaSet", "ReplicationController", "Pod"].contains(&kind) {
-        return None;
+fn command(container: &Node) -> Vec<Word> {
+    ["command", "args"].into_iter().filter_map(|key| container.get(key)).flat_map(words).collect()
+}
+
+/// A container's start hook, and the other containers of its pod that can write to its volumes or administer it.
+fn other_commands(container: &Node, pod: &Node) -> Vec<Skipped> {
+    // Each container repeats this work.
+    const MAX_POD_CONTAINERS: usize = 8;
+    if items(pod, &["containers"]).len() > MAX_POD_CONTAINERS {
+        return vec![Skipped::new(pod.place, "containers", Part::Other)];
     }
-    let replicas = object.at(&["spec", "replicas"]).map(|node| Setting::new(node.place, "replicas", node.text()));
-    let node_name = pod.get("nodeName").map(|name| name.text().to_owned());
-    let workload = Workload {
-        is_numbered: kind == "StatefulSet",
-        may_share_machine: items(pod, &["affinity", "podAntiAffinity", REQUIRED]).is_empty(),
-        machine: node_name.or(required_label(pod, HOSTNAME_LABEL).map(|label| label.value)).unwrap_or_default(),
-        zone: ZONE_LABELS.into_iter().find_map(|label| required_label(pod, label)),
-        ..Workload::new(object.text_at(&["metadata", "name"]), replicas)?
+
+    let hook = container.at(&["lifecycle", "postStart", "exec"]);
+    let mut skipped = hook.map(|hook| Interpreter::skip(&command(hook))).unwrap_or_default();
+
+    let is_shared = |mount: &Node| {
+        let mut own = items(container, &["volumeMounts"]).iter().take(MAX_FIELDS);
+        mount.text_at(&["readOnly"]) != "true" && own.any(|own| own.text_at(&["name"]) == mount.text_at(&["name"]))
     };
-    Some(workload).filter(|workload| kind != "Pod" || !workload.machine.is_empty() || workload.zone.is_some())
-}
-
-/// The value that a label of the pod's node must have, if `nodeSelector` or the node affinity allows only one.
-fn required_label(pod: &Node, label: &str) -> Option<Setting> {
-    if let Some(value) = pod.at(&["nodeSelector", label]) {
-        return Some(Setting::new(value.place, "nodeSelector", value.text()));
+    let all = items(pod, &["initContainers"]).iter().chain(items(pod, &["containers"]));
+    for other in all.filter(|other| other.place != container.place) {
+        let words = command(other);
+        let has_access = items(other, &["volumeMounts"]).iter().any(is_shared)
+            || words.iter().any(|word| names_admin_tool(&word.text));
+        match other.get("command") {
+            _ if !has_access => {}
+            Some(_) => skipped.extend(Interpreter::skip(&words)),
+            None => skipped.push(Skipped::new(other.place, "container", Part::Other)),
+        }
     }
-    let [term] = items(pod, &["affinity", "nodeAffinity", REQUIRED, "nodeSelectorTerms"]) else { return None };
-    let is_on_label = |rule: &&Node| rule.text_at(&["key"]) == label && rule.text_at(&["operator"]) == "In";
-    let [value] = items(items(term, &["matchExpressions"]).iter().find(is_on_label)?, &["values"]) else { return None };
-    Some(Setting::new(value.place, "affinity", value.text()))
+    skipped
 }
 
-/// Secrets are not read; they are added to `unread`.
-fn environment(container: &Node, unread: &mut Vec<Setting>) -> Vec<Variables> {
+/// Records a volume in memory, and accounts for one whose content is not in a ConfigMap.
+fn add_volume(mount: &Node, pod: &Node, container: &mut Container) {
+    let target = mount.text_at(&["mountPath"]);
+    let volume = volume(mount, pod);
+    let field = |path: &[&str]| volume.and_then(|volume| volume.at(path));
+
+    if let Some(medium) = field(&["emptyDir", "medium"]).filter(|medium| medium.text() == "Memory") {
+        container.memory_volumes.push(Setting::new(medium.place, "emptyDir.medium", target));
+    } else if let Some(path) = field(&["hostPath", "path"]).filter(|path| is_in_memory(path.text())) {
+        container.memory_volumes.push(Setting::new(path.place, "hostPath", target));
+    }
+
+    let is_config_map = |source: &Node| source.get("configMap").is_some();
+    let sources = field(&["projected", "sources"]).or(volume).map(Node::items);
+    if field(&["emptyDir"]).is_none() && !sources.is_some_and(|sources| sources.iter().all(is_config_map)) {
+        container.skipped.push(Skipped::new(mount.place, "volumeMounts", Part::Mount(target.to_owned())));
+    }
+}
+
+fn volume<'a>(mount: &Node, pod: &'a Node) -> Option<&'a Node> {
+    items(pod, &["volumes"])
+        .iter()
+        .take(MAX_FIELDS)
+        .find(|volume| volume.text_at(&["name"]) == mount.text_at(&["name"]))
+}
+
+fn environment(container: &Node) -> Vec<Variables> {
     let mut environment = Vec::new();
     for source in items(container, &["envFrom"]) {
         match source.at(&["configMapRef", "name"]) {
@@ -116,7 +163,10 @@ fn environment(container: &Node, unread: &mut Vec<Setting>) -> Vec<Variables> {
                 map: Setting::new(name.place, "envFrom", name.text()),
                 prefix: source.text_at(&["prefix"]).to_owned(),
             }),
-            None => unread.push(Setting::new(source.place, "envFrom.secretRef", "")),
+            None => {
+                let name = source.text_at(&["secretRef", "name"]);
+                environment.push(Variables::Secret(Setting::new(source.place, "envFrom.secretRef", name)));
+            }
         }
     }
     for item in items(container, &["env"]) {
@@ -136,12 +186,7 @@ fn environment(container: &Node, unread: &mut Vec<Setting>) -> Vec<Variables> {
 
 /// The ConfigMaps of a volume mount.
 fn mounts(mount: &Node, pod: &Node) -> Vec<Mount> {
-    let name = mount.text_at(&["name"]);
-    let Some(volume) =
-        items(pod, &["volumes"]).iter().take(MAX_FIELDS).find(|volume| volume.text_at(&["name"]) == name)
-    else {
-        return Vec::new();
-    };
+    let Some(volume) = volume(mount, pod) else { return Vec::new() };
     let sources = [volume].into_iter().chain(items(volume, &["projected", "sources"])).take(MAX_PROJECTED);
     let config_map = |map: &Node| {
         let path = mount.text_at(&["subPath"]);

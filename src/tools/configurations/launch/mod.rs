@@ -1,21 +1,26 @@
 //! The deployment formats. Each has one reader, which finds the processes of any of the products.
 //!
-//! `script` reads command lines, environment files and systemd units. `compose` and `kubernetes` read containers, whose
+//! `script` reads command lines and environment files, and `systemd` units. `compose` and `kubernetes` read containers, whose
 //! files and ConfigMaps `container` looks up. All pass their commands to `command`.
 
 mod command;
 mod compose;
 mod container;
+mod docker;
 pub mod helm;
-mod kubernetes;
+pub mod kubernetes;
+mod placement;
 mod script;
+pub mod systemd;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::accounting::Skipped;
 use crate::detect::Document;
 use crate::product::Product;
 use crate::servers::Workload;
 use crate::setting::{Place, Setting};
+use crate::syntax::shell::Word;
 use crate::syntax::tree::Node;
 
 pub use self::container::Resolver;
@@ -26,7 +31,10 @@ const MAX_LAUNCHES: usize = 32;
 
 /// Whether a document is a Kubernetes object, or describes containers.
 pub fn is_manifest(root: &Node) -> bool {
-    root.get("kind").is_some() || !kubernetes::containers(root).is_empty() || !compose::containers(root).is_empty()
+    root.get("kind").is_some()
+        || root.get("services").is_some_and(|services| !services.entries().is_empty())
+        || !kubernetes::containers(root).is_empty()
+        || !compose::containers(root).is_empty()
 }
 
 /// One process of a product, or the environment for one. Keys are not yet those of the product's settings.
@@ -56,6 +64,18 @@ pub struct Launch {
     pub missing: Vec<String>,
     /// The other fields of its unit or container.
     pub unread: Vec<Setting>,
+    /// The commands, fields and volumes around it that were passed over.
+    pub skipped: Vec<Skipped>,
+    /// The volumes that are kept in memory. Their values are their paths in the container.
+    pub memory_volumes: Vec<Setting>,
+    /// The name of its Compose service or Kubernetes object.
+    pub owner: String,
+    /// Whether its address is that of a container, which does not tell the machine.
+    pub has_own_network: bool,
+    /// Whether systemd starts it, so that it has no variables besides those of the unit.
+    is_unit: bool,
+    /// The arguments that are variables of unknown value.
+    open_arguments: Vec<Word>,
     pub kind: Kind,
     /// Set if the deployment says how many of these processes run.
     pub workload: Option<Workload>,
@@ -80,6 +100,18 @@ impl Launch {
     /// The number of its settings.
     pub fn size(&self) -> usize {
         self.flags.len() + self.environment.len() + self.environment_files.len() + self.unread.len()
+    }
+
+    pub fn is_started(&self) -> bool {
+        self.kind != Kind::Environment
+    }
+
+    /// The major and minor version in the tag of the product's image.
+    pub fn version(&self) -> Option<(u32, u32)> {
+        Product::of_image(&self.image)?;
+        let (_, tag) = self.image.split('@').next()?.rsplit('/').next()?.split_once(':')?;
+        let mut numbers = tag.trim_start_matches('v').split(['.', '-']).map(str::parse);
+        Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
     }
 
     pub fn is_container(&self) -> bool {

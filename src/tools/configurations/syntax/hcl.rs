@@ -1,4 +1,4 @@
-//! HCL 1, which Consul reads. hcl-edit parses HCL 2, so the text is rewritten first, keeping every offset.
+//! HCL 1, which Consul reads. hcl-edit parses HCL 2, so the text is rewritten first.
 
 use std::rc::Rc;
 
@@ -13,15 +13,40 @@ use crate::detect::{MAX_SETTINGS, too_many_settings};
 use crate::setting::Place;
 
 pub fn parse(source: &Source) -> Result<Node, ImportError> {
-    let text = String::from_utf8_lossy(&to_hcl2(source)?).into_owned();
+    let (bytes, breaks) = to_hcl2(source)?;
+    let mut text = String::new();
+    let mut offsets = Offsets { source, inserted: Vec::new() };
+    let mut start = 0;
+    for end in breaks.into_iter().chain([bytes.len()]) {
+        text += &String::from_utf8_lossy(&bytes[start..end]);
+        offsets.inserted.push(text.len());
+        text.push('\n');
+        start = end;
+    }
+
     let body = hcl_edit::parser::parse_body(&text)
-        .map_err(|error| syntax_error(source.place(error.location().offset()), "HCL", error.message()))?;
-    Ok(from_body(source, source.at(1, 1), &body))
+        .map_err(|error| syntax_error(offsets.place(error.location().offset()), "HCL", error.message()))?;
+    Ok(from_body(&offsets, source.at(1, 1), &body))
+}
+
+/// Maps the offsets of the rewritten text to places in the source.
+struct Offsets<'a> {
+    source: &'a Source,
+    /// The offsets of the inserted line breaks.
+    inserted: Vec<usize>,
+}
+
+impl Offsets<'_> {
+    fn place(&self, offset: usize) -> Place {
+        self.source.place(offset - self.inserted.partition_point(|at| *at < offset))
+    }
 }
 
 /// Removes what only HCL 1 has: quoted names, blocks in objects, and commas or spaces between attributes. Refuses what only HCL 2 has, which
 /// are the expressions and templates that its parser would recurse into.
-fn to_hcl2(source: &Source) -> Result<Vec<u8>, ImportError> {
+/// Keeps every offset, and also returns those inside braces at which HCL 2 needs a line break.
+fn to_hcl2(source: &Source) -> Result<(Vec<u8>, Vec<usize>), ImportError> {
+    let mut breaks = Vec::new();
     let (text, mut output) = (source.text.as_str(), source.text.clone().into_bytes());
     let error = |at: usize, reason| syntax_error(source.place(at), "HCL", reason);
     let (mut brackets, mut at, mut names) = (Vec::new(), 0, 0);
@@ -65,9 +90,11 @@ fn to_hcl2(source: &Source) -> Result<Vec<u8>, ImportError> {
                     output[name_end] = b'=';
                 }
                 brackets.push(byte);
+                breaks.extend((byte == b'{').then_some(at + 1));
             }
             b'}' | b']' => {
                 brackets.pop();
+                breaks.extend((byte == b'}').then_some(at));
                 if value_depth == brackets.len() {
                     value_depth = usize::MAX;
                 }
@@ -105,7 +132,7 @@ fn to_hcl2(source: &Source) -> Result<Vec<u8>, ImportError> {
         };
         at += length;
     }
-    Ok(output)
+    Ok((output, breaks))
 }
 
 fn is_name_char(char: char) -> bool {
@@ -145,7 +172,7 @@ fn heredoc_length(text: &str) -> Option<usize> {
     })
 }
 
-fn from_body(source: &Source, place: Place, body: &Body) -> Node {
+fn from_body(source: &Offsets, place: Place, body: &Body) -> Node {
     let entry = |structure: &Structure| {
         let place = structure.span().map_or(place, |span| source.place(span.start));
         match structure {
@@ -158,7 +185,7 @@ fn from_body(source: &Source, place: Place, body: &Body) -> Node {
     Node { place, value: Value::Map(body.iter().map(entry).collect()) }
 }
 
-fn from_expression(source: &Source, place: Place, expression: &Expression) -> Node {
+fn from_expression(source: &Offsets, place: Place, expression: &Expression) -> Node {
     let value = match expression {
         Expression::Array(items) => {
             Value::List(items.iter().map(|item| from_expression(source, place, item)).collect())

@@ -14,8 +14,17 @@ pub struct Word {
     pub text: String,
 }
 
-/// Splits `text`, whose first line is at `start`, into commands.
+/// Splits `text`, whose first line is at `start`, into one command per line, as in a unit or an environment file.
 pub fn commands(text: &str, start: Place) -> Result<Vec<Vec<Word>>, ImportError> {
+    split(text, start, |line| vec![line])
+}
+
+/// Like [`commands`], but `;`, `&` and `|` end a command too.
+pub fn script_commands(text: &str, start: Place) -> Result<Vec<Vec<Word>>, ImportError> {
+    split(text, start, split_at_operators)
+}
+
+fn split(text: &str, start: Place, split_line: fn(&str) -> Vec<&str>) -> Result<Vec<Vec<Word>>, ImportError> {
     let (mut commands, mut command) = (Vec::new(), Vec::new());
     let mut lines = text.split('\n').zip(start.line..).peekable();
     while let Some((first, line)) = lines.next() {
@@ -44,13 +53,47 @@ pub fn commands(text: &str, start: Place) -> Result<Vec<Vec<Word>>, ImportError>
                 joined.push('\n');
             }
         };
-        command.extend(words(&joined, place));
+        for (index, part) in split_line(&joined).into_iter().enumerate() {
+            if index > 0 && !command.is_empty() {
+                commands.push(std::mem::take(&mut command));
+            }
+            command.extend(words(part, place));
+        }
         if !is_continued && !command.is_empty() {
             commands.push(std::mem::take(&mut command));
         }
     }
     commands.extend(Some(command).filter(|command| !command.is_empty()));
     Ok(commands)
+}
+
+/// Splits at the control operators outside of quotes and brackets.
+fn split_at_operators(line: &str) -> Vec<&str> {
+    let mut parts = Vec::new();
+    let mut start = 0;
+    let mut quote = None;
+    let mut depth = 0_usize;
+    let mut bytes = line.bytes().enumerate();
+    while let Some((at, byte)) = bytes.next() {
+        let previous = line.as_bytes()[..at].last().unwrap_or(&b' ');
+        let next = line.as_bytes().get(at + 1).unwrap_or(&b' ');
+        match (quote, byte) {
+            (None | Some(b'"'), b'\\') => drop(bytes.next()),
+            (Some(open), _) if open == byte => quote = None,
+            (None, b'"' | b'\'' | b'`') => quote = Some(byte),
+            (None, b'#') if previous.is_ascii_whitespace() => break,
+            (None, b'(' | b'{') => depth += 1,
+            (None, b')' | b'}') => depth = depth.saturating_sub(1),
+            // Not `2>&1`, `&>file`, or ZooKeeper's `;2181`.
+            (None, b';' | b'&' | b'|') if depth == 0 && (byte, *next) != (b'&', b'>') && !next.is_ascii_digit() => {
+                parts.push(&line[start..at]);
+                start = at + 1;
+            }
+            _ => {}
+        }
+    }
+    parts.push(&line[start..]);
+    parts
 }
 
 /// Splits one line into words.

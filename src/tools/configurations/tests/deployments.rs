@@ -8,15 +8,20 @@ const SERVERS: [(&str, &[&str], &str, &str); 7] = [
         "bitnami/etcd:3.5",
         &["ETCD_INITIAL_CLUSTER=s0=http://s0:2380,s1=http://s1:2380,s2=http://s2:2380", "ETCD_ELECTION_TIMEOUT=900"],
         "",
-        "members 3, election_timeout 900ms",
+        "members 3, election_timeout 900ms, snapshot_count 100000",
     ),
     (
         "hashicorp/consul:1.20",
         &[r#"CONSUL_LOCAL_CONFIG={"autopilot":{"min_quorum":3}}"#],
-        "agent -server -bootstrap-expect=3",
+        "agent -server -bootstrap-expect=3 -retry-join=s0",
         "servers 3, min_quorum 3",
     ),
-    ("bitnami/consul:1", &["CONSUL_BOOTSTRAP_EXPECT=3"], "", "servers 3, raft_multiplier 1"),
+    (
+        "bitnami/consul:1",
+        &["CONSUL_BOOTSTRAP_EXPECT=3", "CONSUL_RETRY_JOIN_ADDRESS=s0"],
+        "",
+        "servers 3, raft_multiplier 1",
+    ),
     (
         "nacos/nacos-server:v3.0.1",
         &["NACOS_SERVERS=s0:8848 s1:8848 s2:8848", "EMBEDDED_STORAGE=embedded"],

@@ -1,3 +1,4 @@
+mod accounting;
 mod deployments;
 mod hostile;
 mod products;

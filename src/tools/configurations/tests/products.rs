@@ -159,3 +159,26 @@ fn zones_are_found_in_host_names() {
         assert_eq!(zone_in_host(host).as_deref(), zone, "{host}");
     }
 }
+
+#[test]
+fn braces_need_no_spaces_in_hcl() {
+    for block in ["a { b { c = 1 }}", "a {b {c = 1}}", "a { b = {c = 1}}", "a {\nb = 1}", "a {}"] {
+        let text = format!("server = true\n{block}\nperformance {{raft_multiplier = 2}}");
+        let used = cluster(&[("a.hcl", &text)]).import.used.pop().expect("a setting");
+        assert_eq!((used.effect.as_str(), used.setting.line as usize), ("raft_multiplier 2", text.lines().count()));
+    }
+}
+
+#[test]
+fn the_version_of_the_image_selects_the_defaults() {
+    for (service, expected) in [
+        ("registry:5000/etcd:v3.4.23", "members 1, snapshot_count 100000, pre_vote off"),
+        ("etcd:3.4.13-0, command: --pre-vote --snapshot-count=5", "members 1, snapshot_count 5, pre_vote on"),
+        ("etcd:3.6", "members 1"),
+        ("etcd:latest", "members 1"),
+        ("consul:1.9.5", "servers 1, pre_vote off"),
+        ("consul:1.20", "servers 1"),
+    ] {
+        assert_eq!(options(&[("a.yml", &format!("services: {{a: {{image: {service}}}}}"))]), expected);
+    }
+}

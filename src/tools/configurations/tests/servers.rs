@@ -29,13 +29,14 @@ fn a_size_that_the_files_do_not_determine_is_marked() {
         ("apiVersion: kubeadm.k8s.io/v1beta4\nkind: ClusterConfiguration\netcd: {}", 3, false),
         (MEMBER_LIST, 2, true),
         (&format!("{MEMBER_LIST}1f, unstarted, , http://10.0.0.4:2380, , false"), 3, false),
-        ("server = true\nbootstrap_expect = 1", 1, false),
+        ("server = true\nbootstrap_expect = 1", 1, true),
         ("server = true\nbootstrap_expect = 2", 2, false),
         ("server = true\nbootstrap_expect = 5", 5, false),
-        ("bootstrap_expect = 3\nretry_join = [\"a\", \"b\", \"c\", \"d\", \"e\"]", 5, true),
-        ("server = true\nnode_name = \"s1\"\nretry_join = [\"s2\", \"s3\", \"s4\", \"s5\"]", 5, true),
-        ("server = true\nnode_name = \"s1\"\nretry_join = [\"s1.example\", \"s2.example\", \"s3.example\"]", 3, true),
-        ("server = true\nbind_addr = \"10.0.0.1\"\nretry_join = [\"10.0.0.2\", \"10.0.0.3\"]", 3, true),
+        ("bootstrap_expect = 3\nretry_join = [\"a\", \"b\", \"c\", \"d\", \"e\"]", 5, false),
+        ("bootstrap_expect = 3\nretry_join = [\"a\", \"b\", \"c\"]", 3, true),
+        ("server = true\nnode_name = \"s1\"\nretry_join = [\"s2\", \"s3\", \"s4\", \"s5\"]", 5, false),
+        ("server = true\nnode_name = \"s1\"\nretry_join = [\"s1.example\", \"s2.example\", \"s3.example\"]", 3, false),
+        ("server = true\nbind_addr = \"10.0.0.1\"\nretry_join = [\"10.0.0.2\", \"10.0.0.3\"]", 3, false),
         ("retry_join = [\"a\", \"b\", \"c\"]", 3, false),
         ("nacos.core.auth.enabled=true", 3, false),
         ("tickTime=2000", 1, true),
@@ -135,6 +136,10 @@ fn members_keep_their_names() {
     for (file, names) in [
         (sample("statefulset.yaml"), "store-0 store-1 store-2 store-3 store-4"),
         (sample("compose.yml"), "consul1 consul2 consul3 consul4"),
+        (
+            ("text", "ETCD_INITIAL_CLUSTER=k8smaster1=http://a:1,münchen-3=http://b:1,a1f3e9=http://c:1"),
+            "k8smaster1 münchen-3",
+        ),
         (sample("cluster.conf"), "nacos1 nacos2 nacos3 nacos4"),
         (("text", "server.7=10.0.0.1:1:2\nserver.9=10.0.0.2:1:2"), "server.7 server.9"),
         (("text", "ETCD_INITIAL_CLUSTER=infra0=http://a:1,10.0.0.2=http://b:1,x9Kq7Zp2=http://c:1"), "infra0"),
@@ -161,7 +166,7 @@ fn too_many_servers_are_counted() {
 
 #[test]
 fn a_setting_that_stops_the_product_is_marked() {
-    let ensemble = "server.1=a:1:2\nserver.2=b:1:2\ntickTime=2000\ninitLimit=5\n";
+    let ensemble = "server.1=a:1:2\nserver.2=b:1:2\ndataDir=/data\ninitLimit=5\n";
     for (text, refused) in [
         (format!("{ensemble}syncLimit=2"), None),
         (ensemble.to_owned(), Some("missing syncLimit (text)")),

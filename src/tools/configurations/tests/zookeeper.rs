@@ -40,7 +40,7 @@ fn properties_syntax_does_not_change_the_cluster() {
     for variant in [
         TYPICAL.replace('\n', "\r"),
         TYPICAL.replace('\n', "\r") + "\n",
-        TYPICAL.replace("tickTime=", "  TICKTIME : "),
+        TYPICAL.replace("tickTime=", "  tickTime : "),
         TYPICAL.replace(':', r"\:"),
         TYPICAL.replace(":observer", ":\\\n    Observer"),
         TYPICAL.replace("zoo4", "[2001:db8::4]"),

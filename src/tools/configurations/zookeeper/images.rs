@@ -94,6 +94,12 @@ pub fn needs_file(launch: &Launch) -> bool {
     Image::of(launch).is_none()
 }
 
+/// Whether one of the images turns this variable into a simulated setting.
+pub fn is_simulated(variable: &str) -> bool {
+    ["ZOO_SERVERS", "ZOOKEEPER_SERVERS", "ZOO_CFG_EXTRA"].contains(&variable)
+        || [OFFICIAL, BITNAMI, CONFLUENT].into_iter().flatten().any(|(name, ..)| *name == variable)
+}
+
 /// The settings in a launch's variables and flags. With `has_file`, a `zoo.cfg` was given, which the images keep.
 pub fn settings(launch: &Launch, has_file: bool) -> Vec<Setting> {
     let image = Image::of(launch).filter(|_| !has_file);

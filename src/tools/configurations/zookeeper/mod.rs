@@ -1,6 +1,7 @@
 //! `zoo.cfg` and its dynamic configuration file, as `QuorumPeerConfig.parse` reads them.
 
 mod images;
+mod members;
 mod quorum;
 mod servers;
 
@@ -13,6 +14,7 @@ use self::servers::{Ensemble, is_membership, server_hint, server_id};
 use crate::detect::Document;
 use crate::draft::{Draft, Model};
 use crate::input::Input;
+use crate::processes::Process;
 use crate::setting::{Place, Setting};
 use crate::{printable, referenced};
 
@@ -20,6 +22,7 @@ pub use self::images::needs_file;
 
 const PRODUCT: &str = "ZooKeeper";
 const COMMANDS: &str = "until established\nworkload c1 writes every 2s\nrun 10s\n";
+const DATA_DIR: &str = "dataDir";
 const DYNAMIC_CONFIG_FILE: &str = "dynamicConfigFile";
 /// The key of a list of servers that is only known when the container starts.
 const GENERATED_SERVERS: &str = "generated servers";
@@ -96,15 +99,23 @@ pub fn import(input: &Input, with_sessions: bool) -> Result<Draft, ImportError> 
     let documents = &documents[..];
     let path = documents.iter().find_map(dynamic_file);
     let dynamic = path.map(|path| check_dynamic_file(path, documents)).transpose()?;
-    let mut settings = Vec::new();
+
+    let mut processes = Vec::new();
+    let mut misspelled = Vec::new();
     for document in documents {
+        let mut settings = Vec::new();
         for setting in &document.settings {
             // Other keys become system properties with this prefix, and people write it too.
             let key = setting.key.strip_prefix("zookeeper.").unwrap_or(&setting.key).to_owned();
-            let is_read = dynamic.is_none_or(|file| (file == document.file) == is_membership(&key));
+            let is_misspelled = is_misspelled(setting, &key);
+            let is_read = !is_misspelled && dynamic.is_none_or(|file| (file == document.file) == is_membership(&key));
+            misspelled.extend(is_misspelled.then(|| setting.clone()));
             settings.push(if is_read { Setting { key, ..setting.clone() } } else { setting.overridden() });
         }
+        let is_whole = settings.iter().any(|setting| setting.key == "initlimit");
+        processes.push(Process::new(settings, is_whole));
     }
+    let settings: Vec<Setting> = processes.iter().flat_map(|process| process.settings.clone()).collect();
     let ensemble = Ensemble::parse(&settings)?;
     let is_static_file = settings.iter().any(|setting| !is_membership(&setting.key) && setting.key != "version");
 
@@ -116,6 +127,8 @@ pub fn import(input: &Input, with_sessions: bool) -> Result<Draft, ImportError> 
         (Draft::new(Model::of::<Zab>(PRODUCT, COMMANDS), settings), "voters")
     };
     (draft.dynamic_file, draft.has_session_model) = (dynamic, has_session_model);
+    draft.processes = processes;
+    draft.misspelled = misspelled;
     if let Some((path, document)) = path.zip(documents.iter().find(|document| Some(document.file) == dynamic)) {
         draft.mark_used(path, printable(&document.name));
     }
@@ -127,9 +140,15 @@ pub fn import(input: &Input, with_sessions: bool) -> Result<Draft, ImportError> 
     draft.workloads = input.workloads();
     ensemble.import(&mut draft, size_option, is_complete);
     validate(&mut draft)?;
+    check_files(&mut draft, input, dynamic);
+    members::compare_lists(&mut draft);
+    if is_replicated {
+        members::check_ids(&mut draft, input);
+    }
+
     let is_static_file = is_static_file && !lacks_file;
     if draft.all("tickTime").is_empty() && is_static_file {
-        draft.assume(text!("tickTime is not given, so it is ZooKeeper's default of 3 s"));
+        draft.assume_about("tick_time", text!("tickTime is not given, so it is ZooKeeper's default of 3 s"));
         draft.set("tick_time", "3000ms", None);
     }
     import_options(&mut draft)?;
@@ -149,6 +168,51 @@ pub fn import(input: &Input, with_sessions: bool) -> Result<Draft, ImportError> 
         }
     }
     Ok(draft)
+}
+
+/// Whether ZooKeeper does not recognise a simulated or required key as it is written.
+fn is_misspelled(setting: &Setting, key: &str) -> bool {
+    // The name of a line in a variable starts with that of the variable.
+    let written = setting.name.rsplit(' ').next().unwrap_or_default().trim_start_matches("-D");
+    if !written.eq_ignore_ascii_case(&setting.key) {
+        return false;
+    }
+
+    let is_key = |known: &&str| known.eq_ignore_ascii_case(key);
+    match INTEGERS.into_iter().chain([DATA_DIR, DYNAMIC_CONFIG_FILE]).find(is_key) {
+        // These are no system properties.
+        Some(known) => written != known || setting.name.starts_with("-D"),
+        None if is_membership(key) => written != key,
+        None => OPTIONS.iter().map(|(known, ..)| *known).find(is_key).is_some_and(|known| !written.ends_with(known)),
+    }
+}
+
+/// Requires `dataDir`, which the images add only to a `zoo.cfg` of their own. Reports the lines that may be added to a file
+/// in ways that are not read.
+fn check_files(draft: &mut Draft, input: &Input, dynamic: Option<u32>) {
+    let has = |document: &Document, name: &str| document.settings.iter().any(|setting| setting.name == name);
+    for document in input.all_documents() {
+        if has(document, "initLimit") && !has(document, DATA_DIR) {
+            let place = Place { file: document.file, ..Place::default() };
+            draft.mark_refused(&Setting::new(place, "missing dataDir", ""));
+        }
+
+        let is_other_list = dynamic.is_some_and(|file| file != document.file);
+        if let Some(line) = document.settings.iter().find(|setting| is_other_list && is_membership(&setting.key)) {
+            draft.mark_not_understood(line);
+        }
+    }
+
+    for launch in &input.launches {
+        // An image keeps a file that is mounted, but nothing says that these files are.
+        let is_unmounted = !input.documents.is_empty() && launch.documents.is_empty() && launch.config_paths.is_empty();
+        for variable in &launch.environment {
+            let is_line = variable.name.starts_with("ZOO_CFG_") && variable.name != "ZOO_CFG_EXTRA";
+            if is_line || is_unmounted && images::is_simulated(&variable.name) {
+                draft.mark_not_understood(variable);
+            }
+        }
+    }
 }
 
 /// The server moves the timeout that a client requests into its bounds (`ZooKeeperServer.processConnectRequest`). The

@@ -45,7 +45,7 @@ pub fn server_hint() -> Text {
 }
 
 /// The role in `host:2888:3888:observer;2181`. The host may be `[::1]`, and `|` separates several addresses.
-fn role(server: &str) -> Option<&str> {
+pub fn role(server: &str) -> Option<&str> {
     server.split([';', '#']).next()?.split('|').find_map(|address| {
         let after_host = address.rsplit([']', '@']).next()?;
         let last = after_host.split(':').skip(3).last()?.trim();
@@ -53,11 +53,12 @@ fn role(server: &str) -> Option<&str> {
     })
 }
 
-/// Whether a server's first address has its two ports (`QuorumServer.initializeWithAddressString`).
+/// Whether a server's first address has two different ports (`QuorumServer.initializeWithAddressString`).
 fn has_ports(server: &str) -> bool {
     let address = server.split([';', '|']).next().unwrap_or_default();
     let ports = address.rsplit(']').next().unwrap_or_default().split(':').skip(1).take(2);
-    ports.filter(|port| port.parse::<u16>().is_ok()).count() == 2
+    let ports: Vec<u16> = ports.filter_map(|port| port.parse().ok()).collect();
+    matches!(ports[..], [quorum, election] if quorum != election)
 }
 
 impl Ensemble {
@@ -107,7 +108,7 @@ impl Ensemble {
     pub fn import(mut self, draft: &mut Draft, size_option: &'static str, is_complete: bool) {
         let count = match (self.voters.len(), started_count(&draft.workloads)) {
             (0, _) if is_complete => {
-                draft.assume(text!("There is no server line, so ZooKeeper runs standalone"));
+                draft.assume_about(size_option, text!("There is no server line, so ZooKeeper runs standalone"));
                 1
             }
             (0, 0) => {
@@ -142,6 +143,13 @@ impl Ensemble {
         for (server, number) in simulated.iter().zip(1..) {
             draft.mark_used(&server.line, format!("n{number}{}", if number > voters { " (observer)" } else { "" }));
         }
+
+        // Of several files, the first gives the order.
+        let lines = draft.processes.iter().flat_map(|process| &process.settings);
+        let mut order: Vec<usize> = (0..simulated.len()).collect();
+        order.sort_by_key(|index| lines.clone().position(|line| line.key == simulated[*index].line.key));
+        draft.file_order = order.into_iter().map(Some).collect();
+
         draft.servers = simulated.iter().map(|server| servers::Server::at(&server.line.value)).collect();
         // Servers without host names of their own are known by their ids.
         if servers::names(&draft.servers).len() < simulated.len() {

@@ -2,6 +2,7 @@
 
 use sim::{NodeId, Span};
 use text::{Text, text};
+use worker_api::deployment::Deployment;
 
 use super::Report;
 use super::experiment::RESTART_DOWNTIME;
@@ -81,6 +82,11 @@ impl Report<'_> {
         ]);
         if self.seeds_done() < RUNS_FOR_P99 {
             texts.push(text!("With fewer than 100 runs, p99 is the worst run."));
+        }
+        if cluster.deployment != Deployment::default() {
+            texts.push(text!(
+                "A pass does not validate the files: only some of the product's start-up checks are repeated."
+            ));
         }
         let renamed = cluster.members().filter(|(node, name)| node != name);
         let renamed: Vec<Text> = renamed.map(|(node, name)| Text::verbatim(format!("{node} = {name}"))).collect();

@@ -60,6 +60,8 @@ pub struct Cluster {
     pub notes: Vec<Text>,
     /// Member names, shared hosts, and the unknown size or zones that the user has not supplied.
     pub deployment: Deployment,
+    /// As (name in scripts, own name), for the zones whose own name a script cannot have.
+    pub zone_names: Vec<(String, String)>,
     pub(super) interface: Interface,
     pub(super) skips_zones: bool,
     pub(super) roster: Roster<()>,
@@ -140,6 +142,7 @@ impl Cluster {
             notes,
             // Its names are printed to a terminal.
             deployment: Deployment::parse(&script.source.replace(|char: char| char.is_control() && char != '\n', " ")),
+            zone_names: Vec::new(),
             interface,
             skips_zones: answers.skips_zones,
             roster,
@@ -155,12 +158,19 @@ impl Cluster {
     fn place_writers(&mut self) {
         let count = self.settings.number("clients") as usize;
         let clients: Vec<NodeId> = self.roster.of_kind(NodeKind::Client).take(count).collect();
-        let zones = self.zones();
+        let mut zones = self.zones();
+        zones.sort_by_key(|zone| self.servers().position(|id| self.zone_of(id) == Some(zone)));
         if clients.iter().all(|id| self.zone_of(*id).is_none()) {
-            for (id, zone) in clients.iter().zip(zones.iter().cycle()) {
-                self.settings.topology.assign(self.roster.name(*id), zone);
+            // c1 starts at n1, and so on. In its server's zone, a client would be lost with it and never fail over.
+            let servers: Vec<NodeId> = self.servers().collect();
+            let mut turns = zones.iter().cycle();
+            for (id, server) in clients.iter().zip(servers.iter().cycle()) {
+                if let Some(zone) = turns.find(|zone| zones.len() == 1 || self.zone_of(*server) != Some(zone)) {
+                    self.settings.topology.assign(self.roster.name(*id), zone);
+                }
             }
         }
+
         let is_first_in_zone =
             |id: &NodeId| clients.iter().find(|other| self.zone_of(**other) == self.zone_of(*id)) == Some(id);
         let (mut writers, others): (Vec<NodeId>, Vec<NodeId>) = clients.iter().copied().partition(is_first_in_zone);
@@ -215,7 +225,7 @@ impl Cluster {
 
     /// The names of the zones that have a server.
     pub(super) fn zones(&self) -> Vec<String> {
-        let names = self.settings.topology.zones().iter().map(|zone| zone.name.clone());
+        let names = self.settings.topology.zones().iter().map(|zone| self.own_zone_name(&zone.name).to_owned());
         names.filter(|zone| self.servers().any(|id| self.zone_of(id) == Some(zone.as_str()))).collect()
     }
 
@@ -238,7 +248,16 @@ impl Cluster {
     }
 
     pub(super) fn zone_of(&self, id: NodeId) -> Option<&str> {
-        self.settings.topology.zone_of(self.name(id)).map(|zone| zone.name.as_str())
+        self.settings.topology.zone_of(self.name(id)).map(|zone| self.own_zone_name(&zone.name))
+    }
+
+    fn own_zone_name<'a>(&'a self, zone: &'a str) -> &'a str {
+        self.zone_names.iter().find(|(name, _)| name == zone).map_or(zone, |(_, own)| own)
+    }
+
+    /// The name that scripts have for a zone.
+    pub(super) fn script_zone<'a>(&'a self, zone: &'a str) -> &'a str {
+        self.zone_names.iter().find(|(_, own)| own == zone).map_or(zone, |(name, _)| name)
     }
 
     pub(super) fn nodes_in(&self, zone: &str) -> Vec<NodeId> {
@@ -250,8 +269,10 @@ impl Cluster {
         let voters = self.voters();
         let pairs = voters.iter().flat_map(|a| voters.iter().filter(move |b| a < *b).map(move |b| (*a, *b)));
         let rtt = |(a, b): (NodeId, NodeId)| {
-            let between_zones =
-                self.zone_of(a).zip(self.zone_of(b)).and_then(|(a, b)| self.settings.topology.rtt(a, b));
+            let between_zones = self
+                .zone_of(a)
+                .zip(self.zone_of(b))
+                .and_then(|(a, b)| self.settings.topology.rtt(self.script_zone(a), self.script_zone(b)));
             between_zones.unwrap_or(self.settings.span("latency").times(2))
         };
         pairs.map(rtt).max().unwrap_or_default()

@@ -154,9 +154,12 @@ impl Failure {
                 (crash.join("\n"), restart.join("\n"), servers.clone())
             }
             Failure::ZoneLoss(zone) => {
-                (format!("crash {zone} power"), format!("restart {zone}"), cluster.nodes_in(zone))
+                let name = cluster.script_zone(zone);
+                (format!("crash {name} power"), format!("restart {name}"), cluster.nodes_in(zone))
             }
-            Failure::ZoneIsolation(zone) => (format!("isolate {zone}"), "heal".to_owned(), cluster.nodes_in(zone)),
+            Failure::ZoneIsolation(zone) => {
+                (format!("isolate {}", cluster.script_zone(zone)), "heal".to_owned(), cluster.nodes_in(zone))
+            }
             Failure::LinkCut => (format!("cut {name} {peer}"), "heal".to_owned(), Vec::new()),
             Failure::OneWayCut => {
                 let (from, to) = if seed % 2 == 1 { (name, peer) } else { (peer, name) };

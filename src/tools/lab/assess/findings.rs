@@ -5,6 +5,7 @@ use sim::NodeId;
 use text::{Text, text};
 
 use super::format::{duration, percent};
+use super::gaps::abridged;
 use super::{Failure, Interface, Measurement, Recovery, Report, Row, Share, Verdict};
 
 /// The number of findings that a report starts with.
@@ -84,7 +85,8 @@ fn ratio(share: Share) -> u64 {
 impl<'a> Report<'a> {
     /// All findings, the most severe first.
     pub fn findings(&self) -> Vec<Finding> {
-        let mut findings = self.quorum_losses();
+        let mut findings = self.faulty_settings();
+        findings.extend(self.quorum_losses());
         findings.extend(self.breakdowns());
         findings.extend(self.risk());
         findings.extend(self.departure_from_advice());
@@ -107,6 +109,38 @@ impl<'a> Report<'a> {
         let mut others = self.findings();
         let key = others.extract_if(.., |finding| finding.assumption.is_some()).take(MAX_KEY_FINDINGS).collect();
         (key, others)
+    }
+
+    /// The settings of the files whose consequences the runs do not show.
+    fn faulty_settings(&self) -> Vec<Finding> {
+        let deployment = &self.cluster().deployment;
+        let mut findings = Vec::new();
+        if !deployment.unsafe_durability.is_empty() {
+            let settings = abridged(&deployment.unsafe_durability);
+            findings.push(Finding::new(
+                Severity::Critical,
+                text!("A power loss can lose acknowledged writes: with {settings}, they are not synced to a disk"),
+                text!("The runs do sync every write, so they say nothing about lost writes"),
+                text!("Turn fsync on, and keep the data directory on a persistent disk"),
+            ));
+        }
+        if let Some(text) = self.start_failure() {
+            findings.push(Finding::new(
+                Severity::Critical,
+                text,
+                text!("The servers start from these files alone, with empty data directories"),
+                text!("Correct the files; the runs show a cluster that has started"),
+            ));
+        }
+        if !deployment.misspelled.is_empty() {
+            findings.push(Finding::new(
+                Severity::Warning,
+                text!("Misspelled settings have no effect: {settings}", settings = abridged(&deployment.misspelled)),
+                text!("Keys are case-sensitive, and the runs use the defaults instead"),
+                text!("Spell them as the product's manual does"),
+            ));
+        }
+        findings
     }
 
     /// The servers, hosts and zones without which there is no quorum. These follow from the settings alone.

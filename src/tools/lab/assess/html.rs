@@ -45,6 +45,8 @@ impl Renderer<'_> {
             sections: [format!("<style>{STYLE}</style>{verdict}"), before, after],
             needs_size: report.cluster().deployment.unknown_size.is_some(),
             needs_zones: !report.cluster().deployment.unknown_zones.is_empty(),
+            has_guessed_zones: !report.cluster().deployment.guessed_zones.is_empty(),
+            needs_hosts: !report.cluster().deployment.unknown_hosts.is_empty(),
             sweep: values,
             current_value: report.sweep.iter().position(|row| row.value.is_current).unwrap_or_default() as u32,
         }

@@ -28,6 +28,8 @@ pub struct Row<'a> {
     pub runs: Vec<&'a Measurement>,
     /// The number of runs in which the failure could not be injected.
     pub skipped: usize,
+    /// Whether the real cluster syncs its writes to a disk, as the runs do.
+    is_durable: bool,
 }
 
 /// A run that can be replayed.
@@ -56,6 +58,7 @@ impl<'a> Report<'a> {
     /// The order of `results` does not matter.
     pub fn new(assessment: &'a Assessment, results: &'a [JobResult]) -> Report<'a> {
         let cluster = &assessment.cluster;
+        let is_durable = cluster.deployment.unsafe_durability.is_empty();
         let mut rows = Vec::new();
         for (index, workload) in (0..).zip(cluster.profile.workloads) {
             let jobs = results.iter().filter_map(|result| match result {
@@ -66,7 +69,7 @@ impl<'a> Report<'a> {
             for (column, failure) in assessment.failures.iter().enumerate().filter(|_| count > 0) {
                 let mut runs: Vec<&Measurement> = jobs.clone().filter_map(|runs| runs.get(column)?.as_ref()).collect();
                 runs.sort_by_key(|run| (run.outage, run.seed));
-                rows.push(Row { failure, workload, skipped: count - runs.len(), runs });
+                rows.push(Row { failure, workload, skipped: count - runs.len(), runs, is_durable });
             }
         }
         let jobs = results.iter().filter_map(|result| match result {
@@ -205,7 +208,7 @@ impl<'a> Row<'a> {
 
     /// Over all runs; `None` if it was not measured.
     pub fn lost_writes(&self) -> Option<usize> {
-        let is_measured = self.workload.is_replicated && !self.runs.is_empty();
+        let is_measured = self.is_durable && self.workload.is_replicated && !self.runs.is_empty();
         is_measured.then(|| self.runs.iter().map(|run| run.lost_writes.len()).sum())
     }
 

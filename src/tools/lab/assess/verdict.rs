@@ -3,6 +3,7 @@
 use text::{Text, text};
 
 use super::findings::sentence;
+use super::gaps::abridged;
 use super::{Failure, Report};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,8 +33,10 @@ impl Verdict {
 impl Report<'_> {
     pub fn verdict(&self) -> Verdict {
         let cluster = self.cluster();
-        // A failing verdict stands if the zones are unknown, but not if the size is.
-        if !cluster.deployment.refused.is_empty() || self.fatal_loss().is_some() && !cluster.is_guessed() {
+        // A failing verdict stands if zones or hosts are unknown, but not if it rests on a guess.
+        let is_refused = self.start_failure().is_some() && cluster.deployment.not_understood.is_empty();
+        let counts_zones = cluster.deployment.guessed_zones.is_empty();
+        if is_refused || self.smallest_fatal_loss(counts_zones).is_some() && !cluster.is_guessed() {
             Verdict::Fails
         } else if !cluster.gaps().is_empty() {
             Verdict::Undetermined
@@ -54,14 +57,11 @@ impl Report<'_> {
         let gaps = cluster.gaps();
         let has_gaps = !gaps.is_empty();
         let gaps = Text::join("{first}; {next}", gaps);
-        let result = if !cluster.deployment.refused.is_empty() {
-            let settings = Text::list(cluster.deployment.refused.iter().map(Text::verbatim));
-            text!("{system} would refuse to start: correct {settings}", system = Text::from(cluster.system.title()))
-        } else if verdict == Verdict::Undetermined {
+        if verdict == Verdict::Undetermined {
             return text!("No verdict: {gaps}.");
-        } else {
-            self.fatal_loss().unwrap_or_else(|| self.survived_losses())
-        };
+        }
+
+        let result = self.start_failure().or_else(|| self.fatal_loss()).unwrap_or_else(|| self.survived_losses());
         let dependency = (cluster.profile.risk)(&cluster.settings).and_then(|risk| risk.dependency);
         let excluded = dependency.filter(|_| verdict == Verdict::Survives).map(Text::verbatim);
         let excluded = excluded.map(|node| text!("This does not cover the loss of {node}"));
@@ -69,8 +69,28 @@ impl Report<'_> {
         sentence(Text::sentences([result].into_iter().chain(excluded).chain(open)))
     }
 
+    /// Why the product would not run the cluster that was simulated.
+    pub(super) fn start_failure(&self) -> Option<Text> {
+        let cluster = self.cluster();
+        let (refused, conflicts) = (&cluster.deployment.refused, &cluster.deployment.conflicts);
+        if !refused.is_empty() {
+            let system = Text::from(cluster.system.title());
+            return Some(text!("{system} would refuse to start: correct {settings}", settings = abridged(refused)));
+        }
+        (!conflicts.is_empty()).then(|| {
+            text!(
+                "The servers would not form the configured cluster: correct {settings}",
+                settings = abridged(conflicts)
+            )
+        })
+    }
+
     /// The smallest loss that a run or the quorum rule shows to be fatal.
     pub(super) fn fatal_loss(&self) -> Option<Text> {
+        self.smallest_fatal_loss(true)
+    }
+
+    fn smallest_fatal_loss(&self, counts_zones: bool) -> Option<Text> {
         let cluster = self.cluster();
         if self.rows.iter().any(|row| row.failure.is_single_loss() && row.runs.is_empty()) {
             return Some(text!("The cluster elects no leader, even without a failure"));
@@ -78,7 +98,8 @@ impl Report<'_> {
         let is_fatal = |failure: &&Failure| {
             failure.loses_quorum(cluster) || self.rows.iter().any(|row| row.failure == *failure && !row.is_survived())
         };
-        Some(match self.assessment.failures.iter().filter(|failure| failure.is_single_loss()).find(is_fatal)? {
+        let counts = |failure: &&Failure| failure.is_single_loss() && (counts_zones || failure.zone().is_none());
+        Some(match self.assessment.failures.iter().filter(counts).find(is_fatal)? {
             Failure::ZoneLoss(_) | Failure::ZoneIsolation(_) => {
                 text!("The cluster does not survive the loss of one zone")
             }

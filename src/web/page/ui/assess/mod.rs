@@ -127,15 +127,23 @@ pub fn Assess(props: &AssessProps) -> Html {
 fn gap_controls(props: &AssessProps, report: &RenderedReport) -> Html {
     let own = AssessStrings::of(props.strings);
     let confirm_size = |_| assessor().answer(|answers| answers.confirms_size = true);
+    let confirm_zones = |_| assessor().answer(|answers| answers.confirms_zones = true);
+    let confirm_hosts = |_| assessor().answer(|answers| answers.confirms_hosts = true);
     let skip_zones = |_| assessor().answer(|answers| answers.skips_zones = true);
     html! {
-        if report.needs_size || report.needs_zones {
+        if report.needs_size || report.needs_zones || report.has_guessed_zones || report.needs_hosts {
             <div class="assess-gaps">
                 <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Settings).on_click(&props.on_intent)}>{ props.strings.options }</button>
                 if report.needs_size {
                     <button class="button-outlined" onclick={confirm_size}>{ own.confirm_size }</button>
                 }
-                if report.needs_zones {
+                if report.has_guessed_zones {
+                    <button class="button-outlined" onclick={confirm_zones}>{ own.confirm_zones }</button>
+                }
+                if report.needs_hosts {
+                    <button class="button-outlined" onclick={confirm_hosts}>{ own.confirm_hosts }</button>
+                }
+                if report.needs_zones || report.has_guessed_zones {
                     <button class="button-outlined" onclick={skip_zones}>{ own.skip_zones }</button>
                 }
             </div>

@@ -20,6 +20,8 @@ string_table! {
         assess_with: "Assess with this value", "用此值重新评估";
         apply: "Apply to the cluster", "应用到集群";
         confirm_size: "Confirm the size", "确认节点数";
+        confirm_zones: "Confirm the zones", "确认可用区";
+        confirm_hosts: "Confirm separate hosts", "确认主机各自独立";
         skip_zones: "Skip zones", "跳过可用区";
         choose_system: "Choose a system", "选择系统";
     }

@@ -1,17 +1,17 @@
 //! A cluster under construction: its options, and the account of where they came from.
 
+mod finish;
+
 use std::collections::BTreeSet;
 
 use sim::{InvalidSetting, OptionRange, OptionSpec, Protocol, Settings, Span};
 use text::{Text, text};
-use worker_api::deployment::{AssumedSize, Deployment};
-use worker_api::import::{Import, ImportError, InputFile, SettingName, UsedSetting};
+use worker_api::import::{ImportError, SettingName, UsedSetting};
 
-use crate::input::Input;
-use crate::servers::{self, Server, Workload, node, started_count};
+use crate::accounting::{Part, Skipped};
+use crate::processes::{self, Process};
+use crate::servers::{Server, Workload};
 use crate::setting::{Place, Setting};
-use crate::zones::Zones;
-use crate::{Cluster, file_name, printable, script};
 
 /// The number of servers that is assumed if the files do not give it.
 pub const USUAL_SIZE: usize = 3;
@@ -59,6 +59,19 @@ pub struct Draft {
     /// The simulated settings whose value is a placeholder.
     placeholders: Vec<SettingName>,
     refused: Vec<SettingName>,
+    /// The settings with which the servers would not form the configured cluster.
+    pub conflicts: Vec<Setting>,
+    /// The settings that the product ignores because of their spelling.
+    pub misspelled: Vec<Setting>,
+    /// The settings that may matter, but whose effect is not simulated.
+    pub skipped: Vec<Skipped>,
+    /// The settings by process, to find those on which the servers differ.
+    pub processes: Vec<Process>,
+    /// The indices of `servers` in the order of the files, with `None` for a listed agent that is not simulated. It may be
+    /// empty if they are in that order.
+    pub file_order: Vec<Option<usize>>,
+    /// See [`crate::Cluster::replaceable`].
+    replaceable: Vec<(&'static str, Text)>,
     pub dynamic_file: Option<u32>,
     pub has_session_model: bool,
 }
@@ -82,6 +95,12 @@ impl Draft {
             missing: Vec::new(),
             placeholders: Vec::new(),
             refused: Vec::new(),
+            conflicts: Vec::new(),
+            misspelled: Vec::new(),
+            skipped: Vec::new(),
+            processes: Vec::new(),
+            file_order: Vec::new(),
+            replaceable: Vec::new(),
             dynamic_file: None,
             has_session_model: false,
         }
@@ -104,6 +123,7 @@ impl Draft {
             self.placeholders.push(last.listed());
             return None;
         }
+        self.skipped.extend(processes::differing_value(&self.processes, &last));
         if all.iter().any(|other| other.value != last.value) {
             self.assume(text!("{name} has several values; the last one applies to every server"));
         }
@@ -116,10 +136,22 @@ impl Draft {
         }
     }
 
+    /// Records an assumption that no longer applies once the user gives `subject`; see [`crate::Cluster::replaceable`].
+    pub fn assume_about(&mut self, subject: &'static str, assumption: Text) {
+        self.replaceable.push((subject, assumption.clone()));
+        self.assume(assumption);
+    }
+
+    /// Records that a setting may change the cluster in a way that is not simulated.
+    pub fn mark_not_understood(&mut self, setting: &Setting) {
+        self.skipped.push(Skipped::setting(setting, Part::Other));
+    }
+
     /// Records that the files do not determine the number of servers, and what is assumed instead.
     pub fn assume_size(&mut self, assumption: Text) {
         self.is_size_known = false;
-        self.assume(assumption);
+        // The first option of every model is its number of voters.
+        self.assume_about(self.model.options[0].name, assumption);
     }
 
     pub fn assume_usual_size(&mut self, option: &'static str) {
@@ -243,143 +275,6 @@ impl Draft {
             refusal(self.model.product, own.or(other).and_then(|(.., place)| *place).unwrap_or_default(), reason)
         })
     }
-
-    /// Compares the number of servers with that of their containers, and adds what those say about machines and zones.
-    fn add_containers(&mut self) {
-        let workloads = std::mem::take(&mut self.workloads);
-        let (started, count) = (started_count(&workloads), self.server_count);
-        let replicas: Vec<&Setting> = workloads.iter().filter_map(|workload| workload.replicas.as_ref()).collect();
-        if started == count {
-            let effect = self.options.first().map(|(option, value, _)| format!("{option} {value}")).unwrap_or_default();
-            replicas.into_iter().for_each(|replicas| self.mark_used(replicas, effect.clone()));
-        } else if started > 1 || !replicas.is_empty() || workloads.iter().any(|workload| workload.is_numbered) {
-            self.assume_size(text!(
-                "The number of containers ({started}) differs from the number of servers in the settings ({count}), which is used"
-            ));
-        } else {
-            // The other servers have files of their own.
-            return;
-        }
-        if servers::add_containers(&mut self.servers, &workloads) {
-            self.assume(text!("The containers of one Compose file, Docker network or Kubernetes node share a machine"));
-        } else if count > 1 && workloads.iter().any(|workload| workload.may_share_machine) {
-            self.assume(text!(
-                "The pods are assumed to run on different machines, although no anti-affinity rule requires it"
-            ));
-        }
-    }
-
-    fn zones(&mut self) -> Zones {
-        let names = servers::zones(&self.servers);
-        let labels = self.servers.iter().zip(&names).filter_map(|(server, name)| server.zone.clone().zip(name.clone()));
-        let labels: Vec<_> = labels.collect();
-        labels.iter().for_each(|(label, name)| self.mark_used(label, format!("zone {name}")));
-        let origin = if labels.is_empty() {
-            text!("Zones are taken from the servers' names")
-        } else {
-            text!("Zones are taken from the servers' labels")
-        };
-        let zones = Zones::new(&names, origin);
-        self.assume(match zones.assumption() {
-            Some(assumption) => assumption,
-            None => text!("The files give no zones or latencies, so all servers are on one local network"),
-        });
-        zones
-    }
-
-    /// The settings that are neither used nor noted, once per file and name.
-    fn ignored(&self, input: &Input) -> Vec<SettingName> {
-        let unused = self.settings.iter().filter(|setting| !self.consumed.contains(&setting.key));
-        let mut ignored: Vec<_> = unused.map(Setting::listed).collect();
-        let used: BTreeSet<_> = self.used.iter().map(|used| (used.setting.file, &used.setting.name)).collect();
-        for launch in &input.launches {
-            let replicas = launch.workload.iter().flat_map(|workload| &workload.replicas);
-            let fields = launch.unread.iter().chain(replicas).map(Setting::listed);
-            ignored.extend(fields.filter(|field| !used.contains(&(field.file, &field.name))));
-        }
-        ignored.retain(|setting| self.used.iter().all(|used| used.setting != *setting));
-        ignored.sort_by_key(|setting| (setting.file, setting.line));
-        let mut seen = BTreeSet::new();
-        ignored.retain(|setting| seen.insert((setting.file, setting.name.clone())));
-        ignored
-    }
-
-    fn deployment(&self, zones: &Zones, ignored: &[SettingName], files: &[InputFile]) -> Deployment {
-        let located = |setting: &SettingName| {
-            let file = printable(files.get(setting.file as usize).map_or("", |file| file_name(&file.name)));
-            let line = if setting.line > 0 { format!(":{}", setting.line) } else { String::new() };
-            format!("{} ({file}{line})", setting.name)
-        };
-        let size = self.options.first().filter(|_| !self.is_size_known);
-        let mut nodes: Vec<_> = self.servers.iter().enumerate().map(|(index, server)| (node(index), server)).collect();
-        nodes.extend(self.database.iter().map(|(name, server)| ((*name).to_owned(), server)));
-        Deployment {
-            unknown_size: size.map(|(option, count, _)| AssumedSize {
-                option: (*option).to_owned(),
-                count: count.parse().unwrap_or(0),
-            }),
-            unknown_zones: (0..self.node_count).filter(|index| !zones.contains(index + 1)).map(node).collect(),
-            omitted_servers: u32::try_from(self.server_count - self.node_count).unwrap_or(u32::MAX),
-            names: servers::names(&self.servers),
-            shared_hosts: servers::shared_hosts(&nodes),
-            missing: distinct(self.missing.iter().cloned().chain(self.placeholders.iter().map(located))),
-            refused: distinct(self.refused.iter().map(located)),
-            ignored: distinct(ignored.iter().map(|setting| setting.name.clone())),
-        }
-    }
-
-    pub fn finish(mut self, input: &Input, files: &[InputFile]) -> Result<Cluster, ImportError> {
-        self.validate()?;
-        input.assumptions.iter().for_each(|assumption| self.assume(assumption.clone()));
-        for launch in &input.launches {
-            launch.followed.iter().for_each(|setting| self.mark_used(setting, setting.value.clone()));
-            self.missing.extend(launch.missing.iter().cloned());
-        }
-        for name in distinct(self.missing.clone()) {
-            self.assume(text!("{name} was not given, so its settings are missing", name = Text::verbatim(name)));
-        }
-        self.servers.resize(self.node_count, Server::default());
-        self.add_containers();
-        let zones = self.zones();
-        let ignored = self.ignored(input);
-        let deployment = self.deployment(&zones, &ignored, files);
-        let nodes = |nodes: &[String]| Text::list(nodes.iter().map(Text::verbatim));
-        if (1..self.node_count).contains(&deployment.unknown_zones.len()) {
-            self.assume(text!("The files give no zone for {nodes}", nodes = nodes(&deployment.unknown_zones)));
-        }
-        for group in &deployment.shared_hosts {
-            self.assume(text!("{nodes} run on one machine, so they fail together", nodes = nodes(group)));
-        }
-        for setting in &deployment.refused {
-            let (product, setting) = (Text::verbatim(self.model.product), Text::verbatim(setting));
-            self.assume(text!("{product} would refuse to start because of {setting}"));
-        }
-        self.assume(text!("Clients, their timeouts and the speed of disks are the simulator's defaults"));
-        self.used.sort_by_key(|used| (used.setting.file, used.setting.line));
-        let (product, count) = (Text::verbatim(self.model.product), self.server_count);
-        let mut import = Import {
-            title: if count == 1 {
-                text!("{product} as configured, 1 server")
-            } else {
-                text!("{product} as configured, {count} servers")
-            },
-            used: self.used,
-            ignored,
-            assumptions: self.notes.iter().cloned().chain(self.assumptions).collect(),
-            deployment,
-            script: String::new(),
-            has_session_model: self.has_session_model,
-        };
-        let options: Vec<_> = self.options.into_iter().map(|(name, value, _)| (name, value)).collect();
-        import.script = script::write(&import, files, &self.model, &options, &zones);
-        Ok(Cluster { import, product: self.model.product, options, notes: self.notes, dynamic_file: self.dynamic_file })
-    }
-}
-
-/// Keeps the first of equal items.
-fn distinct(items: impl IntoIterator<Item = String>) -> Vec<String> {
-    let mut seen = BTreeSet::new();
-    items.into_iter().filter(|item| seen.insert(item.clone())).collect()
 }
 
 pub fn refusal(product: &str, place: Place, reason: Text) -> ImportError {
