@@ -301,14 +301,14 @@ fn a_service_reports_its_calls() {
           Degraded: i2 is down. A third of the calls fail until the registry notices.
           i2 已宕机。在注册中心察觉之前，约三分之一的调用失败。
         etcd/playground; crash i2; run 20s
-          Degraded: i2 is down. i1 and i3 cannot keep up with their calls.
-          i2 已宕机。i1 和 i3 处理不过来。
+          Degraded: i2 is down. i1 and i3 are at their limit.
+          i2 已宕机。i1 和 i3 已满负荷。
         etcd/playground; i2 slowdown 4; run 12s
-          Degraded: i2 is slow. Some calls fail: i2 cannot keep up with its calls.
-          i2 变慢。部分调用失败：i2 处理不过来。
+          Degraded: i2 is slow. Some calls fail: i2 is the bottleneck.
+          i2 变慢。部分调用失败：i2 是瓶颈。
         etcd/playground; c1 rate 30; run 8s
-          Degraded: Half of the calls fail: i1, i2 and i3 cannot keep up with their calls.
-          约一半的调用失败：i1、i2 和 i3 处理不过来。
+          Degraded: Half of the calls fail: i1, i2 and i3 are at their limit.
+          约一半的调用失败：i1、i2 和 i3 已满负荷。
         etcd/playground; crash n1; crash n2; run 10s
           Degraded: n1 and n2 are down. The registry cannot change its list. All calls succeed.
           n1 和 n2 已宕机。注册中心无法更新列表。所有调用都成功。
@@ -319,8 +319,8 @@ fn a_service_reports_its_calls() {
           Unavailable: All calls fail: c1 has no instance to call.
           所有调用都失败：c1 没有可调用的实例。
         etcd/retry_storm
-          Harmed: Callers retried more than their budget allows. All calls fail: i1, i2 and i3 cannot keep up with their calls.
-          调用方的重试超出了预算。所有调用都失败：i1、i2 和 i3 处理不过来。
+          Harmed: Callers retried more than their budget allows. All calls fail: i1, i2 and i3 are at their limit.
+          调用方的重试超出了预算。所有调用都失败：i1、i2 和 i3 已满负荷。
         etcd/bottleneck_moves
           Degraded: A third of the calls fail: the database is the bottleneck.
           约三分之一的调用失败：数据库是瓶颈。
