@@ -318,7 +318,7 @@ fn raft_traces_have_the_format_of_etcds_trace_validation() {
 
 #[test]
 fn import_prints_a_script_that_plays_like_the_file() {
-    let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/src/tools/configurations/samples");
+    let samples = concat!(env!("CARGO_MANIFEST_DIR"), "/src/suite/configurations/samples");
     let properties = format!("{samples}/application.properties");
     let script = stdout(&["import", &properties]);
     assert!(

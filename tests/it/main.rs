@@ -1,5 +1,6 @@
 //! The native integration tests, in one binary so that they link once.
 
+mod appendices;
 mod assess;
 mod assess_files;
 mod bad_input;
@@ -23,6 +24,7 @@ mod generated;
 mod history_view;
 mod incremental;
 mod kernel;
+mod layers;
 mod layout;
 mod lessons;
 mod library;

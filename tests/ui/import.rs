@@ -3,8 +3,8 @@
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::harness::Page;
-const MANIFEST: &str = include_str!("../../src/tools/configurations/samples/kubeadm-etcd.yaml");
-const AGENT: &str = include_str!("../../src/tools/configurations/samples/consul.hcl");
+const MANIFEST: &str = include_str!("../../src/suite/configurations/samples/kubeadm-etcd.yaml");
+const AGENT: &str = include_str!("../../src/suite/configurations/samples/consul.hcl");
 
 #[wasm_bindgen_test]
 async fn configurations_are_dropped_and_pasted() {

@@ -19,14 +19,14 @@ const COMMON_CHINESE: &[&str] = &[
     include_str!("../../kernel/machines/chinese.txt"),
     include_str!("../../kernel/describe/chinese.txt"),
     include_str!("../../tools/checkers/chinese.txt"),
-    include_str!("../worker_api/chinese.txt"),
+    include_str!("../../tools/worker_api/chinese.txt"),
     include_str!("../../tools/engine/chinese.txt"),
     include_str!("../../tools/lab/assess/chinese.txt"),
     include_str!("../../tools/lab/chinese.txt"),
     include_str!("../../tools/lab/challenge/chinese.txt"),
     include_str!("../../tools/course/chinese.txt"),
     include_str!("../../tools/recordings/chinese.txt"),
-    include_str!("../../tools/configurations/chinese.txt"),
+    include_str!("../../suite/configurations/chinese.txt"),
     include_str!("../page/chinese.txt"),
 ];
 

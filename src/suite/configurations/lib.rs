@@ -1,6 +1,6 @@
 //! Converts the configuration files of an etcd, Consul, Nacos or ZooKeeper cluster into a script.
 //!
-//! `detect` recognises each file and parses it (`syntax`) into settings, or into the processes that it starts (`launch`).
+//! `detect` parses each file (`format`, `syntax`) into settings, or into the processes that it starts (`launch`).
 //! `input` puts the files together. The product's module maps the settings that it knows to options of a `Draft`, which
 //! validates them and lists all others as ignored. Unknown sizes and zones are recorded in a `Deployment`.
 //! So is the input that `accounting` finds to be neither used nor irrelevant.
@@ -16,6 +16,7 @@ mod detect;
 mod draft;
 mod durability;
 mod etcd;
+mod format;
 mod input;
 mod launch;
 mod nacos;

@@ -1,4 +1,5 @@
-//! The protocol between the page and its workers.
+//! The requests that the tools accept and the results that they return, as plain data without browser code. The command
+//! line uses them directly, and the page exchanges them with its workers.
 //!
 //! The page sends a [`Request`] and receives exactly one final [`Reply`], possibly after progress replies
 //! ([`Reply::is_final`]). It has at most one request outstanding.

@@ -4,36 +4,20 @@ use std::collections::BTreeSet;
 
 use text::{Text, text};
 use worker_api::import::{ImportError, InputFile, MAX_FILE_BYTES};
-use worker_api::system_name::find_system_line;
 
 use crate::accounting::{Part, Skipped};
 use crate::etcd::{self, kubeadm, member_list};
+use crate::format::Format;
 use crate::launch::{self, Launch, helm};
 use crate::product::Product;
 use crate::setting::{Place, Setting};
 use crate::syntax::tree::Node;
 use crate::syntax::{Source, hcl, json, properties, yaml};
-use crate::{consul, file_name, nacos, zookeeper};
+use crate::{consul, file_name, nacos};
 
 /// No real cluster comes near this limit, which bounds the time that an import takes. A list counts as one setting.
 pub const MAX_SETTINGS: usize = 2_000;
 const MAX_LIST_ITEMS: usize = 20_000;
-
-/// Keys of Compose files, Kubernetes manifests and Helm values.
-const DEPLOYMENT_KEYS: [&str; 7] =
-    ["apiVersion", "services", "containers", "command", "image", "replicas", "replicaCount"];
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Format {
-    ZooCfg,
-    NacosProperties,
-    ClusterConf,
-    MemberList,
-    Json,
-    Yaml,
-    Hcl,
-    Shell,
-}
 
 /// A parsed file.
 #[derive(Clone, Debug, Default)]
@@ -94,7 +78,7 @@ pub fn parse(index: u32, file: &InputFile, product: Option<Product>) -> Result<D
     let (name, place) = (file_name(&file.name), Place { file: index, ..Place::default() });
     if file.bytes.len() > MAX_FILE_BYTES {
         let sample = Source::decode(index, &file.bytes[..SAMPLED_BYTES]);
-        let is_unknown_kind = match format(name, &sample.text, product) {
+        let is_unknown_kind = match Format::guess(name, &sample.text, product) {
             Some(Format::Json) => !names_a_product(&sample.text),
             format => format.is_none(),
         };
@@ -114,7 +98,8 @@ pub fn parse_source(name: &str, source: &Source, product: Option<Product>) -> Re
     if helm::is_template(&source.text) {
         return Err(helm::error(source, None));
     }
-    let format = format(name, &source.text, product).ok_or_else(unknown)?;
+
+    let format = Format::guess(name, &source.text, product).ok_or_else(unknown)?;
     let document = |product, settings| Document::new(name, source, product, settings);
     let roots = match format {
         Format::ZooCfg | Format::NacosProperties => {
@@ -127,42 +112,72 @@ pub fn parse_source(name: &str, source: &Source, product: Option<Product>) -> Re
             let document = document(Product::Etcd, member_list::from_text(source)?)?;
             return Ok(document.with_other_lines(source, member_list::is_decoration));
         }
-        Format::Shell => {
-            let launches = launch::launches_in_text(source)?;
-            if launches.iter().map(Launch::size).sum::<usize>() > MAX_SETTINGS {
-                return Err(too_many_settings(source.at(0, 0)));
-            }
-            let product = launches.iter().find_map(|launch| launch.product).or(product).ok_or_else(unknown)?;
-            return Ok(Document { launches, ..document(product, Vec::new())? });
-        }
+        Format::Shell => return parse_shell(name, source, product),
         Format::Json => json::parse(source).map(|root| vec![root]),
         Format::Hcl => hcl::parse(source).map(|root| vec![root]),
         Format::Yaml => yaml::parse(source),
     };
+
+    // A syntax error in unrelated JSON is not worth reporting.
     let is_foreign = format == Format::Json && product.is_none() && !names_a_product(&source.text);
     let roots = roots.map_err(|error| if is_foreign { unknown() } else { error })?;
-    let is_consul = |root| product == Some(Product::Consul) || consul::is_agent_config(root);
-    let members = roots.first().map(member_list::from_json).unwrap_or_default();
-    let with_other_roots = |root: &Node, settings| {
-        let manifests = roots.iter().filter(|other| other.place != root.place).cloned().collect();
-        Ok(Document { manifests, ..document(Product::Etcd, settings)? })
-    };
-    match (roots.iter().find(|root| kubeadm::is_cluster_configuration(root)), roots.first()) {
-        (Some(root), _) => with_other_roots(root, kubeadm::settings(root)),
-        _ if !members.is_empty() => document(Product::Etcd, members),
-        (_, Some(root)) if format != Format::Yaml && is_consul(root) => {
-            document(Product::Consul, consul::settings(root))
-        }
-        _ if format == Format::Hcl => Err(unknown()),
-        (_, Some(root)) if etcd::is_config_file(root, product.is_some()) => with_other_roots(root, root.settings(&[])),
-        (_, Some(root)) if format == Format::Yaml && helm::is_values(name, root) => {
-            Err(helm::error(source, Some(name)))
-        }
-        _ if roots.iter().any(launch::is_manifest) => {
-            Ok(Document { file: source.file, name: name.to_owned(), manifests: roots, ..Document::default() })
-        }
-        _ => Err(unknown()),
+    classify_trees(name, source, product, format, roots)
+}
+
+/// Parses a script, a unit or an environment file.
+fn parse_shell(name: &str, source: &Source, product: Option<Product>) -> Result<Document, ImportError> {
+    let launches = launch::launches_in_text(source)?;
+    if launches.iter().map(Launch::size).sum::<usize>() > MAX_SETTINGS {
+        return Err(too_many_settings(source.at(0, 0)));
     }
+
+    let launched = launches.iter().find_map(|launch| launch.product);
+    let product = launched.or(product).ok_or_else(|| unknown_kind(source.file))?;
+    Ok(Document { launches, ..Document::new(name, source, product, Vec::new())? })
+}
+
+/// Recognises the content of a JSON, HCL or YAML file, trying the most specific kinds first.
+fn classify_trees(
+    name: &str,
+    source: &Source,
+    product: Option<Product>,
+    format: Format,
+    roots: Vec<Node>,
+) -> Result<Document, ImportError> {
+    let first = roots.first().ok_or_else(|| unknown_kind(source.file))?;
+    let etcd_with_manifests = |root: &Node, settings| {
+        let manifests = roots.iter().filter(|other| other.place != root.place).cloned().collect();
+        Ok(Document { manifests, ..Document::new(name, source, Product::Etcd, settings)? })
+    };
+
+    // The files of kubeadm and etcdctl have fixed schemas.
+    if let Some(root) = roots.iter().find(|root| kubeadm::is_cluster_configuration(root)) {
+        return etcd_with_manifests(root, kubeadm::settings(root));
+    }
+    let members = member_list::from_json(first);
+    if !members.is_empty() {
+        return Document::new(name, source, Product::Etcd, members);
+    }
+
+    // A product's own configuration. Consul's is never YAML, and no other kind is HCL.
+    if format != Format::Yaml && (product == Some(Product::Consul) || consul::is_agent_config(first)) {
+        return Document::new(name, source, Product::Consul, consul::settings(first));
+    }
+    if format == Format::Hcl {
+        return Err(unknown_kind(source.file));
+    }
+    if etcd::is_config_file(first, product.is_some()) {
+        return etcd_with_manifests(first, first.settings(&[]));
+    }
+
+    // A deployment of any product. Helm values cannot be interpreted without their chart.
+    if format == Format::Yaml && helm::is_values(name, first) {
+        return Err(helm::error(source, Some(name)));
+    }
+    if roots.iter().any(launch::is_manifest) {
+        return Ok(Document { file: source.file, name: name.to_owned(), manifests: roots, ..Document::default() });
+    }
+    Err(unknown_kind(source.file))
 }
 
 /// Parses a file that is known to be in one of the product's own formats.
@@ -175,54 +190,6 @@ pub fn parse_config(name: &str, source: &Source, product: Product) -> Result<Doc
         Product::Nacos | Product::ZooKeeper => properties::parse(source)?,
     };
     Document::new(name, source, product, settings)
-}
-
-/// Guesses the format from the keys that lines start with, or else from the name.
-fn format(name: &str, text: &str, product: Option<Product>) -> Option<Format> {
-    let is_script = find_system_line(text).is_some_and(|(system, _)| system.starts_with(char::is_alphabetic));
-    // A Jepsen log may contain the command that started etcd.
-    if is_script || text.contains('\0') || text.contains(":invoke") {
-        return None;
-    }
-    let keys: Vec<(&str, &str)> = text.lines().filter_map(leading_key).collect();
-    let has = |is_key: &dyn Fn(&str) -> bool, separators: &[char]| {
-        keys.iter().any(|(key, rest)| is_key(key) && (separators.is_empty() || rest.starts_with(separators)))
-    };
-    let extension = name.rsplit_once('.').map(|(_, extension)| extension.to_ascii_lowercase()).unwrap_or_default();
-    let first = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with(['#', '/']));
-    let is_yaml = ["yaml", "yml"].contains(&extension.as_str());
-    let is_deployment = has(&|key| DEPLOYMENT_KEYS.contains(&key), &[':'])
-        && (is_yaml || product.is_some() || Product::named_in(text).is_some());
-    let is_environment = keys.iter().all(|(key, rest)| rest.starts_with('=') || *key == "export");
-    let has_variable =
-        has(&|key| key == "export", &[]) || has(&|key| !key.contains(|char: char| char.is_ascii_lowercase()), &['=']);
-    Some(match extension.as_str() {
-        _ if first.is_some_and(|line| line.starts_with('{') && !line.starts_with("{{")) => Format::Json,
-        _ if is_deployment || is_yaml && name.contains("values") => Format::Yaml,
-        _ if has(&zookeeper::is_distinctive, &[]) => Format::ZooCfg,
-        _ if has(&nacos::is_distinctive, &['=', ':']) => Format::NacosProperties,
-        _ if has(&etcd::is_distinctive, &[':']) => Format::Yaml,
-        _ if has(&consul::is_distinctive, &['=', '{']) => Format::Hcl,
-        _ if member_list::is_member_list(text) => Format::MemberList,
-        _ if nacos::is_cluster_conf(name, text) => Format::ClusterConf,
-        "yaml" | "yml" => Format::Yaml,
-        "hcl" => Format::Hcl,
-        _ if Product::may_be_launched_by(text) => Format::Shell,
-        _ => match product? {
-            Product::Nacos if extension == "properties" => Format::NacosProperties,
-            Product::ZooKeeper if is_environment && !has_variable => Format::ZooCfg,
-            _ if is_environment => Format::Shell,
-            _ => return None,
-        },
-    })
-}
-
-/// The name that a line starts with, and what follows it.
-fn leading_key(line: &str) -> Option<(&str, &str)> {
-    let line = line.trim_start().trim_start_matches('"');
-    let end = line.find(|char: char| !char.is_ascii_alphanumeric() && !"._-".contains(char))?;
-    let rest = line[end..].trim_start_matches('"').trim();
-    (end > 0 && !rest.is_empty()).then_some((&line[..end], rest))
 }
 
 /// Whether JSON, which need not be valid, has a key of Consul or etcd.

@@ -1,4 +1,4 @@
-//! The course: its chapters and challenges as the page shows them, and their addresses. See `docs/teaching.md`.
+//! The course: its chapters and challenges as the page shows them, and their addresses. See `docs/tasks/teaching.md`.
 //!
 //! Fields that end in `html` are rendered from Markdown, with the author's own HTML escaped.
 
