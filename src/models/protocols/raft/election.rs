@@ -1,15 +1,17 @@
 //! Leader election (§5.2), the election restriction (§5.4.1) and PreVote (dissertation, §9.6).
+//!
+//! The rules that differ between libraries are in `voting`.
 
 use litemap::LiteMap;
 use sim::NodeId;
 
+use super::config;
 use super::ghost::Output;
 use super::log::{Command, EntryId};
 use super::machine::Machine;
 use super::members::VoteResult;
 use super::message::Message;
 use super::server::{Ctx, Server, ServerState};
-use super::{Rules, config};
 
 /// The responses that a candidate has received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
@@ -30,7 +32,7 @@ enum CampaignType {
 impl<M: Machine> Server<M> {
     pub(crate) fn on_election_timeout(&mut self, ctx: &mut Ctx<'_, M>) {
         self.rearm_election_timer(ctx);
-        if self.config.rules != Rules::Etcd {
+        if self.voting_rules().forgets_leader_on_timeout {
             self.lead = None;
         }
         self.hup(if self.config.pre_vote { CampaignType::PreElection } else { CampaignType::Election }, ctx);
@@ -66,6 +68,8 @@ impl<M: Machine> Server<M> {
     fn campaign(&mut self, campaign: CampaignType, ctx: &mut Ctx<'_, M>) {
         let is_pre = campaign == CampaignType::PreElection;
         let term = self.term + 1;
+
+        // A PreVote round changes neither term nor vote, so a server that cannot win disrupts nobody.
         if is_pre {
             self.lead = None;
             ctx.note("{0} reaches its election timeout and starts a PreVote round", [self.me.into()]);
@@ -79,7 +83,10 @@ impl<M: Machine> Server<M> {
         if !is_pre {
             self.trace_state("BecomeCandidate");
         }
-        let (last, is_transfer) = (self.log.last(), campaign == CampaignType::Transfer);
+
+        // The candidate's own vote, like any other, counts only once it is on disk.
+        let last = self.log.last();
+        let is_transfer = campaign == CampaignType::Transfer;
         for id in self.members.all_voters() {
             if id == self.me {
                 self.send_after_sync(id, Message::VoteResp { term, is_pre, granted: true });
@@ -89,87 +96,69 @@ impl<M: Machine> Server<M> {
         }
     }
 
-    /// Turns down a vote request without adopting its term, and returns whether it did (dissertation, §4.2.3).
-    ///
-    /// - etcd ignores it within the minimum election timeout of hearing from the leader, if CheckQuorum is on.
-    /// - hashicorp/raft rejects it for as long as it names a leader, which is until its own timer expires
-    ///   (`requestVote`, `requestPreVote`). So a majority must have timed out before a candidate can win.
-    /// - SOFAJRaft rejects only a PreVote, within the minimum election timeout (`handlePreVoteRequest`).
-    pub(crate) fn maybe_refuse_candidate(&mut self, from: NodeId, body: &Message<M>, ctx: &mut Ctx<'_, M>) -> bool {
-        let Message::Vote { term, is_pre, is_transfer, .. } = *body else { return false };
-        let has_live_leader = self.has_live_leader(ctx.monotonic());
-        let has_leader = match self.config.rules {
-            Rules::Etcd => has_live_leader && self.config.check_quorum && term > self.term,
-            Rules::Hashicorp => self.lead.is_some_and(|leader| leader != from),
-            Rules::Jraft => is_pre && has_live_leader,
-        };
-        let args = [self.me.into(), from.into()];
-        if self.refuses_as_non_member(from, is_pre) {
-            ctx.note("{0} rejects the vote request from {1}, which is not in its configuration", args);
-        } else if !has_leader || is_transfer {
-            return false;
-        } else if self.config.rules == Rules::Etcd {
-            ctx.note("{0} ignores the vote request from {1}: its leader is still active", args);
-            return true;
-        } else {
-            ctx.note("{0} rejects the vote request from {1}: it still has a leader", args);
-        }
-        self.send_after_sync(from, Message::VoteResp { term: self.term, is_pre, granted: false });
-        true
-    }
-
-    /// hashicorp/raft refuses a candidate that is not in its configuration, and SOFAJRaft refuses its PreVote. A server
-    /// with an empty log does not know the configuration yet.
-    pub(crate) fn refuses_as_non_member(&self, candidate: NodeId, is_pre: bool) -> bool {
-        let checks_membership = self.config.rules == Rules::Hashicorp || (self.config.rules == Rules::Jraft && is_pre);
-        checks_membership && !self.members.contains(candidate) && self.log.last_index() > 0
-    }
-
-    /// hashicorp/raft refuses a candidate that is a non-voter in its configuration.
-    pub(crate) fn refuses_as_non_voter(&self, candidate: NodeId) -> bool {
-        self.config.rules == Rules::Hashicorp && self.members.learners.contains(&candidate)
-    }
-
     /// RequestVote (Figure 2). A learner votes too: it may have been promoted without knowing it.
     pub(crate) fn on_vote(&mut self, from: NodeId, term: u32, last: EntryId, is_pre: bool, ctx: &mut Ctx<'_, M>) {
-        let rules = self.config.rules;
-        let has_not_voted = self.vote.is_none() && self.lead.is_none();
-        let is_non_voter = self.refuses_as_non_voter(from);
-        let can_pre_vote = is_pre && (term > self.term || rules != Rules::Etcd);
-        let can_vote = (self.vote == Some(from) || has_not_voted || can_pre_vote) && !is_non_voter;
-        let is_up_to_date = last >= self.log.last() || self.config.bugs.vote_without_log_check;
-        if !can_vote || !is_up_to_date {
-            if can_vote {
-                ctx.note(
-                    "{0} rejects the vote request from {1}: its own log is more up to date",
-                    [self.me.into(), from.into()],
-                );
-            }
-            self.send_after_sync(from, Message::VoteResp { term: self.term, is_pre, granted: false });
-            return;
+        if !self.can_vote_for(from, term, is_pre) {
+            return self.reject_vote(from, is_pre);
         }
+
+        // Every majority includes a server with each committed entry, so this check gives the winner all of them.
+        let is_up_to_date = last >= self.log.last() || self.config.bugs.vote_without_log_check;
+        if !is_up_to_date {
+            let args = [self.me.into(), from.into()];
+            ctx.note("{0} rejects the vote request from {1}: its own log is more up to date", args);
+            return self.reject_vote(from, is_pre);
+        }
+
         if !is_pre {
             self.reset_election_timer(ctx);
             self.vote = Some(from);
             ctx.note("{0} votes for {1} in term {2}", [self.me.into(), from.into(), term.into()]);
         }
+
+        // Reply only after the sync: a vote forgotten in a crash could be cast again, for another candidate.
         self.send_after_sync(from, Message::VoteResp { term, is_pre, granted: true });
+    }
+
+    fn can_vote_for(&self, candidate: NodeId, term: u32, is_pre: bool) -> bool {
+        let rules = self.voting_rules();
+        if !rules.votes_for_learners && self.members.learners.contains(&candidate) {
+            return false;
+        }
+
+        // A PreVote is not binding, so several candidates can get one.
+        if is_pre && (term > self.term || rules.pre_votes_in_current_term) {
+            return true;
+        }
+
+        // One vote per term: any two majorities overlap, so a term has at most one leader.
+        match self.vote {
+            Some(vote) => vote == candidate,
+            None => self.lead.is_none(),
+        }
+    }
+
+    /// The response has this server's term, so that a stale candidate learns it.
+    pub(crate) fn reject_vote(&mut self, candidate: NodeId, is_pre: bool) {
+        self.send_after_sync(candidate, Message::VoteResp { term: self.term, is_pre, granted: false });
     }
 
     pub(crate) fn on_vote_resp(&mut self, from: NodeId, is_pre: bool, granted: bool, ctx: &mut Ctx<'_, M>) {
         if from == self.me && !is_pre {
             ctx.output(Output::VotedForSelf { term: self.term, candidate: self.me });
         }
+
+        // A late response to the PreVote round must not count as a vote.
         let ServerState::Candidate(tracker) = &mut self.state else { return };
         if tracker.is_pre != is_pre {
             return;
         }
+
         tracker.votes.entry(from).or_insert(granted);
         match self.members.vote_result(&|id| tracker.votes.get(&id).copied()) {
             VoteResult::Won if is_pre => self.campaign(CampaignType::Election, ctx),
             VoteResult::Won => self.become_leader(ctx),
-            // Under the other rules a rejected candidate waits for its timer.
-            VoteResult::Lost if self.config.rules == Rules::Etcd => {
+            VoteResult::Lost if self.voting_rules().steps_down_on_defeat => {
                 ctx.note("{0} loses the election and becomes a follower", [self.me.into()]);
                 self.become_follower(self.term, None, ctx);
             }

@@ -1,5 +1,5 @@
 //! The Raft consensus algorithm: a re-implementation of etcd-io/raft, with the election and request rules of
-//! hashicorp/raft and SOFAJRaft as alternatives ([`Rules`]).
+//! hashicorp/raft and SOFAJRaft as alternatives ([`Rules`], `voting`).
 //!
 //! Time is divided into *terms*, each with at most one leader. A follower whose randomized election timeout expires
 //! requests votes (`election`, `timeouts`). A server grants one vote per term, and only to a candidate whose log is at
@@ -26,7 +26,8 @@
 //! - Ongaro, "Consensus: Bridging Theory and Practice" (2014), cited as "dissertation".
 //! - <https://github.com/etcd-io/raft>, <https://github.com/hashicorp/raft>, <https://github.com/sofastack/sofa-jraft>.
 //!
-//! `docs/systems/raft.md` has the message names, the differences from etcd-io/raft, and common misconceptions.
+//! `docs/systems/raft.md` and the README have the message names, the differences from etcd-io/raft, and common
+//! misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 
@@ -63,6 +64,7 @@ mod tests;
 mod timeouts;
 mod tla_trace;
 mod transfer;
+mod voting;
 
 use std::fmt;
 use std::marker::PhantomData;

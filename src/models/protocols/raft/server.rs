@@ -275,8 +275,8 @@ impl<M: Machine> Server<M> {
             Message::Heartbeat { .. } | Message::App { .. } if check_quorum || pre_vote || rules != Rules::Etcd => {
                 self.send_after_sync(from, Message::AppResp { term, index: 0, hint: None });
             }
-            Message::Vote { is_pre, .. } if *is_pre || rules != Rules::Etcd => {
-                self.send_after_sync(from, Message::VoteResp { term, is_pre: *is_pre, granted: false });
+            Message::Vote { is_pre, .. } if *is_pre || self.voting_rules().rejects_stale_requests => {
+                self.reject_vote(from, *is_pre);
             }
             _ => {}
         }
