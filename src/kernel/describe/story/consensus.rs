@@ -113,7 +113,7 @@ impl Consensus {
         };
         let copy = |id: &NodeId| match leader.copies.contains(id) {
             true => Tile::of_node(world, *id, entry.clone(), Certainty::Settled),
-            false => Tile::of_node(world, *id, Text::verbatim(Datum::ABSENT), Certainty::Waiting),
+            false => absent_tile(world, *id),
         };
 
         let caption = text!("Newest entry of the leader, {leader}", leader = world.roster().name(leader.id));
@@ -126,21 +126,20 @@ impl Consensus {
 
     fn empty_diagram<P: Protocol>(&self, world: &World<P>) -> Diagram {
         let needed = self.majority();
-        let empty = |id: &NodeId| Tile::of_node(world, *id, Text::verbatim(Datum::ABSENT), Certainty::Waiting);
+        let empty = |id: &NodeId| absent_tile(world, *id);
         let caption = text!("No entry yet. A commit needs {needed} copies");
         Diagram::new([TileRow::new(caption, self.voters.iter().map(empty)).needing(needed)])
     }
 
     fn election_diagram<P: Protocol>(&self, world: &World<P>, rule: Text) -> Diagram {
         let name = |id| world.roster().name(id);
-        let absent = |id| Tile::of_node(world, id, Text::verbatim(Datum::ABSENT), Certainty::Waiting);
         let (candidate, supporters) = self.front_runner().unzip();
         let takes_part = |it: &&LogReplica| candidate.is_none_or(|candidate| can_talk(world, candidate, it.id));
         let log = |id: &NodeId| match self.replica(*id).filter(takes_part) {
             Some(LogReplica { last: (epoch, number), .. }) => {
                 Tile::of_node(world, *id, Text::verbatim(format!("{epoch}:{number}")), Certainty::InProgress)
             }
-            None => absent(*id),
+            None => absent_tile(world, *id),
         };
 
         let vote = |id: &NodeId| match self.replica(*id).and_then(|replica| replica.vote) {
@@ -148,7 +147,7 @@ impl Consensus {
                 let certainty = if Some(vote) == candidate { Certainty::Settled } else { Certainty::InProgress };
                 Tile::of_node(world, *id, text!("for {candidate}", candidate = name(vote)), certainty)
             }
-            None => absent(*id),
+            None => absent_tile(world, *id),
         };
 
         let (count, needed) = (supporters.unwrap_or_default().len(), self.majority());
@@ -161,6 +160,11 @@ impl Consensus {
             TileRow::new(votes, self.voters.iter().map(vote)).needing(needed),
         ])
     }
+}
+
+/// The tile of a voter that has no entry or vote to show.
+fn absent_tile<P: Protocol>(world: &World<P>, id: NodeId) -> Tile {
+    Tile::of_node(world, id, Text::verbatim(Datum::ABSENT), Certainty::Waiting)
 }
 
 /// Returns the steps for the voters `before` a fault and `now`. `election` has the protocol's own, up to [`MAJORITY`].

@@ -17,9 +17,9 @@ const EXPIRED: &str = "expired";
 pub struct LockWording {
     /// Pairs each milestone by which the servers take a lock away with the sentence about it, given the client.
     pub expiries: &'static [(&'static str, SentenceAbout)],
-    /// What a silent holder fails to do.
+    /// The renewal that an unresponsive holder misses.
     pub renewal: Text,
-    /// How the next client comes to hold the lock, given its name and token.
+    /// The sentence for the handover to the next client, given its name and token.
     pub handover: fn(&str, Text) -> Text,
 }
 

@@ -1,4 +1,4 @@
-//! How an election is drawn and told. A protocol works without this.
+//! The diagram and the story of an election. A protocol works without them.
 
 use describe::Certainty;
 use describe::diagram::{Diagram, Tile, TileRow};

@@ -7,7 +7,8 @@ use worker_api::status::{StatusLevel, StatusTopic};
 
 use super::cluster::Cluster;
 use super::faults::Faults;
-use super::{Clause, harm, known_problem, service};
+use super::priority::{MAX_CLAUSES, known_problem};
+use super::{Clause, harm, service};
 
 /// The registry is mentioned only if it has a problem. Callers keep their lists without it, so that is no outage.
 pub(super) fn clauses(cluster: &Cluster<'_>, faults: &Faults<'_>) -> Vec<Clause> {
@@ -27,7 +28,7 @@ pub(super) fn clauses(cluster: &Cluster<'_>, faults: &Faults<'_>) -> Vec<Clause>
     let mut clauses: Vec<Clause> = causes.into_iter().flatten().chain(cluster.calls.iter().map(call_clause)).collect();
 
     // The last clause tells how the calls fare, and always stays.
-    while clauses.len() > super::MAX_CLAUSES {
+    while clauses.len() > MAX_CLAUSES {
         clauses.remove(clauses.len() - 2);
     }
     clauses

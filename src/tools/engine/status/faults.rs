@@ -86,6 +86,11 @@ impl<'a> Faults<'a> {
         self.are_minor() && self.minor.is_none()
     }
 
+    /// Whether there are faults, and other clauses report all of them.
+    pub fn are_all_taken(&self) -> bool {
+        !self.taken.is_empty() && self.is_empty()
+    }
+
     /// Whether nothing that is left to report is stopped or cut.
     pub fn are_minor(&self) -> bool {
         self.nodes.len() == self.taken.len() && self.cut_links.is_empty()

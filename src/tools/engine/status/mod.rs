@@ -8,6 +8,7 @@ mod cluster;
 mod faults;
 mod harm;
 mod locks;
+mod priority;
 mod service;
 mod sides;
 mod walls;
@@ -23,9 +24,8 @@ use self::faults::Faults;
 use self::sides::Partition;
 use crate::run::Run;
 
-const MAX_CLAUSES: usize = 3;
-
 /// One statement of the sentence.
+#[derive(Clone)]
 struct Clause {
     text: Text,
     level: StatusLevel,
@@ -63,47 +63,20 @@ pub fn cluster_status<P: Describe>(run: &Run<P>, frame: &Frame) -> ClusterStatus
 
 fn build(cluster: &Cluster<'_>) -> ClusterStatus {
     let partition = Partition::of(cluster);
-    let mut faults = Faults::of(cluster, &partition);
+    let faults = Faults::of(cluster, &partition);
     if !cluster.calls.is_empty() {
         return join(cluster, calls::clauses(cluster, &faults), StatusLevel::Healthy);
     }
 
-    let has_faults = !faults.is_empty();
-    let affects_servers = faults.affects_servers();
-    // These two take over the fault of the node that they name, so that it is not named twice.
-    let lock = locks::clause(cluster, &mut faults);
-    let deposed = service::deposed_leader(cluster, &mut faults);
-    let is_absorbed = has_faults && faults.is_empty();
-
-    let problems = [deposed, service::problem(cluster), service::unserved_clients(cluster, &faults)];
-    let has_details = lock.is_some() || problems.iter().any(Option::is_some);
-    let [deposed, problem, clients] = problems;
-    let mut summary = service::summary(cluster, affects_servers, has_details);
-    if is_absorbed && !affects_servers {
-        summary.take_if(|summary| summary.level == StatusLevel::Healthy);
-    }
-    let traffic =
-        service::failing_requests(cluster).filter(|_| faults.are_minor() && !is_absorbed && problem.is_none());
-    let known = known_problem(cluster);
-    let clauses = [harm::clause(cluster), faults.clause(), deposed, summary, known, problem, lock, clients, traffic];
-    join(cluster, clauses.into_iter().flatten().collect(), service::level(cluster))
+    join(cluster, priority::clauses(cluster, faults), service::level(cluster))
 }
 
 fn join(cluster: &Cluster<'_>, mut clauses: Vec<Clause>, min_level: StatusLevel) -> ClusterStatus {
     let level = clauses.iter().map(|clause| clause.level).fold(min_level, Ord::max);
-    while clauses.len() > MAX_CLAUSES {
-        // The faults always stay. Of the other clauses, the last of the least serious ones goes.
-        let rank = |index: &usize| (clauses[*index].topic == StatusTopic::Fault, clauses[*index].level);
-        clauses.remove((0..clauses.len()).rev().min_by_key(rank).unwrap_or_default());
-    }
+    priority::keep_most_important(&mut clauses);
+
     let sentence = Text::sentences(clauses.iter().map(|clause| clause.text.capitalized()));
     let notable = clauses.into_iter().max_by_key(|clause| (clause.topic.clone(), clause.level));
     let Clause { text: finding, topic, .. } = notable.unwrap_or_else(|| Clause::normal(Text::default()));
     ClusterStatus { level, topic, finding, sentence: text!("{sentence}."), sides: sides::walled_sides(cluster) }
-}
-
-fn known_problem(cluster: &Cluster<'_>) -> Option<Clause> {
-    let problem = cluster.frame.properties.iter().find_map(|property| property.known_problem.as_ref())?;
-    let text = text!("known problem: {summary}", summary = problem.summary.clone());
-    Some(Clause::problem(StatusLevel::Degraded, text))
 }

@@ -1,4 +1,4 @@
-//! How the lock and the broker are drawn, and how their faults are told.
+//! The diagrams of the lock and the broker, and the stories of their faults.
 
 use describe::Certainty;
 use describe::diagram::{Diagram, Tile, TileRow};

@@ -1,4 +1,4 @@
-//! How a race between threads is told.
+//! The story of a race between threads.
 
 use describe::story::{Aftermath, Occurrence, Step};
 use sim::NoteArg;

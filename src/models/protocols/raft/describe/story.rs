@@ -1,4 +1,4 @@
-//! How an election and a commit are drawn and told, in any system that embeds Raft.
+//! The diagrams and stories of elections and commits, in any system that embeds Raft.
 
 use describe::diagram::Diagram;
 use describe::story::consensus::{self, Consensus, LogReplica, MAJORITY};

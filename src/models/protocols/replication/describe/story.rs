@@ -1,4 +1,4 @@
-//! How the copies of a write are drawn, and how a lost primary, lost backups and a promotion are told.
+//! The diagram of a write's replicas, and the stories of a lost primary, lost backups and a promotion.
 
 use describe::diagram::{Diagram, Tile, TileRow};
 use describe::story::consensus::entry_name;
@@ -101,7 +101,7 @@ fn lost_primary(run: &Run<'_>, id: NodeId) -> Vec<Step> {
     steps
 }
 
-/// What becomes of the first writes after the fault.
+/// The steps of the first writes after the fault.
 fn next_write(run: &Run<'_>, own: &Server) -> Vec<Step> {
     let has_reached = |milestone| run.all(milestone).any(|event| event.node == own.me);
     let (primary, write) = (run.name(own.me), entry_name(&last_write(own)));

@@ -1,4 +1,4 @@
-//! How a rumour is drawn, and how failure detection is told.
+//! The diagram of a rumour, and the story of failure detection.
 
 use describe::Certainty;
 use describe::diagram::{Diagram, Tile, TileRow};

@@ -1,4 +1,4 @@
-//! How an abort, a blocked transaction and its resolution are told.
+//! The stories of an abort, and of a blocked transaction and its resolution.
 
 use describe::service::can_talk;
 use describe::story::{Aftermath, Step};

@@ -1,4 +1,4 @@
-//! How an election and a commit are drawn and told, in any system that embeds Zab.
+//! The diagrams and stories of elections and commits, in any system that embeds Zab.
 
 use describe::ClusterView;
 use describe::diagram::Diagram;

@@ -1,4 +1,4 @@
-//! How the catalog and locks are drawn and told.
+//! The diagrams and stories of the catalog and of locks.
 
 use describe::diagram::Diagram;
 use describe::story::locks::{self, LockWording};

@@ -1,4 +1,4 @@
-//! How watches and locks are drawn and told.
+//! The diagrams and stories of watches and locks.
 
 use describe::diagram::Diagram;
 use describe::service::can_talk;

@@ -1,4 +1,4 @@
-//! How the instance lists are drawn, and how faults of instances and of their servers are told.
+//! The diagram of the instance lists, and the stories of faults of instances and their servers.
 
 use describe::diagram::Diagram;
 use describe::service::can_talk;

@@ -1,4 +1,4 @@
-//! How the lock recipe is drawn and told.
+//! The diagram and the story of the lock recipe.
 
 use describe::diagram::Diagram;
 use describe::story::locks::{self, LockWording};
