@@ -1,7 +1,7 @@
-//! What a figure shows, parsed from its attributes. `docs/embedding.md` describes them.
+//! What a figure shows, parsed from its attributes. `docs/tasks/embedding.md` describes them.
 
 use describe::{Span, Time};
-use ui_strings::{Strings, fill};
+use ui_strings::{Strings, Template, fill};
 use worker_api::frame::Position;
 use worker_api::{RunSource, closest};
 
@@ -114,7 +114,7 @@ impl FigureSpec {
         let items = |name: &str| {
             get(name).unwrap_or_default().split([';', '；']).map(str::trim).filter(|item| !item.is_empty())
         };
-        let by_node = |name: &str, error: &str| {
+        let by_node = |name: &str, error: Template<1>| {
             let split = |item: &str| {
                 let (node, text) = item.split_once([':', '：']).ok_or_else(|| fill(error, &[&item]))?;
                 Ok((node.trim().to_lowercase(), text.trim().to_owned()))

@@ -5,10 +5,12 @@ pub mod glossary;
 mod script_words;
 mod shared;
 mod table;
+mod template;
 
 use worker_api::TraceKind;
 
 pub use self::shared::{EN, Strings, ZH};
+pub use self::template::{Template, fill};
 
 /// Compares by address: each language has one static table.
 impl PartialEq for Strings {
@@ -43,41 +45,9 @@ impl Strings {
     }
 }
 
-/// Replaces each `{}` in `template` by the next value, and a later `{s}` by a plural "s" unless that value is 1.
-pub fn fill(template: &str, values: &[&dyn std::fmt::Display]) -> String {
-    let mut parts = template.split("{}");
-    let mut text = parts.next().unwrap_or_default().to_string();
-    let mut values = values.iter();
-    for part in parts {
-        let value = values.next().map(ToString::to_string).unwrap_or_default();
-        push(&mut text, &value);
-        push(&mut text, &part.replace("{s}", if value == "1" { "" } else { "s" }));
-    }
-    text
-}
-
-/// Appends `next`. A Chinese template has spaces around its values, which are dropped if the value is Chinese too.
-fn push(text: &mut String, next: &str) {
-    let is_wide = |char: char| char >= '\u{3000}';
-    if text.trim_end().ends_with(is_wide) && next.trim_start().starts_with(is_wide) {
-        text.truncate(text.trim_end().len());
-        text.push_str(next.trim_start());
-    } else {
-        text.push_str(next);
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn templates_are_filled_in_order() {
-        assert_eq!(fill("{} of {}", &[&2, &"5"]), "2 of 5");
-        assert_eq!(fill("plain", &[]), "plain");
-        assert_eq!(fill("等待 {} 和 {}", &[&"多数派", &"n1"]), "等待多数派和 n1");
-        assert_eq!(fill("{} node{s}, {} link{s}", &[&1, &2]), "1 node, 2 links");
-    }
 
     #[test]
     fn each_language_offers_the_other() {

@@ -1,4 +1,4 @@
-//! The actions that apply to a selection. An action's shortcut and icon are derived from its script command.
+//! The actions that apply to a selection. An action's shortcut is derived from its script command.
 
 use itertools::iproduct;
 use stage::cut_gesture;
@@ -167,22 +167,6 @@ fn keys(action: &NodeAction) -> &'static [&'static str] {
 
 pub fn key(action: &NodeAction) -> Option<&'static str> {
     keys(action).first().copied()
-}
-
-pub fn icon(action: &NodeAction) -> &'static str {
-    match command(action) {
-        "crash" => "cross",
-        "stop" => "power",
-        "restart" | "resume" => "play",
-        "pause" => "pause",
-        "isolate" => "target",
-        "cut" => "scissors",
-        "partition" => "separate",
-        "heal" | "rejoin" => "mend",
-        "drop" => "cross",
-        "deliver" => "forward",
-        _ => "dot",
-    }
 }
 
 /// Finds the action with this shortcut, preferring an enabled one.

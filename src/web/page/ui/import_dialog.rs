@@ -10,7 +10,7 @@ use crate::model::import::strings::ImportStrings;
 use crate::model::intent::Intent;
 use crate::model::panel::Panel;
 use crate::platform::file::text_file;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// Returns the dialog's CSS class, title and body.
 pub fn import_dialog(
@@ -64,11 +64,21 @@ fn form(strings: &'static Strings, outcome: Option<&ImportOutcome>, on_intent: &
         <>
             { error }
             <p>{ own.introduction }</p>
-            <textarea ref={field} rows="10" aria-label={own.paste_here} spellcheck="false" autocapitalize="off" wrap="off" />
+            <textarea
+                ref={field}
+                rows="10"
+                aria-label={own.paste_here}
+                spellcheck="false"
+                autocapitalize="off"
+                wrap="off"
+            />
             <p class="muted">{ own.privacy }</p>
             <div class="dialog-actions">
-                <label class="button-outlined file-button">{ icon("download") }{ own.choose_files }
-                    <input type="file" class="visually-hidden" multiple=true onchange={choose} /></label>
+                <label class="button-outlined file-button">
+                    { icon(Icon::Download) }
+                    { own.choose_files }
+                    <input type="file" class="visually-hidden" multiple=true onchange={choose} />
+                </label>
                 <button class="button-primary" onclick={submit}>{ own.import }</button>
             </div>
         </>
@@ -79,35 +89,67 @@ fn account(strings: &'static Strings, outcome: &ImportOutcome, import: &Import, 
     let own = ImportStrings::of(strings);
     let place = |setting: &SettingName| place(&outcome.files, setting.file, setting.line);
     let heading = |title: &str, count: usize| html! { <h3>{ title }<span class="muted">{ count }</span></h3> };
-    let toggle_sessions = {
-        let (files, with_sessions) = (outcome.files.clone(), !outcome.with_sessions);
-        on_intent.reform(move |_| Intent::ImportFiles { files: files.clone(), with_sessions })
-    };
+
     html! {
         <>
             { heading(own.assumed, import.assumptions.len()) }
-            <ul class="import-assumptions">{ for import.assumptions.iter().map(|text| html! { <li>{ text.as_str() }</li> }) }</ul>
+            <ul class="import-assumptions">
+                { for import.assumptions.iter().map(|text| html! { <li>{ text.as_str() }</li> }) }
+            </ul>
             if !import.used.is_empty() {
                 { heading(own.used, import.used.len()) }
                 <table>
                     <thead><tr>{ for own.columns.iter().map(|column| html! { <th>{ *column }</th> }) }</tr></thead>
-                    <tbody>{ for import.used.iter().map(|used| html! {
-                        <tr><td>{ &used.setting.name }</td><td>{ &used.effect }</td><td>{ place(&used.setting) }</td></tr>
-                    }) }</tbody>
+                    <tbody>
+                        { for import.used.iter().map(|used| html! {
+                            <tr>
+                                <td>{ &used.setting.name }</td>
+                                <td>{ &used.effect }</td>
+                                <td>{ place(&used.setting) }</td>
+                            </tr>
+                        }) }
+                    </tbody>
                 </table>
             }
             if !import.ignored.is_empty() {
                 { heading(own.ignored, import.ignored.len()) }
                 <p class="muted">{ own.ignored_note }</p>
-                <ul class="import-ignored">{ for import.ignored.iter().map(|setting| html! { <li title={place(setting)}>{ &setting.name }</li> }) }</ul>
+                <ul class="import-ignored">
+                    { for import.ignored.iter().map(|setting| html! {
+                        <li title={place(setting)}>{ &setting.name }</li>
+                    }) }
+                </ul>
             }
-            <div class="dialog-actions">
-                if import.has_session_model {
-                    <label><input type="checkbox" checked={outcome.with_sessions} onchange={toggle_sessions} />{ own.with_sessions }</label>
-                }
-                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Assess).on_click(on_intent)}>{ own.assess }</button>
-                <button class="button-primary" onclick={Intent::ClosePanel.on_click(on_intent)}>{ own.show_cluster }</button>
-            </div>
+            { account_actions(own, outcome, import, on_intent) }
         </>
+    }
+}
+
+fn account_actions(
+    own: &ImportStrings,
+    outcome: &ImportOutcome,
+    import: &Import,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let toggle_sessions = {
+        let (files, with_sessions) = (outcome.files.clone(), !outcome.with_sessions);
+        on_intent.reform(move |_| Intent::ImportFiles { files: files.clone(), with_sessions })
+    };
+
+    html! {
+        <div class="dialog-actions">
+            if import.has_session_model {
+                <label>
+                    <input type="checkbox" checked={outcome.with_sessions} onchange={toggle_sessions} />
+                    { own.with_sessions }
+                </label>
+            }
+            <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Assess).on_click(on_intent)}>
+                { own.assess }
+            </button>
+            <button class="button-primary" onclick={Intent::ClosePanel.on_click(on_intent)}>
+                { own.show_cluster }
+            </button>
+        </div>
     }
 }

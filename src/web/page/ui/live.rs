@@ -12,7 +12,7 @@ use crate::model::panel::Panel;
 use crate::model::state::AppState;
 use crate::platform::cluster::Endpoint;
 use crate::platform::{clipboard, cluster, fragment};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// Takes the place of the run's title in the top bar. Returns `None` unless the run comes from a live cluster.
 pub fn indicator(state: &AppState, on_intent: &Callback<Intent>) -> Option<Html> {
@@ -36,11 +36,20 @@ pub fn indicator(state: &AppState, on_intent: &Callback<Intent>) -> Option<Html>
         <>
             <h2 class="visually-hidden">{ own.title }</h2>
             <button class={format!("live-state {class}")} {onclick} title={own.summary(live.status)}>
-                <i aria-hidden="true"></i><span>{ label }</span>
+                <i aria-hidden="true"></i>
+                <span>{ label }</span>
                 if let Some(action) = action { <b>{ action }</b> }
             </button>
             if !live.status.is_over() {
-                <button class="button-plain live-endpoints" aria-label={own.endpoints} aria-haspopup="dialog" onclick={details()}>{ icon("plug") }<span>{ own.endpoints }</span></button>
+                <button
+                    class="button-plain live-endpoints"
+                    aria-label={own.endpoints}
+                    aria-haspopup="dialog"
+                    onclick={details()}
+                >
+                    { icon(Icon::Plug) }
+                    <span>{ own.endpoints }</span>
+                </button>
             }
         </>
     })
@@ -59,7 +68,11 @@ pub fn panel(strings: &'static Strings, live: &LiveState, on_intent: &Callback<I
     let own = LiveStrings::of(strings);
     let row = |name: &str, address: &str| {
         html! {
-            <li><span>{ name }</span><code>{ address }</code>{ copy_button(own, fill(own.copy_address, &[&address]), address.to_owned(), Html::default()) }</li>
+            <li>
+                <span>{ name }</span>
+                <code>{ address }</code>
+                { copy_button(own, fill(own.copy_address, &[&address]), address.to_owned(), Html::default()) }
+            </li>
         }
     };
     let group = |endpoints: &[Endpoint]| {
@@ -68,7 +81,11 @@ pub fn panel(strings: &'static Strings, live: &LiveState, on_intent: &Callback<I
         let all = endpoints.iter().map(|endpoint| &endpoint.address).join(",");
         html! {
             <section>
-                <h3 class="section-header">{ title }<span class="spacer"></span>{ copy_button(own, own.copy_all.to_owned(), all, own.copy_all.into()) }</h3>
+                <h3 class="section-header">
+                    { title }
+                    <span class="spacer"></span>
+                    { copy_button(own, own.copy_all.to_owned(), all, own.copy_all.into()) }
+                </h3>
                 <ul>{ for endpoints.iter().map(|endpoint| row(&endpoint.member, &endpoint.address)) }</ul>
             </section>
         }
@@ -99,14 +116,25 @@ fn copy_button(own: &'static LiveStrings, name: String, text: String, label: Htm
             }
         });
     });
-    html! { <button class="button-plain" aria-label={name.clone()} title={name} {onclick}>{ icon("copy") }{ label }</button> }
+    html! {
+        <button class="button-plain" aria-label={name.clone()} title={name} {onclick}>
+            { icon(Icon::Copy) }
+            { label }
+        </button>
+    }
 }
 
 fn script_actions(strings: &'static Strings, on_intent: &Callback<Intent>) -> Html {
     html! {
         <div class="live-actions">
-            <button class="button-outlined" onclick={Intent::CopyLiveRun.on_click(on_intent)}>{ icon("branch") }{ LiveStrings::of(strings).edit_copy }</button>
-            <a class="button-outlined" download="script.txt" href={cluster::SCRIPT_URL}>{ icon("download") }{ strings.download_script }</a>
+            <button class="button-outlined" onclick={Intent::CopyLiveRun.on_click(on_intent)}>
+                { icon(Icon::Branch) }
+                { LiveStrings::of(strings).edit_copy }
+            </button>
+            <a class="button-outlined" download="script.txt" href={cluster::SCRIPT_URL}>
+                { icon(Icon::Download) }
+                { strings.download_script }
+            </a>
         </div>
     }
 }
@@ -114,7 +142,13 @@ fn script_actions(strings: &'static Strings, on_intent: &Callback<Intent>) -> Ht
 /// Takes the place of the script editor.
 pub fn script_view(strings: &'static Strings, on_intent: &Callback<Intent>) -> Html {
     let own = LiveStrings::of(strings);
-    html! { <div class="live-script"><p>{ own.about_script }</p><p>{ own.no_edits }</p>{ script_actions(strings, on_intent) }</div> }
+    html! {
+        <div class="live-script">
+            <p>{ own.about_script }</p>
+            <p>{ own.no_edits }</p>
+            { script_actions(strings, on_intent) }
+        </div>
+    }
 }
 
 /// Disables the controls in `content`, and says why.

@@ -138,6 +138,29 @@ const MATRIX_MEMBERS: u16 = 13;
 /// The space above the cards, for crowns.
 const TOP_MARGIN_PX: f64 = 18.0;
 const BOTTOM_MARGIN_PX: f64 = SLIM_HEIGHT_PX + 3.0;
+const SIDE_MARGIN_PX: f64 = 24.0;
+const COMPACT_SIDE_MARGIN_PX: f64 = 10.0;
+/// The share of each side margin that walls and links may use.
+const FIELD_MARGIN_SHARE: f64 = 0.7;
+/// How far walls and links may go above and below the cards.
+const FIELD_OVERHANG_PX: f64 = TOP_MARGIN_PX - 2.0;
+
+/// Beside the cards, the matrix is square if that takes a share of the width between these two.
+const MIN_MATRIX_SHARE: f64 = 0.3;
+const MAX_MATRIX_SHARE: f64 = 0.46;
+const MATRIX_ROW_HEADINGS_PX: f64 = 40.0;
+const MATRIX_COLUMN_HEADINGS_PX: f64 = 36.0;
+const MATRIX_LEGEND_PX: f64 = 38.0;
+const MATRIX_RIGHT_MARGIN_PX: f64 = 10.0;
+
+const RTT_LABEL_HALF_WIDTH_PX: f64 = 44.0;
+const RTT_LABEL_HALF_HEIGHT_PX: f64 = 9.0;
+/// A narrower gap between two zones gets no label.
+const MIN_RTT_GAP_PX: f64 = 40.0;
+
+const MIN_STROKE_SCALE: f64 = 0.8;
+const COMPACT_STROKE_FACTOR: f64 = 0.85;
+const MIN_PROJECTOR_MAGNIFICATION: f64 = 0.5;
 
 impl Layout {
     /// `width` and `height` are the stage's size before [`magnification`].
@@ -181,14 +204,14 @@ impl Layout {
     /// Places the homes right of and below `corner`, and returns the area for cards too.
     fn with_homes(&self, roster: &Roster, corner: Point) -> (Layout, Area) {
         let mut layout = self.clone();
-        let margin = if self.is_compact { 10.0 } else { 24.0 };
+        let margin = if self.is_compact { COMPACT_SIDE_MARGIN_PX } else { SIDE_MARGIN_PX };
         let (x, y) = (corner.x + margin, corner.y + TOP_MARGIN_PX);
         let mut free = Area { x, y, w: self.width - x - margin, h: self.height - y - BOTTOM_MARGIN_PX };
         if roster.members >= MATRIX_MEMBERS {
             layout.place_matrix(&mut free);
         }
 
-        let border = point(margin * 0.7, TOP_MARGIN_PX - 2.0);
+        let border = point(margin * FIELD_MARGIN_SHARE, FIELD_OVERHANG_PX);
         layout.field = Area::around(free.centre(), free.w / 2.0 + border.x, free.h / 2.0 + border.y);
         layout.place_homes(roster, free);
         (layout, free)
@@ -253,17 +276,22 @@ impl Layout {
 
     /// Puts the matrix at the right or the bottom of `free`, and takes that space from it.
     fn place_matrix(&mut self, free: &mut Area) {
-        // The space for its headings and its legend.
-        let (left, top, bottom) = (40.0, 36.0, 38.0);
         let room = if free.w >= free.h {
-            let w = (free.w * 0.46).min(free.h - top - bottom + left).max(free.w * 0.3);
+            let square_width = free.h - MATRIX_COLUMN_HEADINGS_PX - MATRIX_LEGEND_PX + MATRIX_ROW_HEADINGS_PX;
+            let w = square_width.min(free.w * MAX_MATRIX_SHARE).max(free.w * MIN_MATRIX_SHARE);
             free.w -= w;
             Area { x: free.x + free.w, w, ..*free }
         } else {
             free.h /= 2.0;
             Area { y: free.y + free.h, ..*free }
         };
-        let inner = Area { x: room.x + left, y: room.y + top, w: room.w - left - 10.0, h: room.h - top - bottom };
+
+        let inner = Area {
+            x: room.x + MATRIX_ROW_HEADINGS_PX,
+            y: room.y + MATRIX_COLUMN_HEADINGS_PX,
+            w: room.w - MATRIX_ROW_HEADINGS_PX - MATRIX_RIGHT_MARGIN_PX,
+            h: room.h - MATRIX_COLUMN_HEADINGS_PX - MATRIX_LEGEND_PX,
+        };
         let height = inner.h.min(inner.w).max(1.0);
         self.matrix = Some(Area::around(inner.centre(), inner.w / 2.0, height / 2.0));
     }
@@ -303,14 +331,17 @@ impl Layout {
         let (from, to) =
             (point(a.x.max(b.x), a.y.max(b.y)), point((a.x + a.w).min(b.x + b.w), (a.y + a.h).min(b.y + b.h)));
         let gap = Area::around(from.plus(from.to(to), 0.5), (to.x - from.x).abs() / 2.0, (to.y - from.y).abs() / 2.0);
+
         let are_facing = (from.x < to.x) != (from.y < to.y);
         let mut others =
             self.regions.iter().map(|region| region.area).chain(self.placements.iter().map(NodePlacement::area));
         let is_clear = others.all(|area| area.overlap(&gap) < 1.0)
             && self.walls.iter().all(|wall| gap.length_within(&wall.line) == 0.0);
-        let half_width = if from.x < to.x { 44.0 * self.scale } else { (gap.w / 2.0).min(44.0 * self.scale) };
-        let area = Area::around(gap.centre(), half_width, 9.0 * self.scale);
-        let has_space = gap.w >= 40.0 * self.scale && gap.h >= area.h;
+
+        let max_half_width = RTT_LABEL_HALF_WIDTH_PX * self.scale;
+        let half_width = if from.x < to.x { max_half_width } else { (gap.w / 2.0).min(max_half_width) };
+        let area = Area::around(gap.centre(), half_width, RTT_LABEL_HALF_HEIGHT_PX * self.scale);
+        let has_space = gap.w >= MIN_RTT_GAP_PX * self.scale && gap.h >= area.h;
         (are_facing && is_clear && has_space).then_some(RttLabel { zones: (one.zone, other.zone), area })
     }
 
@@ -348,7 +379,7 @@ impl Layout {
 
     /// Returns the factor for lines and messages. Its minimum keeps them visible.
     pub fn stroke_scale(&self) -> f64 {
-        self.scale.max(0.8) * if self.is_compact { 0.85 } else { 1.0 }
+        self.scale.max(MIN_STROKE_SCALE) * if self.is_compact { COMPACT_STROKE_FACTOR } else { 1.0 }
     }
 
     /// Returns `None` for a hidden node.
@@ -366,7 +397,7 @@ impl Layout {
 /// Returns the factor by which a stage of this width is drawn larger than it is laid out.
 pub fn magnification(screen: Screen, width: f64) -> f64 {
     match screen {
-        Screen::Projector => (width / PROJECTOR_WIDTH_PX).max(0.5),
+        Screen::Projector => (width / PROJECTOR_WIDTH_PX).max(MIN_PROJECTOR_MAGNIFICATION),
         // Must match the zoom in `static/styles/layout.css`.
         Screen::LargeDesktop => 1.2,
         Screen::Desktop | Screen::Phone => 1.0,

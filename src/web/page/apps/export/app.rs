@@ -23,7 +23,7 @@ use crate::platform::mounted::Mounted;
 use crate::platform::{clipboard, fragment, theme};
 use crate::runtime::driver::Driver;
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// The height of a plain frame, and what an extra view adds. The figure adapts its stage to the frame.
 const FRAME_HEIGHT_PX: u32 = 560;
@@ -111,6 +111,7 @@ fn Share(ShareProps { strings, initial }: &ShareProps) -> Html {
         let is_busy = is_busy.setter();
         Callback::from(move |value| is_busy.set(value))
     };
+
     let view = driver.as_ref().and_then(|driver| driver.view());
     let range = spec.as_ref().zip(view.as_ref()).map(|(spec, view)| {
         let (start, end) = default_range(view);
@@ -123,35 +124,60 @@ fn Share(ShareProps { strings, initial }: &ShareProps) -> Html {
     let height = FRAME_HEIGHT_PX + if has_panel { EXTRA_HEIGHT_PX } else { 0 };
     let theme_revision = ["light", "dark"].iter().zip(1..).find(|(name, _)| **name == settings.get("theme"));
     let form = Form { own, settings: &settings, on_change: &on_change, on_use_playhead: &on_use_playhead };
-    html! {
-        <>
-            <header class="share-header">
-                <h1>{ strings.embed_or_export }</h1>
-                if enclosing_dialog().is_some() {
-                    <button class="button-plain" aria-label={strings.close} title="Esc" onclick={|_| close_dialog()}>{ icon("cross") }</button>
+
+    let preview = html! {
+        <section class="share-preview" aria-label={own.preview}>
+            if let Some(spec) = spec {
+                <Figure
+                    {spec}
+                    strings={strings_for(settings.get("lang"), strings)}
+                    {on_event}
+                    theme_revision={theme_revision.map_or(0, |(_, number)| number)}
+                />
+            }
+        </section>
+    };
+    let side = html! {
+        <div class="share-side">
+            <fieldset disabled={*is_busy}>
+                <legend><h2>{ own.range }</h2></legend>
+                { form.common() }
+                if let Err(error) = &*parsed {
+                    <p class="diagnostic" role="alert"><span>{ with_code(error) }</span></p>
                 }
-            </header>
-            <main class="share-body">
-                <section class="share-preview" aria-label={own.preview}>
-                    if let Some(spec) = spec {
-                        <Figure {spec} strings={strings_for(settings.get("lang"), strings)} {on_event} theme_revision={theme_revision.map_or(0, |(_, number)| number)} />
-                    }
-                </section>
-                <div class="share-side">
-                    <fieldset disabled={*is_busy}>
-                        <legend><h2>{ own.range }</h2></legend>
-                        { form.common() }
-                        if let Err(error) = &*parsed { <p class="diagnostic" role="alert"><span>{ with_code(error) }</span></p> }
-                    </fieldset>
-                    <Downloads {strings} driver={(*driver).clone().filter(|_| parsed.is_ok())} range={range.unwrap_or_default()} {on_busy} />
-                    <fieldset disabled={*is_busy}>
-                        <legend><h2>{ own.embed }</h2></legend>
-                        { form.figure() }
-                        <Snippet {strings} attributes={settings.attributes()} {title} {height} is_valid={parsed.is_ok()} />
-                    </fieldset>
-                </div>
-            </main>
-        </>
+            </fieldset>
+            <Downloads
+                {strings}
+                driver={(*driver).clone().filter(|_| parsed.is_ok())}
+                range={range.unwrap_or_default()}
+                {on_busy}
+            />
+            <fieldset disabled={*is_busy}>
+                <legend><h2>{ own.embed }</h2></legend>
+                { form.figure() }
+                <Snippet
+                    {strings}
+                    attributes={settings.attributes()}
+                    {title}
+                    {height}
+                    is_valid={parsed.is_ok()}
+                />
+            </fieldset>
+        </div>
+    };
+    html! { <>{ header(strings) }<main class="share-body">{ preview }{ side }</main></> }
+}
+
+fn header(strings: &Strings) -> Html {
+    html! {
+        <header class="share-header">
+            <h1>{ strings.embed_or_export }</h1>
+            if enclosing_dialog().is_some() {
+                <button class="button-plain" aria-label={strings.close} title="Esc" onclick={|_| close_dialog()}>
+                    { icon(Icon::Cross) }
+                </button>
+            }
+        </header>
     }
 }
 
@@ -203,9 +229,15 @@ fn Snippet(SnippetProps { strings, attributes, title, height, is_valid }: &Snipp
         <>
             <textarea class="share-snippet" ref={field} readonly=true rows="4" aria-label={own.snippet} value={text} />
             <div class="share-row">
-                <div class="segmented-control" role="group" aria-label={own.format}>{ format(false, own.script_tag) }{ format(true, "iframe") }</div>
+                <div class="segmented-control" role="group" aria-label={own.format}>
+                    { format(false, own.script_tag) }
+                    { format(true, "iframe") }
+                </div>
                 <span></span>
-                <button class="button-primary" disabled={!is_valid} onclick={on_copy}>{ icon("copy") }{ own.copy }</button>
+                <button class="button-primary" disabled={!is_valid} onclick={on_copy}>
+                    { icon(Icon::Copy) }
+                    { own.copy }
+                </button>
             </div>
             <p class="share-status" role="status">{ status }</p>
         </>

@@ -18,7 +18,7 @@ use super::strings::ExportStrings;
 use crate::model::shared_view::SharedView;
 use crate::platform::download::download_bytes;
 use crate::runtime::driver::Driver;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 const PNG_SCALE: f64 = 2.0;
 /// The first of each is the default.
@@ -89,7 +89,11 @@ pub fn Downloads(DownloadsProps { strings, driver, range, on_busy }: &DownloadsP
     };
     let is_off = driver.is_none();
     let select = |node: &NodeRef, label: &'static str, values: [u32; 3], unit: &str| {
-        let option = |value: u32| html! { <option value={value.to_string()} selected={value == values[0]}>{ format!("{value}{unit}") }</option> };
+        let option = |value: u32| {
+            html! {
+                <option value={value.to_string()} selected={value == values[0]}>{ format!("{value}{unit}") }</option>
+            }
+        };
         html! { <select ref={node.clone()} aria-label={label} title={label}>{ for values.map(option) }</select> }
     };
     html! {
@@ -97,20 +101,33 @@ pub fn Downloads(DownloadsProps { strings, driver, range, on_busy }: &DownloadsP
             <h2>{ own.export }</h2>
             <div class="share-row">
                 <span>{ own.image }</span>
-                <button class="button-outlined" disabled={is_off} onclick={save_image("png")}>{ icon("download") }{ fill(own.save, &[&"PNG"]) }</button>
-                <button class="button-outlined" disabled={is_off} onclick={save_image("svg")}>{ icon("download") }{ fill(own.save, &[&"SVG"]) }</button>
+                <button class="button-outlined" disabled={is_off} onclick={save_image("png")}>
+                    { icon(Icon::Download) }
+                    { fill(own.save, &[&"PNG"]) }
+                </button>
+                <button class="button-outlined" disabled={is_off} onclick={save_image("svg")}>
+                    { icon(Icon::Download) }
+                    { fill(own.save, &[&"SVG"]) }
+                </button>
             </div>
             <div class="share-row">
                 <span>{ own.animation }</span>
                 { select(&width, own.width, GIF_WIDTHS, " px") }
                 { select(&speed, strings.speed, GIF_SPEEDS, "×") }
                 <button class="button-outlined" disabled={is_off} onclick={save_or_cancel_gif}>
-                    if percent.is_some() { { icon("cross") }{ own.cancel } } else { { icon("download") }{ fill(own.save, &[&"GIF"]) } }
+                    if percent.is_some() {
+                        { icon(Icon::Cross) }
+                        { own.cancel }
+                    } else {
+                        { icon(Icon::Download) }
+                        { fill(own.save, &[&"GIF"]) }
+                    }
                 </button>
             </div>
             <div class="share-row share-status">
                 if let Some(percent) = *percent {
-                    <progress max="100" value={percent.to_string()} aria-label={own.rendering}></progress><code>{ format!("{percent}%") }</code>
+                    <progress max="100" value={percent.to_string()} aria-label={own.rendering}></progress>
+                    <code>{ format!("{percent}%") }</code>
                 }
                 <p role="status">{ (*status).clone() }</p>
             </div>

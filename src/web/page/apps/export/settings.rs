@@ -8,7 +8,7 @@ use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
 use super::strings::ExportStrings;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// The form's values, by attribute name. An empty value omits the attribute.
 #[derive(Clone, Default, PartialEq)]
@@ -121,7 +121,14 @@ impl Form<'_> {
                 <label for={name}>{ label }</label>
                 <div class="share-time">
                     { self.input(name, "2.5s") }
-                    <button class="button-outlined" aria-label={description.clone()} title={description} onclick={self.on_use_playhead.reform(move |_| name)}>{ icon("target") }</button>
+                    <button
+                        class="button-outlined"
+                        aria-label={description.clone()}
+                        title={description}
+                        onclick={self.on_use_playhead.reform(move |_| name)}
+                    >
+                        { icon(Icon::Target) }
+                    </button>
                 </div>
             </div>
         }
@@ -134,7 +141,12 @@ impl Form<'_> {
         let option = |&(value, label): &(&'static str, &'static str)| {
             html! { <option {value} selected={value == self.settings.get(name)}>{ label }</option> }
         };
-        html! { <div><label for={name}>{ label }</label><select id={name} onchange={on_change}>{ for choices.iter().map(option) }</select></div> }
+        html! {
+            <div>
+                <label for={name}>{ label }</label>
+                <select id={name} onchange={on_change}>{ for choices.iter().map(option) }</select>
+            </div>
+        }
     }
 
     fn checkbox(&self, name: &'static str, label: &'static str, [on, off]: [&'static str; 2]) -> Html {
@@ -164,7 +176,17 @@ fn Input(InputProps { id, value, placeholder, on_change }: &InputProps) -> Html 
             }
         });
     }
-    html! { <input ref={field} id={*id} placeholder={*placeholder} autocomplete="off" autocapitalize="off" spellcheck="false" onchange={on_change.clone()} /> }
+    html! {
+        <input
+            ref={field}
+            id={*id}
+            placeholder={*placeholder}
+            autocomplete="off"
+            autocapitalize="off"
+            spellcheck="false"
+            onchange={on_change.clone()}
+        />
+    }
 }
 
 #[cfg(test)]

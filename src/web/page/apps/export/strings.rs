@@ -8,7 +8,7 @@ string_table! {
         range: "Range and appearance", "时间范围与外观";
         from: "From", "起点";
         to: "To", "终点";
-        use_playhead: "{}: use the time shown in the preview", "{}：使用预览中的当前时刻";
+        use_playhead(1): "{}: use the time shown in the preview", "{}：使用预览中的当前时刻";
         caption: "Caption", "图注";
         caption_hint: "the run's title", "默认为运行的标题";
         theme: "Theme", "主题";
@@ -44,14 +44,14 @@ string_table! {
         export: "Export", "导出";
         image: "The moment in the preview", "预览中的当前时刻";
         animation: "The time range", "所选时间范围";
-        save: "Save {}", "保存 {}";
+        save(1): "Save {}", "保存 {}";
         width: "Width", "宽度";
         rendering: "Rendering the animation", "正在渲染动画";
         cancel: "Cancel", "取消";
         cancelled: "Cancelled.", "已取消。";
-        saved: "Saved {} ({}).", "已保存 {}（{}）。";
+        saved(2): "Saved {} ({}).", "已保存 {}（{}）。";
         empty_range: "The time range is empty. Set From before To.", "时间范围为空，起点必须早于终点。";
-        too_long:
+        too_long(1):
             "The animation would be longer than {} s. Choose a shorter range or a higher speed.",
             "动画将超过 {} 秒。请缩短时间范围或提高速度。";
         cannot_draw: "The browser could not draw the picture.", "浏览器无法绘制图片。";

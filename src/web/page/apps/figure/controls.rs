@@ -20,7 +20,7 @@ use crate::platform::fragment;
 use crate::runtime::driver::Driver;
 use crate::ui::widgets::action_list::use_action_list;
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::play_button::PlayStrings;
 
 /// With more actions than this, the less common ones are behind "More".
@@ -40,42 +40,64 @@ impl Controls<'_> {
         let (strings, own, spec) = (props.strings, FigureStrings::of(props.strings), &props.spec);
         let is_off = props.is_locked || state.view.is_none() || progress.error.is_some();
         // `aria-disabled` lets a button keep the focus when it stops applying.
-        let button = |symbol: &str, label: &'static str, intent: Intent, is_disabled: bool| {
+        let button = |symbol: Icon, label: &'static str, intent: Intent, is_disabled: bool| {
             html! {
-                <button class="figure-button" aria-label={label} title={label} aria-disabled={(is_off || is_disabled).then_some("true")} onclick={intent.on_click(on_intent)}>
-                    { icon(symbol) }<span>{ label }</span>
+                <button
+                    class="figure-button"
+                    aria-label={label}
+                    title={label}
+                    aria-disabled={(is_off || is_disabled).then_some("true")}
+                    onclick={intent.on_click(on_intent)}
+                >
+                    { icon(symbol) }
+                    <span>{ label }</span>
                 </button>
             }
         };
         let offers_continue = state.stop_reason.is_some() && !progress.is_at_end;
         let (symbol, label) = match (state.is_playing, progress.is_at_end) {
-            (true, _) => ("pause", strings.pause),
-            (false, true) if progress.end > Some(progress.start) => ("loop", own.replay),
-            (false, _) if offers_continue => ("play", PlayStrings::of(strings).continue_playing),
-            (false, _) => ("play", strings.play),
+            (true, _) => (Icon::Pause, strings.pause),
+            (false, true) if progress.end > Some(progress.start) => (Icon::Loop, own.replay),
+            (false, _) if offers_continue => (Icon::Play, PlayStrings::of(strings).continue_playing),
+            (false, _) => (Icon::Play, strings.play),
         };
         let script_button = |button: &ScriptButton| {
             let refusal = controller.refusal(&button.lines);
             html! {
-                <button class="figure-button custom" aria-disabled={(is_off || refusal.is_some()).then_some("true")} title={refusal.unwrap_or_else(|| button.lines.clone())}
-                    onclick={Intent::RunCommand(button.lines.clone()).on_click(on_intent)}>{ &button.label }</button>
+                <button
+                    class="figure-button custom"
+                    aria-disabled={(is_off || refusal.is_some()).then_some("true")}
+                    title={refusal.unwrap_or_else(|| button.lines.clone())}
+                    onclick={Intent::RunCommand(button.lines.clone()).on_click(on_intent)}
+                >
+                    { &button.label }
+                </button>
             }
         };
         html! {
             <div class="figure-controls">
-                <button class="figure-play" aria-label={label} title={label} aria-disabled={is_off.then_some("true")} onclick={Intent::PlayPause.on_click(on_intent)}>
-                    { icon(symbol) }if offers_continue { <b>{ label }</b> }
+                <button
+                    class="figure-play"
+                    aria-label={label}
+                    title={label}
+                    aria-disabled={is_off.then_some("true")}
+                    onclick={Intent::PlayPause.on_click(on_intent)}
+                >
+                    { icon(symbol) }
+                    if offers_continue { <b>{ label }</b> }
                 </button>
-                { button("end", own.step, Intent::PlayBurst, progress.is_at_end) }
+                { button(Icon::End, own.step, Intent::PlayBurst, progress.is_at_end) }
                 if !props.is_challenge {
-                    { button("start", own.reset, Intent::ResetScene, false) }
+                    { button(Icon::Start, own.reset, Intent::ResetScene, false) }
                     if spec.allowed.as_ref().is_none_or(|allowed| !allowed.is_empty()) || !spec.buttons.is_empty() {
-                        { button("undo", strings.undo, Intent::Undo, progress.moves == 0) }
+                        { button(Icon::Undo, strings.undo, Intent::Undo, progress.moves == 0) }
                     }
                 }
                 <div class="figure-custom">
                     { for spec.buttons.iter().map(script_button) }
-                    if let (Some(switch), Some(view)) = (&spec.switch, &state.view) { { setting_switch(strings, switch, &view.run, on_intent) } }
+                    if let (Some(switch), Some(view)) = (&spec.switch, &state.view) {
+                        { setting_switch(strings, switch, &view.run, on_intent) }
+                    }
                     if spec.shows(ExtraView::Command) { <CommandField {strings} on_intent={on_intent.clone()} /> }
                 </div>
                 if !props.is_challenge && !is_off { { full_page_link(own, &controller.driver) } }
@@ -96,10 +118,21 @@ fn full_page_link(own: &FigureStrings, driver: &Rc<Driver>) -> Html {
         }
     });
     html! {
-        <a class="figure-button open" href="./" target="_blank" rel="noopener" aria-label={own.open_full_page} title={own.open_full_page}
-            onpointerdown={update.reform(Event::from)} onfocus={update.reform(Event::from)} onclick={update.reform(Event::from)}>
+        <a
+            class="figure-button open"
+            href="./"
+            target="_blank"
+            rel="noopener"
+            aria-label={own.open_full_page}
+            title={own.open_full_page}
+            onpointerdown={update.reform(Event::from)}
+            onfocus={update.reform(Event::from)}
+            onclick={update.reform(Event::from)}
+        >
             <span>{ "Netsplit" }</span>
-            <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d="M9 3h4v4M13 3 7.5 8.5M11.5 9.5V13H3V4.5h3.5" /></svg>
+            <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
+                <path d="M9 3h4v4M13 3 7.5 8.5M11.5 9.5V13H3V4.5h3.5" />
+            </svg>
         </a>
     }
 }
@@ -148,7 +181,14 @@ fn setting_switch(strings: &Strings, switch: &SettingSwitch, run: &RunInfo, on_i
         return html! { <p role="alert">{ with_code(&fill(own.unknown_setting, &[&switch.name])) }</p> };
     };
     let button = |Choice { label, line, is_current }| {
-        html! { <button aria-pressed={if is_current { "true" } else { "false" }} onclick={Intent::ChangeSetting(line).on_click(on_intent)}>{ label }</button> }
+        html! {
+            <button
+                aria-pressed={if is_current { "true" } else { "false" }}
+                onclick={Intent::ChangeSetting(line).on_click(on_intent)}
+            >
+                { label }
+            </button>
+        }
     };
     html! {
         <div class="figure-switch" role="group" aria-label={title.clone()}>
@@ -179,7 +219,14 @@ fn CommandField(CommandFieldProps { strings, on_intent }: &CommandFieldProps) ->
     };
     html! {
         <form class="figure-command" onsubmit={on_submit}>
-            <input ref={field} aria-label={strings.command} placeholder={strings.command_hint} autocapitalize="off" autocomplete="off" spellcheck="false" />
+            <input
+                ref={field}
+                aria-label={strings.command}
+                placeholder={strings.command_hint}
+                autocapitalize="off"
+                autocomplete="off"
+                spellcheck="false"
+            />
             <button class="figure-button custom" type="submit">{ strings.send }</button>
         </form>
     }

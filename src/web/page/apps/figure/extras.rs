@@ -38,7 +38,9 @@ pub fn Extras(ExtrasProps { strings, spec, view, selection, on_intent }: &Extras
     };
     let render = |extra: ExtraView, view: &SharedView| match extra {
         ExtraView::Board => {
-            html! { <BoardSections {strings} view={view.clone()} selection={*selection} on_intent={on_intent.clone()} /> }
+            html! {
+                <BoardSections {strings} view={view.clone()} selection={*selection} on_intent={on_intent.clone()} />
+            }
         }
         ExtraView::Narration => narration(strings, view),
         ExtraView::Metrics => readout(strings, view, false),
@@ -59,7 +61,14 @@ pub fn Extras(ExtrasProps { strings, spec, view, selection, on_intent }: &Extras
                     if let Some(view) = view {
                         { verdict_bar(strings, &view.frame, &on_verdict_intent) }
                         if *shows_properties {
-                            <div class="figure-properties" role="group" aria-label={strings.view_properties} tabindex="0">{ property_list(strings, view, on_intent) }</div>
+                            <div
+                                class="figure-properties"
+                                role="group"
+                                aria-label={strings.view_properties}
+                                tabindex="0"
+                            >
+                                { property_list(strings, view, on_intent) }
+                            </div>
                         }
                     }
                 </div>

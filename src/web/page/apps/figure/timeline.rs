@@ -18,7 +18,7 @@ use crate::model::subject::has_leader_track;
 use crate::runtime::driver::Driver;
 use crate::ui::panels::interval_rows::{actual_rows, interval_bars};
 use crate::ui::panels::tracks::{call_chart, fault_label};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 const SLIDER_STEPS: f64 = 200.0;
 
@@ -60,20 +60,36 @@ pub fn Timeline(TimelineProps { strings, driver, view, start, end, is_locked, on
         })
     };
     let leaders = timeline.leaders.iter().map(|bar| {
-        let (class, symbol) = if bar.is_unconfirmed { (" unconfirmed", "crown-hollow") } else { ("", "crown") };
+        let (class, symbol) = if bar.is_unconfirmed { (" unconfirmed", Icon::CrownHollow) } else { ("", Icon::Crown) };
         html! {
-            <div class={format!("leader-bar epoch-{}{class}", tint_index(bar.epoch))} style={bar_style(bar.from, bar.to.unwrap_or(last))}>
-                { icon(symbol) }<b>{ node_name(&view.frame, bar.node) }</b><span>{ bar.epoch.map(epoch_label) }</span>
+            <div
+                class={format!("leader-bar epoch-{}{class}", tint_index(bar.epoch))}
+                style={bar_style(bar.from, bar.to.unwrap_or(last))}
+            >
+                { icon(symbol) }
+                <b>{ node_name(&view.frame, bar.node) }</b>
+                <span>{ bar.epoch.map(epoch_label) }</span>
             </div>
         }
     });
     let faults = timeline.faults.iter().map(|bar| {
-        html! { <div class="figure-fault" style={bar_style(bar.from, bar.to.unwrap_or(last))}>{ fault_label(bar, strings) }</div> }
+        html! {
+            <div class="figure-fault" style={bar_style(bar.from, bar.to.unwrap_or(last))}>
+                { fault_label(bar, strings) }
+            </div>
+        }
     });
     let seconds = |time: Time| format!("{} s", format::timestamp(time));
     html! {
         <>
-            <div class="figure-scrubber" ref={field} style={format!("--playhead:{:.5};--range-start:{first:.5};--range-length:{length:.6}", axis.fraction_at(now))}>
+            <div
+                class="figure-scrubber"
+                ref={field}
+                style={format!(
+                    "--playhead:{:.5};--range-start:{first:.5};--range-length:{length:.6}",
+                    axis.fraction_at(now)
+                )}
+            >
                 <div class="figure-lanes" aria-hidden="true">
                     <div>
                         if view.frame.calls.is_some() {
@@ -86,10 +102,21 @@ pub fn Timeline(TimelineProps { strings, driver, view, start, end, is_locked, on
                     </div>
                     <div>{ for faults }</div>
                 </div>
-                <input type="range" min="0" max={SLIDER_STEPS.to_string()} value={format!("{:.0}", fraction(now) * SLIDER_STEPS)} disabled={*is_locked}
-                    aria-label={strings.timeline} aria-valuetext={seconds(now)} oninput={on_input} />
+                <input
+                    type="range"
+                    min="0"
+                    max={SLIDER_STEPS.to_string()}
+                    value={format!("{:.0}", fraction(now) * SLIDER_STEPS)}
+                    disabled={*is_locked}
+                    aria-label={strings.timeline}
+                    aria-valuetext={seconds(now)}
+                    oninput={on_input}
+                />
             </div>
-            <p class="figure-range" aria-hidden="true"><span>{ seconds(start.time) }</span><span>{ seconds(last) }</span></p>
+            <p class="figure-range" aria-hidden="true">
+                <span>{ seconds(start.time) }</span>
+                <span>{ seconds(last) }</span>
+            </p>
         </>
     }
 }

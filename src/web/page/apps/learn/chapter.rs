@@ -17,7 +17,7 @@ use super::prediction::{PredictionState, prediction_view, short_verdict, skip_no
 use super::progress::{Reading, Update};
 use super::{Course, placeholder, rendered};
 use crate::apps::figure::{Figure, FigureEvent, FigureEventKind};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ChapterProps {
@@ -130,7 +130,13 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
                 };
                 html! {
                     <div {key} class="article-figure" {id}>
-                        <ChapterFigure figure={figure.clone()} {disclosure} {on_end} strings={course.strings} theme_revision={course.theme_revision} />
+                        <ChapterFigure
+                            figure={figure.clone()}
+                            {disclosure}
+                            {on_end}
+                            strings={course.strings}
+                            theme_revision={course.theme_revision}
+                        />
                         if let Some(verdict) = verdict { <div class="prediction-verdict">{ verdict }</div> }
                     </div>
                 }
@@ -170,11 +176,19 @@ pub(super) fn ChapterPage(ChapterProps { course, source }: &ChapterProps) -> Htm
     let position = course.chapters().iter().position(|entry| Some(entry.name.as_str()) == name);
     html! {
         <article class="article">
-            <p class="eyebrow">{ position.map_or(words.own_file.to_owned(), |index| fill(words.chapter_of, &[&(index + 1), &course.chapters().len()])) }</p>
+            <p class="eyebrow">
+                { position.map_or(words.own_file.to_owned(), |index| {
+                    fill(words.chapter_of, &[&(index + 1), &course.chapters().len()])
+                }) }
+            </p>
             <h1 tabindex="-1">{ chapter.title.as_str() }</h1>
             <>{ for blocks.iter().zip(&visible).enumerate().map(block_view) }</>
             if is_done { { next_steps(course, position) } }
-            if !given.is_empty() { <p class="start-over"><button class="button-plain" onclick={start_over}>{ icon("undo") }{ words.start_over }</button></p> }
+            if !given.is_empty() {
+                <p class="start-over">
+                    <button class="button-plain" onclick={start_over}>{ icon(Icon::Undo) }{ words.start_over }</button>
+                </p>
+            }
         </article>
     }
 }
@@ -199,7 +213,7 @@ fn next_steps(course: &Course, position: Option<usize>) -> Html {
 pub(super) fn next_link(course: &Course, next: Option<(String, &str, &str)>) -> Html {
     let words = course.words();
     let (href, kind, title) = next.unwrap_or(("#learn".to_owned(), words.back_to, words.contents));
-    html! { <a class="next-link" {href}><small>{ kind }</small><span>{ title }</span>{ icon("forward") }</a> }
+    html! { <a class="next-link" {href}><small>{ kind }</small><span>{ title }</span>{ icon(Icon::Forward) }</a> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -228,8 +242,16 @@ fn ChapterFigure(props: &ChapterFigureProps) -> Html {
     let on_event = Callback::from(move |event| _ = on_event.emit(event));
     match &*spec {
         Ok(spec) => html! {
-            <Figure spec={spec.clone()} strings={*strings} theme_revision={*theme_revision} {check_move} {on_event}
-                is_challenge={is_asking || on_end.is_some()} is_locked={is_asking && figure.ask == figure.start} opens_at_end={is_asking} />
+            <Figure
+                spec={spec.clone()}
+                strings={*strings}
+                theme_revision={*theme_revision}
+                {check_move}
+                {on_event}
+                is_challenge={is_asking || on_end.is_some()}
+                is_locked={is_asking && figure.ask == figure.start}
+                opens_at_end={is_asking}
+            />
         },
         Err(message) => html! { <p class="diagnostic" role="alert">{ format!("{}: {message}", figure.name) }</p> },
     }

@@ -12,7 +12,7 @@ use super::challenge::Puzzle;
 use super::navigation::{challenge_href, chapter_href, use_arrival};
 use super::{Course, placeholder};
 use crate::platform::fragment;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ContentsProps {
@@ -39,7 +39,8 @@ pub(super) fn ContentsPage(ContentsProps { course }: &ContentsProps) -> Html {
             <p class="course-start">
                 if let Some((chapter, number)) = next {
                     <a class="button-primary" href={chapter_href(&chapter.name)}>
-                        { fill(if has_begun { words.continue_with } else { words.start_with }, &[&number]) }{ icon("forward") }
+                        { fill(if has_begun { words.continue_with } else { words.start_with }, &[&number]) }
+                        { icon(Icon::Forward) }
                     </a>
                 }
                 <span>{ fill(words.totals, &[&done, &chapters.len(), &solved, &challenges().count()]) }</span>
@@ -71,7 +72,7 @@ fn chapter_item(course: &Course, chapter: &ChapterEntry, number: u32) -> Html {
     html! {
         <li>
             <span class={if is_done { "chapter-number done" } else { "chapter-number" }} aria-hidden="true">
-                if is_done { { icon("check") } } else { { number } }
+                if is_done { { icon(Icon::Check) } } else { { number } }
             </span>
             <div>
                 <h2>
@@ -92,7 +93,7 @@ pub(super) fn challenge_list(course: &Course, challenges: &[ChallengeEntry]) -> 
         html! {
             <li class={is_solved.then_some("solved")}>
                 <a href={challenge_href(&challenge.name)}>
-                    { icon(if is_solved { "check" } else { "flag" }) }
+                    { icon(if is_solved { Icon::Check } else { Icon::Flag }) }
                     <span>{ challenge.title.as_str() }</span>
                     <small>{ if is_solved { words.solved } else { words.level(challenge.level) } }</small>
                 </a>

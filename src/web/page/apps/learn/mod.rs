@@ -1,4 +1,4 @@
-//! The course's page, `learn.html`: its contents, chapters and challenges. See `docs/teaching.md`.
+//! The course's page, `learn.html`: its contents, chapters and challenges. See `docs/tasks/teaching.md`.
 //!
 //! The worker compiles chapters and judges moves ([`client`]), and [`crate::apps::figure`] shows every run. The URL fragment
 //! names the open page, so links and the Back button need no further state.
@@ -32,7 +32,7 @@ use crate::platform::hooks::use_media_query;
 use crate::platform::mounted::Mounted;
 use crate::platform::{storage, theme};
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn mount(root: Element) -> Mounted {
     Mounted::render::<LearnApp>(root, ())
@@ -125,10 +125,14 @@ fn LearnApp() -> Html {
             <header class="learn-bar">
                 <nav aria-label="Netsplit">
                     <a class="button-plain learn-logo" href="./">{ crate::ui::panels::logo() }{ "Netsplit" }</a>
-                    <a class="button-plain" href="#learn">{ icon("menu") }{ words.contents }</a>
+                    <a class="button-plain" href="#learn">{ icon(Icon::Menu) }{ words.contents }</a>
                 </nav>
-                <button class="button-plain" lang={strings.other().language_tag} onclick={toggle_language}>{ strings.other_language }</button>
-                <button class="button-plain" aria-label={strings.theme} title={strings.theme} onclick={toggle_theme}>{ icon("theme") }</button>
+                <button class="button-plain" lang={strings.other().language_tag} onclick={toggle_language}>
+                    { strings.other_language }
+                </button>
+                <button class="button-plain" aria-label={strings.theme} title={strings.theme} onclick={toggle_theme}>
+                    { icon(Icon::Theme) }
+                </button>
             </header>
             <main>{ for [page] }</main>
         </>

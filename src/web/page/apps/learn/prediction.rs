@@ -5,7 +5,7 @@ use yew::{Callback, Html, html};
 
 use super::strings::LearnStrings;
 use super::{Course, rendered};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// An answer is the index of a choice.
 pub(super) enum PredictionState {
@@ -27,8 +27,8 @@ pub(super) fn prediction_view(course: &Course, id: &str, prediction: &Prediction
         let is_chosen = answer == Some(index);
         let letter = || html! { { char::from(b'A' + (index % 26) as u8).to_string() } };
         let (class, mark, note) = match (is_marked, choice.is_right) {
-            (true, true) => ("choice correct", icon("check"), Some(words.what_happens)),
-            (true, false) if is_chosen => ("choice incorrect", icon("cross"), Some(words.your_answer)),
+            (true, true) => ("choice correct", icon(Icon::Check), Some(words.what_happens)),
+            (true, false) if is_chosen => ("choice incorrect", icon(Icon::Cross), Some(words.your_answer)),
             (false, _) if is_chosen => ("choice chosen", letter(), Some(words.your_answer)),
             _ => ("choice", letter(), None),
         };
@@ -54,7 +54,9 @@ pub(super) fn prediction_view(course: &Course, id: &str, prediction: &Prediction
                 if let Some(chosen) = chosen {
                     <p><strong>{ if chosen.is_right { words.right } else { words.wrong } }</strong></p>
                     <div>{ rendered(&chosen.feedback_html) }</div>
-                    if let Some(right) = right.filter(|_| !chosen.is_right) { <div>{ rendered(&right.feedback_html) }</div> }
+                    if let Some(right) = right.filter(|_| !chosen.is_right) {
+                        <div>{ rendered(&right.feedback_html) }</div>
+                    }
                 }
             </div>
         </div>
@@ -67,7 +69,7 @@ pub(super) fn short_verdict(words: &LearnStrings, prediction: &Prediction, answe
     let right = prediction.choices.iter().find(|choice| choice.is_right);
     html! {
         <>
-            { icon(if is_right { "check" } else { "cross" }) }
+            { icon(if is_right { Icon::Check } else { Icon::Cross }) }
             <strong>{ if is_right { words.right } else { words.wrong } }</strong>
             if let Some(right) = right { <small>{ words.what_happens }</small><span>{ rendered(&right.html) }</span> }
         </>
@@ -76,5 +78,10 @@ pub(super) fn short_verdict(words: &LearnStrings, prediction: &Prediction, answe
 
 /// Says that a figure is playing a result, and offers to skip to it.
 pub(super) fn skip_notice(words: &LearnStrings, on_skip: &Callback<()>) -> Html {
-    html! { <p class="replay-notice">{ words.watch_result }<button class="button-plain" onclick={on_skip.reform(|_| ())}>{ words.skip }</button></p> }
+    html! {
+        <p class="replay-notice">
+            { words.watch_result }
+            <button class="button-plain" onclick={on_skip.reform(|_| ())}>{ words.skip }</button>
+        </p>
+    }
 }

@@ -16,10 +16,10 @@ string_table! {
         cannot_open: "This page cannot be opened", "无法打开这个页面";
         unreachable: "The simulator did not respond.", "模拟器没有响应。";
         try_again: "Check your connection and try again.", "请检查网络后重试。";
-        line: "Line {}", "第 {} 行";
-        start_with: "Start with chapter {}", "从第 {} 章开始";
-        continue_with: "Continue with chapter {}", "继续学习第 {} 章";
-        totals: "{} of {} chapters read, {} of {} challenges solved", "已读 {}/{} 章，已完成 {}/{} 个挑战";
+        line(1): "Line {}", "第 {} 行";
+        start_with(1): "Start with chapter {}", "从第 {} 章开始";
+        continue_with(1): "Continue with chapter {}", "继续学习第 {} 章";
+        totals(4): "{} of {} chapters read, {} of {} challenges solved", "已读 {}/{} 章，已完成 {}/{} 个挑战";
         unreadable_progress:
             "This browser has saved progress that this version cannot read. It is kept unchanged, and new progress \
              is saved separately.",
@@ -39,9 +39,9 @@ string_table! {
         challenges: "Challenges", "挑战";
         solved: "Solved", "已完成";
         own_file: "From a shared file", "来自分享的文件";
-        chapter_of: "Chapter {} of {}", "第 {} 章，共 {} 章";
+        chapter_of(2): "Chapter {} of {}", "第 {} 章，共 {} 章";
         go_on: "Continue", "继续";
-        step_of: "Step {} of {}", "第 {}/{} 步";
+        step_of(2): "Step {} of {}", "第 {}/{} 步";
         start_over: "Start this chapter again", "重新开始本章";
         predict: "Predict", "先猜一猜";
         what_happens: "Right answer", "正确答案";
@@ -56,9 +56,9 @@ string_table! {
         next_chapter: "Next chapter", "下一章";
         next_challenge: "Next challenge", "下一个挑战";
         back_to: "Back to", "返回";
-        your_best: "your best: {}", "最好成绩：{}";
+        your_best(1): "your best: {}", "最好成绩：{}";
         your_moves: "Your moves", "你的操作";
-        used_of: "{} of {} used", "已用 {}/{} 步";
+        used_of(2): "{} of {} used", "已用 {}/{} 步";
         how_to: "Choose your moves, then press Check.", "选好操作，然后点击“检查”。";
         how_to_with_waits:
             "The clock does not run by itself, and waiting is free. Press Check when you are ready.",
@@ -69,7 +69,7 @@ string_table! {
         no_effect: "This would have no effect now", "现在这样做不起作用";
         not_allowed: "This challenge does not allow that move", "本挑战不允许这个操作";
         none_now: "None at the moment", "暂时没有";
-        type_a_move: "Or type a move: {}", "也可以输入操作：{}";
+        type_a_move(1): "Or type a move: {}", "也可以输入操作：{}";
         add_move: "Add", "添加";
         check: "Check", "检查";
         undo: "Undo", "撤销";
@@ -77,30 +77,30 @@ string_table! {
         working: "Simulating …", "正在模拟…";
         met: "Met:", "已达成：";
         not_met: "Not met:", "未达成：";
-        trial: "Trial {}", "第 {} 轮";
+        trial(1): "Trial {}", "第 {} 轮";
         watch: "Watch", "观看";
         not_yet: "Not solved yet", "还没有成功";
         try_more:
             "The figure shows what happened after your moves. Add a move or undo one, then check again.",
             "图中是你操作之后发生的事。再加一步或撤销一步，然后重新检查。";
-        solved_in: "Solved in {}", "挑战成功，用了 {}";
+        solved_in(1): "Solved in {}", "挑战成功，用了 {}";
         watched: "This is the known solution", "这是已知的解法";
         solve_it_yourself: "Press Reset to solve it yourself.", "点击“重置”，自己动手试试。";
         shorter_than_known: "That is shorter than the shortest solution we know.", "比已知的最短解法还要短。";
         as_short_as_known: "No shorter solution is known.", "这已是已知的最少步数。";
-        shortest_known: "The shortest known solution has {}.", "已知的最短解法只需 {}。";
+        shortest_known(1): "The shortest known solution has {}.", "已知的最短解法只需 {}。";
         explanation: "Why it works", "原理";
         solution_link: "Link to your solution", "你的解法链接";
         copy_link: "Copy link", "复制链接";
         copied: "Copied", "已复制";
         not_copied: "Select the link and copy it", "请选中链接后手动复制";
-        hint: "Hint {}", "提示 {}";
-        show_hint: "Show hint {} of {}", "查看提示 {}/{}";
+        hint(1): "Hint {}", "提示 {}";
+        show_hint(2): "Show hint {} of {}", "查看提示 {}/{}";
         solution: "Shortest known solution", "已知的最短解法";
         show_solution: "Show the solution", "查看解法";
         play_solution: "Play this solution", "演示这个解法";
         one_move: "1 move", "1 步";
-        many_moves: "{} moves", "{} 步";
+        many_moves(1): "{} moves", "{} 步";
         easy: "Easy", "简单";
         medium: "Medium", "中等";
         hard: "Hard", "困难";

@@ -50,6 +50,7 @@ pub fn App(props: &AppProps) -> Html {
     let strings = state.strings;
     let is_narrow = use_media_query("(max-width: 720px), (max-height: 520px)");
     let driver = use_driver(&state);
+
     use_animation(&driver, strings);
     use_catalog(&state);
     use_theme(&driver, state.is_presenting);
@@ -63,6 +64,7 @@ pub fn App(props: &AppProps) -> Html {
     use_incident_download(&driver, &state);
     let on_intent = use_intents(&driver, &state);
     use_navigation(&driver, &on_intent);
+
     let glossary = {
         let state = state.clone();
         let system = state.view.as_ref().map(|view| view.run.system.clone());
@@ -74,6 +76,7 @@ pub fn App(props: &AppProps) -> Html {
     let shows_recording = state.shows_recording();
     use_recording(&driver, shows_recording, &on_intent);
     let lesson = use_lesson_card(strings, view.clone(), &on_intent);
+
     let shows_details = state.shows_details;
     let class = classes!(
         "app",
@@ -84,42 +87,93 @@ pub fn App(props: &AppProps) -> Html {
         },
         shows_recording.then_some("with-recording"),
     );
-    let time_controls = (shows_details && is_narrow).then(|| TimeControls {
-        speed: state.speed,
-        scale: state.scale,
-        cursors: state.cursors,
-    });
     // Without Details, the clock is at the end of the timeline.
-    let clock = html! { if shows_details && !is_projected { <Clock driver={driver.clone()} speed={state.speed} {strings} is_precise=true /> } };
+    let clock = html! {
+        if shows_details && !is_projected {
+            <Clock driver={driver.clone()} speed={state.speed} {strings} is_precise=true />
+        }
+    };
+    let traffic = view.as_ref().and_then(|view| view.controls.traffic.clone()).filter(|_| !shows_recording);
+
     html! {
         <ContextProvider<Glossary> context={(*glossary).clone()}>
-        <div {class}>
-            { top_bar(&state, is_narrow, live::indicator(&state, &on_intent), &on_intent) }
-            { status_bar(strings, view.as_ref().map(|view| &view.frame), clock, Some(&on_intent)) }
-            <Stage driver={driver.clone()} view={view.clone()} selection={state.selection} is_playing={state.is_playing}
-                {strings} {is_narrow} is_starting={state.worker_status == WorkerStatus::Starting} first_picture={(!has_view && fragment::current().is_none() && !cluster::is_requested()).then(|| props.first_picture.clone())} tool={state.tool}
-                arrangement={state.arrangement.clone()} hint={state.hint().filter(|_| !is_projected)} projected={is_projected} on_intent={on_intent.clone()} />
-            if let Some(controls) = view.as_ref().and_then(|view| view.controls.traffic.clone()).filter(|_| !shows_recording) {
-                <TrafficBar {strings} {controls} on_intent={on_intent.clone()} />
-            }
-            if let (true, Some(view)) = (is_projected, &view) {
-                { projector_panels(&driver, &state, view, &on_intent) }
-            } else {
-                { stage_footer(&driver, &state, lesson.clone(), is_narrow, &on_intent) }
-                if let Some(drawer_view) = state.drawer {
-                    { drawer(&driver, &state, view.as_ref(), drawer_view, &on_intent) }
+            <div {class}>
+                { top_bar(&state, is_narrow, live::indicator(&state, &on_intent), &on_intent) }
+                { status_bar(strings, view.as_ref().map(|view| &view.frame), clock, Some(&on_intent)) }
+                { stage(&driver, &state, view.clone(), &props.first_picture, is_narrow, is_projected, &on_intent) }
+                if let Some(controls) = traffic {
+                    <TrafficBar {strings} {controls} on_intent={on_intent.clone()} />
                 }
-                if shows_details { { details_column(&driver, &state, lesson, is_narrow, &on_intent) } }
-                { dock(&driver, &state, is_narrow, &on_intent) }
-            }
-            <Overlay {strings} live={state.live.clone()} panel={state.panel.clone()} presentation={state.presentation.clone()} incident_title={state.incident_title.clone()} catalog={state.catalog.clone()} view={view.clone()}
-                diagnostic={state.field_error.clone()} {time_controls} drawer={state.drawer} {is_narrow} on_intent={on_intent.clone()} />
-            { toast(strings, state.visible_notice(), state.worker_status, &on_intent) }
-            <Tooltip />
-            <p class="drop-overlay" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ strings.drop_kinds }</span></p>
-            <LiveRegion {strings} view={view.filter(|_| !shows_recording)} is_playing={state.is_playing} />
-        </div>
+                if let (true, Some(view)) = (is_projected, &view) {
+                    { projector_panels(&driver, &state, view, &on_intent) }
+                } else {
+                    { stage_footer(&driver, &state, lesson.clone(), is_narrow, &on_intent) }
+                    if let Some(drawer_view) = state.drawer {
+                        { drawer(&driver, &state, view.as_ref(), drawer_view, &on_intent) }
+                    }
+                    if shows_details { { details_column(&driver, &state, lesson, is_narrow, &on_intent) } }
+                    { dock(&driver, &state, is_narrow, &on_intent) }
+                }
+                { overlay(&state, view.clone(), is_narrow, &on_intent) }
+                { toast(strings, state.visible_notice(), state.worker_status, &on_intent) }
+                <Tooltip />
+                <p class="drop-overlay" aria-hidden="true">
+                    <b>{ strings.drop_here }</b>
+                    <span>{ strings.drop_kinds }</span>
+                </p>
+                <LiveRegion {strings} view={view.filter(|_| !shows_recording)} is_playing={state.is_playing} />
+            </div>
         </ContextProvider<Glossary>>
+    }
+}
+
+fn stage(
+    driver: &Rc<Driver>,
+    state: &AppState,
+    view: Option<SharedView>,
+    first_picture: &AttrValue,
+    is_narrow: bool,
+    is_projected: bool,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let awaits_default_run = view.is_none() && fragment::current().is_none() && !cluster::is_requested();
+    html! {
+        <Stage
+            driver={driver.clone()}
+            {view}
+            selection={state.selection}
+            is_playing={state.is_playing}
+            strings={state.strings}
+            {is_narrow}
+            is_starting={state.worker_status == WorkerStatus::Starting}
+            first_picture={awaits_default_run.then(|| first_picture.clone())}
+            tool={state.tool}
+            arrangement={state.arrangement.clone()}
+            hint={state.hint().filter(|_| !is_projected)}
+            projected={is_projected}
+            on_intent={on_intent.clone()}
+        />
+    }
+}
+
+fn overlay(state: &AppState, view: Option<SharedView>, is_narrow: bool, on_intent: &Callback<Intent>) -> Html {
+    let AppState { strings, speed, scale, cursors, .. } = *state;
+    let time_controls = (state.shows_details && is_narrow).then_some(TimeControls { speed, scale, cursors });
+    html! {
+        <Overlay
+            {strings}
+            live={state.live.clone()}
+            panel={state.panel.clone()}
+            presentation={state.presentation.clone()}
+            incident_title={state.incident_title.clone()}
+            catalog={state.catalog.clone()}
+            {view}
+            diagnostic={state.field_error.clone()}
+            {time_controls}
+            drawer={state.drawer}
+            {is_narrow}
+            on_intent={on_intent.clone()}
+        />
     }
 }
 
@@ -134,13 +188,28 @@ fn details_column(
     let AppState { strings, selection, is_playing, .. } = *state;
     let view = state.view.as_ref().filter(|_| !state.shows_recording());
     let board = html! {
-        if let Some(view) = view.filter(|_| is_narrow) { <BoardSections {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} /> }
+        if let Some(view) = view.filter(|_| is_narrow) {
+            <BoardSections {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} />
+        }
     };
     html! {
         <div class="details-column">
-            if let Some(view) = view.filter(|_| !is_narrow) { <Board {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} /> }
-            <SidePanel {strings} view={state.view.clone()} {selection} operation_trace={driver.operation_trace()} why={state.why.clone()} what_ifs={state.what_ifs.clone()}
-                {is_playing} {lesson} {board} {is_narrow} on_intent={on_intent.clone()} />
+            if let Some(view) = view.filter(|_| !is_narrow) {
+                <Board {strings} view={view.clone()} {selection} on_intent={on_intent.clone()} />
+            }
+            <SidePanel
+                {strings}
+                view={state.view.clone()}
+                {selection}
+                operation_trace={driver.operation_trace()}
+                why={state.why.clone()}
+                what_ifs={state.what_ifs.clone()}
+                {is_playing}
+                {lesson}
+                {board}
+                {is_narrow}
+                on_intent={on_intent.clone()}
+            />
         </div>
     }
 }

@@ -70,12 +70,15 @@ pub fn SideBySideApp() -> Html {
     };
     html! {
         <ContextProvider<Glossary> context={(*glossary).clone()}>
-        <div class={classes!(class, (!state.shows_details).then_some("simple"))}>
-            { top_bar(strings, own_strings, &controller, *is_table, &on_switch, &on_intent[0]) }
-            { body }
-            <Tooltip />
-            <p class="drop-overlay" aria-hidden="true"><b>{ strings.drop_here }</b><span>{ own_strings.drop_kinds }</span></p>
-        </div>
+            <div class={classes!(class, (!state.shows_details).then_some("simple"))}>
+                { top_bar(strings, own_strings, &controller, *is_table, &on_switch, &on_intent[0]) }
+                { body }
+                <Tooltip />
+                <p class="drop-overlay" aria-hidden="true">
+                    <b>{ strings.drop_here }</b>
+                    <span>{ own_strings.drop_kinds }</span>
+                </p>
+            </div>
         </ContextProvider<Glossary>>
     }
 }

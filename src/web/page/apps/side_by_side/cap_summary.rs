@@ -8,7 +8,7 @@ use yew::{Html, classes, html};
 use super::cap_chart::ChartRow;
 use super::url::pack_run;
 use crate::platform::fragment::WITHOUT_DETAILS;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 string_table! {
     struct SummaryStrings {
@@ -20,8 +20,8 @@ string_table! {
             ["保持一致：少数派停止服务", "保持可用：两侧数据不一致", "故障切换并丢失写入"];
         writes: "writes ok", "写入成功";
         reads: "reads ok", "读取成功";
-        lost: "Acknowledged writes lost: {}", "丢失的已确认写入：{}";
-        stale: "Stale reads: {}", "读到旧值：{}";
+        lost(1): "Acknowledged writes lost: {}", "丢失的已确认写入：{}";
+        stale(1): "Stale reads: {}", "读到旧值：{}";
         watch: "Watch this run", "查看这次运行";
     }
 }
@@ -76,8 +76,17 @@ fn store(own: &SummaryStrings, row: &ChartRow<'_>) -> Html {
             <p class="cap-store">{ row.title.as_str() }<small>{ row.mode.as_str() }</small></p>
             <div class="cap-sides">{ for own.sides.into_iter().zip(measures).map(side) }</div>
             <p>{ fill(own.stale, &[&Measure::StaleReads.format(runs, "")]) }</p>
-            <p class={classes!(has_lost.then_some("cap-harm"))}>if has_lost { { icon("harm") } }{ fill(own.lost, &[&Measure::LostWrites.format(runs, "")]) }</p>
-            <a class="button-outlined" href={format!("{WITHOUT_DETAILS}#{}", pack_run(&worst.script, shown.position(worst)))}>{ icon("play") }{ own.watch }</a>
+            <p class={classes!(has_lost.then_some("cap-harm"))}>
+                if has_lost { { icon(Icon::Violation) } }
+                { fill(own.lost, &[&Measure::LostWrites.format(runs, "")]) }
+            </p>
+            <a
+                class="button-outlined"
+                href={format!("{WITHOUT_DETAILS}#{}", pack_run(&worst.script, shown.position(worst)))}
+            >
+                { icon(Icon::Play) }
+                { own.watch }
+            </a>
         </>
     }
 }
@@ -92,11 +101,16 @@ const CROWN: &str = "M411 52l-1-12 6 5 4-8 4 8 6-5-1 12z";
 fn picture(own: &SummaryStrings) -> Html {
     html! {
         <svg class="cap-picture" viewBox="0 0 640 190" role="img" aria-label={own.picture}>
-            <path d={LINKS} /><path class="cap-cut" d={CUT_LINKS} /><path class="cap-wall" d="M325 12V158" />
+            <path d={LINKS} />
+            <path class="cap-cut" d={CUT_LINKS} />
+            <path class="cap-wall" d="M325 12V158" />
             { for SERVERS.map(|(x, y)| html! { <circle cx={x.to_string()} cy={y.to_string()} r="21" /> }) }
-            { for CLIENTS.map(|(x, y)| html! { <rect x={(x - 17).to_string()} y={(y - 12).to_string()} width="34" height="24" rx="6" /> }) }
+            { for CLIENTS.map(|(x, y)| html! {
+                <rect x={(x - 17).to_string()} y={(y - 12).to_string()} width="34" height="24" rx="6" />
+            }) }
             <path class="cap-crown" d={CROWN} />
-            <text x="160" y="180">{ own.sides[0] }</text><text x="490" y="180">{ own.sides[1] }</text>
+            <text x="160" y="180">{ own.sides[0] }</text>
+            <text x="490" y="180">{ own.sides[1] }</text>
         </svg>
     }
 }

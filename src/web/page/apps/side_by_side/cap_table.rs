@@ -18,7 +18,7 @@ use crate::platform::download::download_text;
 use crate::platform::task::Task;
 use crate::runtime::comparisons::compare;
 use crate::runtime::services::AppServices;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// The runs of one store so far.
 #[derive(Default)]
@@ -125,7 +125,11 @@ fn violations_cell(own_strings: &SideBySideStrings, row: &Row) -> Html {
         _ => fill(own_strings.violated_in, &[&violated, &all]),
     };
     let example = first_violation(&row.runs).linearizability.failing_operation.clone();
-    html! { <td class={(violated > 0).then_some("violation-text")} title={example} data-label={own_strings.violations}><a href={row.violation_link.clone()}>{ label }</a></td> }
+    html! {
+        <td class={(violated > 0).then_some("violation-text")} title={example} data-label={own_strings.violations}>
+            <a href={row.violation_link.clone()}>{ label }</a>
+        </td>
+    }
 }
 
 /// A cell's own heading, for narrow windows, where each row is a card.
@@ -148,7 +152,11 @@ fn measure_label(own_strings: &SideBySideStrings, measure: Measure) -> String {
 fn table_row(own_strings: &SideBySideStrings, row: &Row, labels: &ChartRow<'_>) -> Html {
     let cell = |(measure, link): (Measure, &String)| {
         let is_bad = measure == Measure::LostWrites && measure.spread(&row.runs).max > Some(0);
-        html! { <td class={is_bad.then_some("violation-text")} data-label={measure_label(own_strings, measure)}><a href={link.clone()}>{ measure.format(&row.runs, own_strings.never) }</a></td> }
+        html! {
+            <td class={is_bad.then_some("violation-text")} data-label={measure_label(own_strings, measure)}>
+                <a href={link.clone()}>{ measure.format(&row.runs, own_strings.never) }</a>
+            </td>
+        }
     };
     html! {
         <tr>
@@ -168,10 +176,20 @@ fn table_head(own_strings: &SideBySideStrings) -> Html {
             <tr>
                 { for [own_strings.system_and_mode, own_strings.guarantee, own_strings.violations].map(single) }
                 { for [own_strings.majority_side, own_strings.minority_side].map(double) }
-                { for [own_strings.failover, own_strings.writes_lost, own_strings.stale_reads, own_strings.time_to_converge].map(single) }
+                { for [
+                    own_strings.failover,
+                    own_strings.writes_lost,
+                    own_strings.stale_reads,
+                    own_strings.time_to_converge,
+                ]
+                .map(single) }
                 { double(own_strings.latency) }
             </tr>
-            <tr>{ for [own_strings.writes, own_strings.reads].repeat(3).into_iter().map(|heading| html! { <th scope="col">{ heading }</th> }) }</tr>
+            <tr>
+                { for [own_strings.writes, own_strings.reads].repeat(3).into_iter().map(|heading| html! {
+                    <th scope="col">{ heading }</th>
+                }) }
+            </tr>
         </thead>
     }
 }
@@ -201,16 +219,33 @@ pub fn cap_table(services: &AppServices, strings: &Strings, table: &CapTable, sh
             { cap_summary(strings, &rows, table.seeds_done > 0) }
             <p role="status" class="muted">{ status }</p>
             if shows_details {
-                <div class="table-scroll"><table>
-                    { table_head(own_strings) }
-                    <tbody>{ for table.rows.iter().zip(&rows).map(|(row, labels)| table_row(own_strings, row, labels)) }</tbody>
-                </table></div>
+                <div class="table-scroll">
+                    <table>
+                        { table_head(own_strings) }
+                        <tbody>
+                            {
+                                for table
+                                    .rows
+                                    .iter()
+                                    .zip(&rows)
+                                    .map(|(row, labels)| table_row(own_strings, row, labels))
+                            }
+                        </tbody>
+                    </table>
+                </div>
             }
             <ul>{ for own_strings.theorem.into_iter().map(|line| html! { <li>{ line }</li> }) }</ul>
             if let Some(chart) = chart {
                 <figure>
-                    <div role="img" aria-label={own_strings.chart_label}>{ Html::from_html_unchecked(chart.into()) }</div>
-                    <figcaption><button class="button-outlined" onclick={save}>{ icon("download") }{ own_strings.save_chart }</button></figcaption>
+                    <div role="img" aria-label={own_strings.chart_label}>
+                        { Html::from_html_unchecked(chart.into()) }
+                    </div>
+                    <figcaption>
+                        <button class="button-outlined" onclick={save}>
+                            { icon(Icon::Download) }
+                            { own_strings.save_chart }
+                        </button>
+                    </figcaption>
                 </figure>
             }
         </main>

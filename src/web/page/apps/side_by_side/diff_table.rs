@@ -23,9 +23,17 @@ pub fn diff_table(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let table = difference.map(|difference| {
-        let columns: Vec<Column> = divergence_columns(own_strings, difference, on_intent).into_iter().chain(summary_columns(strings, own_strings, difference)).collect();
-        let row = |side: usize| html! {
-            <tr><th scope="row">{ names[side] }</th>{ for columns.iter().map(|column| html! { <td>{ column.cells[side].clone() }</td> }) }</tr>
+        let columns: Vec<Column> = divergence_columns(own_strings, difference, on_intent)
+            .into_iter()
+            .chain(summary_columns(strings, own_strings, difference))
+            .collect();
+        let row = |side: usize| {
+            html! {
+                <tr>
+                    <th scope="row">{ names[side] }</th>
+                    { for columns.iter().map(|column| html! { <td>{ column.cells[side].clone() }</td> }) }
+                </tr>
+            }
         };
         html! {
             <table>
@@ -42,7 +50,15 @@ pub fn diff_table(
     html! {
         <section class="diff-table" tabindex="0" aria-label={strings.differences}>
             { table.unwrap_or_else(|| html! { <p class="muted">{ own_strings.comparing }</p> }) }
-            if is_identical { <p class="muted">{ own_strings.no_difference }if difference.is_some_and(|difference| difference.milestone_divergence.is_none()) { { " " }{ strings.identical_runs_hint } }</p> }
+            if is_identical {
+                <p class="muted">
+                    { own_strings.no_difference }
+                    if difference.is_some_and(|difference| difference.milestone_divergence.is_none()) {
+                        { " " }
+                        { strings.identical_runs_hint }
+                    }
+                </p>
+            }
         </section>
     }
 }
@@ -65,7 +81,9 @@ pub fn first_difference(
         let side = |(name, cell): (&str, Html)| html! { <p><span class="muted">{ name }</span>{ cell }</p> };
         html! { <><p>{ heading }</p>{ for names.into_iter().zip(cells).map(side) }</> }
     };
-    html! { <section class="diff-table" tabindex="0" aria-label={strings.differences}>{ difference.map(line) }</section> }
+    html! {
+        <section class="diff-table" tabindex="0" aria-label={strings.differences}>{ difference.map(line) }</section>
+    }
 }
 
 /// Returns a column for each kind of first difference. Its cells seek to that time.
@@ -75,16 +93,28 @@ fn divergence_columns(
     on_intent: &Callback<Intent>,
 ) -> Vec<Column> {
     let seek_button = |time: Time, label: String| {
-        html! { <button class="timestamp" onclick={Intent::Seek(Position { time, seq: u32::MAX }).on_click(on_intent)}>{ label }</button> }
+        html! {
+            <button class="timestamp" onclick={Intent::Seek(Position { time, seq: u32::MAX }).on_click(on_intent)}>
+                { label }
+            </button>
+        }
     };
     let end = |end: &Option<OperationResult>| {
         let Some(end) = end else { return html! { <b>{ own_strings.not_invoked }</b> } };
         let response = if end.outcome == Outcome::Pending { own_strings.no_response } else { &end.response };
-        html! { <>{ outcome_glyph(end.outcome) }<b>{ response }</b>{ seek_button(end.at, fill(own_strings.after, &[&format::duration(end.duration)])) }</> }
+        html! {
+            <>
+                { outcome_glyph(end.outcome) }
+                <b>{ response }</b>
+                { seek_button(end.at, fill(own_strings.after, &[&format::duration(end.duration)])) }
+            </>
+        }
     };
     let happened = |one: &Option<MilestoneEvent>| match one {
         Some(one) => {
-            html! { <><b>{ one.text.as_str() }</b>{ seek_button(one.at, format!("{} s", format::timestamp(one.at))) }</> }
+            html! {
+                <><b>{ one.text.as_str() }</b>{ seek_button(one.at, format!("{} s", format::timestamp(one.at))) }</>
+            }
         }
         None => html! { <b>{ own_strings.no_such_event }</b> },
     };
@@ -117,7 +147,12 @@ fn summary_columns(strings: &Strings, own_strings: &SideBySideStrings, differenc
     let has_operations = difference.summaries.iter().any(|summary| summary.operations != [0; 3]);
     let side = |side: &SideSummary| {
         let members = side.members.join(" ");
-        html! { <><span class="row-label" title={members.clone()}>{ members }</span>{ outcome_counts(strings, side.operations) }</> }
+        html! {
+            <>
+                <span class="row-label" title={members.clone()}>{ members }</span>
+                { outcome_counts(strings, side.operations) }
+            </>
+        }
     };
     let columns = [
         column(own_strings.successful_requests, &|summary| {
@@ -151,7 +186,13 @@ fn outcome_counts(strings: &Strings, operations: [u32; 3]) -> Html {
         (Outcome::Indeterminate, strings.indeterminate_count),
     ];
     let count = |((kind, label), count): ((Outcome, &'static str), u32)| {
-        html! { <span class="ended" title={label}><span class="visually-hidden">{ label }</span>{ outcome_glyph(kind) }{ count }</span> }
+        html! {
+            <span class="ended" title={label}>
+                <span class="visually-hidden">{ label }</span>
+                { outcome_glyph(kind) }
+                { count }
+            </span>
+        }
     };
     kinds.into_iter().zip(operations).map(count).collect()
 }

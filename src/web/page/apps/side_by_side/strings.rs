@@ -12,7 +12,7 @@ string_table! {
         open_separately: "Open separately", "单独打开";
         save: "Save both as a file", "将两次运行保存为文件";
         drop_kinds: "A file with two runs, or a script for the right side", "包含两次运行的文件，或用于右侧的脚本";
-        no_counterpart:
+        no_counterpart(1):
             "This run has no counterpart of {}, so the action was not applied here.",
             "这一侧没有与 {} 对应的节点，未执行该操作。";
         comparing: "Comparing …", "对比中……";
@@ -20,10 +20,10 @@ string_table! {
             "So far clients got the same responses in both runs, within one second.",
             "到目前为止，两侧客户端得到的响应相同（时间差在一秒以内）。";
         successful_requests: "Successful requests, total", "成功请求（累计）";
-        first_difference: "First difference: {} {}", "第一处差异：{} {}";
-        up_to: "Up to {} s", "截至 {} s";
-        after: "after {}", "耗时 {}";
-        successful_requests_at: "Successful requests at {} s", "{} s 时的成功请求";
+        first_difference(2): "First difference: {} {}", "第一处差异：{} {}";
+        up_to(1): "Up to {} s", "截至 {} s";
+        after(1): "after {}", "耗时 {}";
+        successful_requests_at(1): "Successful requests at {} s", "{} s 时的成功请求";
         in_partition: "On each side of the partition", "分区两侧";
         invariants_violated: "Invariants violated", "违反的不变量";
         latency: "Latency, no partition", "无分区时的延迟";
@@ -32,7 +32,7 @@ string_table! {
         not_invoked: "not invoked", "未发起";
         no_response: "no response yet", "尚无响应";
         stale_reads: "Stale reads", "读到旧值";
-        stale_read_count: "{} of {}, by up to {}", "{}/{} 次，最多落后 {}";
+        stale_read_count(3): "{} of {}, by up to {}", "{}/{} 次，最多落后 {}";
         system_and_mode: "System and mode", "系统与模式";
         writes: "writes", "写";
         reads: "reads", "读";
@@ -44,23 +44,23 @@ string_table! {
         minority_side: "Minority side, ok within 1 s", "少数派一侧 1 秒内成功";
         guarantee: "The product guarantees", "产品的保证";
         violations: "Linearizability violations", "违反线性一致";
-        violated_in: "in {} of {} runs", "{}/{} 次运行";
-        undecided_in: "undecided in {} of {} runs", "{}/{} 次运行无法判定";
+        violated_in(2): "in {} of {} runs", "{}/{} 次运行";
+        undecided_in(2): "undecided in {} of {} runs", "{}/{} 次运行无法判定";
         none_seen: "none seen", "未观察到";
         failover: "First write after the cut", "分区后首次写入成功";
         never: "never", "从未";
-        measuring: "Measuring: {} of {} seeds done", "测量中：已完成 {}/{} 个随机种子";
-        measured:
+        measuring(2): "Measuring: {} of {} seeds done", "测量中：已完成 {}/{} 个随机种子";
+        measured(1):
             "Ranges are over {} seeds. Click a value to open its worst run at that moment.",
             "范围来自 {} 个随机种子。点击数值可打开最差一次运行的对应时刻。";
-        summarized:
+        summarized(1):
             "Ranges are over {} seeds. An operation is ok if it succeeds within 1 s. Details has the table of all stores.",
             "范围来自 {} 个随机种子，1 秒内成功的操作记为成功。打开“详情”可查看所有存储系统的表格。";
         table_note:
             "Five servers are split 3:2 for 50 seconds, with the leader in the minority. Two clients on each side \
              read and write throughout, so the failover is included.",
             "五台服务器按 3:2 分区 50 秒，Leader 在少数派一侧。两侧各有两个客户端全程读写，因此结果包含故障切换的时间。";
-        chart_subtitle:
+        chart_subtitle(1):
             "Five simulated servers split 3:2 for 50 s, failover included. Ranges over {} seeds.",
             "模拟五台服务器按 3:2 分区 50 秒，包含故障切换。范围来自 {} 个随机种子。";
         theorem[4]:

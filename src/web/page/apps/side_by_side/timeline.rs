@@ -17,7 +17,7 @@ use crate::ui::panels::interval_rows::{actual_rows, interval_bars};
 use crate::ui::panels::tracks::{
     ScrubHandlers, assign_fault_rows, fault_label, leader_bars, markers, ruler, use_playhead, use_scrubbing,
 };
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub struct TimelineProps {
@@ -46,7 +46,9 @@ pub fn Timeline(props: &TimelineProps) -> Html {
         let actual = actual_rows(&view.timeline, now, 1);
         match actual.first() {
             Some((_, bars)) => {
-                html! { <div class="track intervals">{ interval_bars(bars, end, |from, to| axis.bar_style(from, to)) }</div> }
+                html! {
+                    <div class="track intervals">{ interval_bars(bars, end, |from, to| axis.bar_style(from, to)) }</div>
+                }
             }
             None => html! { <div class="track leaders">{ leader_bars(view, &axis, width, strings) }</div> },
         }
@@ -61,20 +63,41 @@ pub fn Timeline(props: &TimelineProps) -> Html {
             row_height - 1.0
         );
         let class = if bar.to.is_some() { "fault-bar" } else { "fault-bar ongoing" };
-        html! { <div {class} {style} title={bar.label.clone()}>if count == 1 { <span>{ fault_label(bar, strings) }</span> }</div> }
+        html! {
+            <div {class} {style} title={bar.label.clone()}>
+                if count == 1 { <span>{ fault_label(bar, strings) }</span> }
+            </div>
+        }
     };
     html! {
         <div class="tracks">
             <div class="track-names" aria-hidden="true">
                 <span class="ruler-spacer"></span>
-                <span>{ &names[0] }</span><span>{ &names[1] }</span><span>{ strings.track_faults }</span>
-                { for names.iter().map(|name| html! { <span class="markers" title={name.clone()}>{ icon("flag") }{ name }</span> }) }
+                <span>{ &names[0] }</span>
+                <span>{ &names[1] }</span>
+                <span>{ strings.track_faults }</span>
+                { for names.iter().map(|name| html! {
+                    <span class="markers" title={name.clone()}>{ icon(Icon::Flag) }{ name }</span>
+                }) }
             </div>
-            <div class="track-area" ref={field.clone()} onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up}>
+            <div
+                class="track-area"
+                ref={field.clone()}
+                onpointerdown={on_down}
+                onpointermove={on_move}
+                onpointerup={on_up.clone()}
+                onpointercancel={on_up}
+            >
                 { ruler(strings, &axis, *scale, width, &merged, now, on_intent) }
                 { for views.iter().map(leader_track) }
-                <div class="track faults" style="--track-height:30px">{ for merged.faults.iter().zip(fault_rows).map(fault) }</div>
-                { for views.iter().map(|view| html! { <div class="track markers">{ for markers(&view.timeline, &axis, width, view.frame.at, on_intent) }</div> }) }
+                <div class="track faults" style="--track-height:30px">
+                    { for merged.faults.iter().zip(fault_rows).map(fault) }
+                </div>
+                { for views.iter().map(|view| html! {
+                    <div class="track markers">
+                        { for markers(&view.timeline, &axis, width, view.frame.at, on_intent) }
+                    </div>
+                }) }
                 { playhead }
             </div>
         </div>

@@ -8,7 +8,7 @@ string_table! {
     pub struct LiveStrings {
         title: "Live cluster", "实时集群";
         live: "Live", "实时";
-        behind: "{} behind", "落后 {}";
+        behind(1): "{} behind", "落后 {}";
         catching_up: "Catching up", "正在追赶";
         go_live: "Go live", "回到实时";
         recording_stopped: "Recording stopped", "录制已停止";
@@ -16,9 +16,9 @@ string_table! {
         reconnect: "Reconnect", "重新连接";
         copy: "Copy, not live", "副本（非实时）";
         endpoints: "Endpoints", "连接地址";
-        endpoints_of: "Endpoints of {}", "{} 的连接地址";
+        endpoints_of(1): "Endpoints of {}", "{} 的连接地址";
         control: "Control address", "控制地址";
-        copy_address: "Copy {}", "复制 {}";
+        copy_address(1): "Copy {}", "复制 {}";
         copy_all: "Copy all", "全部复制";
         copied: "Copied", "已复制";
         edit_copy: "Edit a copy", "编辑副本";
@@ -45,7 +45,7 @@ string_table! {
             "此地址上没有实时集群。请用 `netsplit serve` 启动。";
         applied_now: "Applied to the live cluster; the view is behind it", "已作用于实时集群；当前画面落后于集群";
         not_shown: "Applied to the live cluster; the view no longer updates", "已作用于实时集群；画面不再更新";
-        no_effect: "No effect: {}", "没有效果：{}";
+        no_effect(1): "No effect: {}", "没有效果：{}";
         no_edits:
             "A live cluster's past and options cannot change, because real clients have seen them.",
             "实时集群的历史和选项不能修改，因为真实客户端已经看到了结果。";

@@ -19,7 +19,7 @@ use crate::model::intent::Intent;
 use crate::model::panel::Panel;
 use crate::platform::download::download_html;
 use crate::runtime::assessor::{AssessError, Assessor};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// The positions of the slider for the longest pause.
 const PAUSES_MS: [u64; 10] = [0, 100, 250, 500, 1_000, 2_000, 3_000, 5_000, 10_000, 20_000];
@@ -106,16 +106,27 @@ pub fn Assess(props: &AssessProps) -> Html {
                 <span role="status">{ status }</span>
                 <progress aria-label={own.title} value={done.to_string()} max={total.max(1).to_string()} />
                 if !is_done {
-                    <button class="button-outlined" onclick={move |_| assessor().set_stopped(!is_stopped)}>{ if is_stopped { own.resume } else { own.stop } }</button>
+                    <button class="button-outlined" onclick={move |_| assessor().set_stopped(!is_stopped)}>
+                        { if is_stopped { own.resume } else { own.stop } }
+                    </button>
                 }
-                <button class="button-outlined" disabled={done == 0} onclick={save}>{ icon("download") }{ own.save }</button>
+                <button class="button-outlined" disabled={done == 0} onclick={save}>
+                    { icon(Icon::Download) }
+                    { own.save }
+                </button>
             </div>
             if let Some(report) = state.report.as_ref() {
                 <div class="resilience">
                     <div>{ rendered(&report.sections[0]) }</div>
                     { gap_controls(props, report) }
                     <div>{ rendered(&report.sections[1]) }</div>
-                    <SweepControls strings={props.strings} report={report.clone()} pause={state.pause} has_override={state.has_override()} on_intent={props.on_intent.clone()} />
+                    <SweepControls
+                        strings={props.strings}
+                        report={report.clone()}
+                        pause={state.pause}
+                        has_override={state.has_override()}
+                        on_intent={props.on_intent.clone()}
+                    />
                     <div>{ rendered(&report.sections[2]) }</div>
                 </div>
             }
@@ -133,7 +144,12 @@ fn gap_controls(props: &AssessProps, report: &RenderedReport) -> Html {
     html! {
         if report.needs_size || report.needs_zones || report.has_guessed_zones || report.needs_hosts {
             <div class="assess-gaps">
-                <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Settings).on_click(&props.on_intent)}>{ props.strings.options }</button>
+                <button
+                    class="button-outlined"
+                    onclick={Intent::TogglePanel(Panel::Settings).on_click(&props.on_intent)}
+                >
+                    { props.strings.options }
+                </button>
                 if report.needs_size {
                     <button class="button-outlined" onclick={confirm_size}>{ own.confirm_size }</button>
                 }
@@ -186,12 +202,39 @@ fn SweepControls(props: &SweepProps) -> Html {
     html! {
         <div>
             <div class="assess-sliders">
-                <label><span><code>{ &value.option }</code><b>{ &value.value }</b></span>
-                    <input type="range" max={(report.sweep.len() - 1).to_string()} value={index.to_string()} aria-label={value.option.clone()} aria-valuetext={value.value.clone()} oninput={choose} /></label>
-                <label><span>{ own.pause }<b>{ &pause_text }</b></span>
-                    <input type="range" max={(PAUSES_MS.len() - 1).to_string()} value={pause_index.to_string()} aria-label={own.pause} aria-valuetext={pause_text.clone()} oninput={preview_pause} onchange={apply_pause} /></label>
-                <button class="button-outlined" disabled={!value.is_valid || is_current} onclick={try_value}>{ own.assess_with }</button>
-                <button class="button-outlined" disabled={!value.is_valid || is_current && !props.has_override} onclick={apply_value}>{ own.apply }</button>
+                <label>
+                    <span><code>{ &value.option }</code><b>{ &value.value }</b></span>
+                    <input
+                        type="range"
+                        max={(report.sweep.len() - 1).to_string()}
+                        value={index.to_string()}
+                        aria-label={value.option.clone()}
+                        aria-valuetext={value.value.clone()}
+                        oninput={choose}
+                    />
+                </label>
+                <label>
+                    <span>{ own.pause }<b>{ &pause_text }</b></span>
+                    <input
+                        type="range"
+                        max={(PAUSES_MS.len() - 1).to_string()}
+                        value={pause_index.to_string()}
+                        aria-label={own.pause}
+                        aria-valuetext={pause_text.clone()}
+                        oninput={preview_pause}
+                        onchange={apply_pause}
+                    />
+                </label>
+                <button class="button-outlined" disabled={!value.is_valid || is_current} onclick={try_value}>
+                    { own.assess_with }
+                </button>
+                <button
+                    class="button-outlined"
+                    disabled={!value.is_valid || is_current && !props.has_override}
+                    onclick={apply_value}
+                >
+                    { own.apply }
+                </button>
             </div>
             <div>{ rendered(&value.chart) }</div>
         </div>

@@ -24,7 +24,9 @@ pub fn health_history(context: &Context, id: NodeId) -> Html {
     };
     let failures = periods.iter().filter(|(status, _)| *status == Status::Critical).count();
     let label = fill(BoardStrings::of(context.strings).critical_periods, &[&failures]);
-    html! { <b class="board-history" role="img" aria-label={label.clone()} title={label}>{ for periods.iter().map(bar) }</b> }
+    html! {
+        <b class="board-history" role="img" aria-label={label.clone()} title={label}>{ for periods.iter().map(bar) }</b>
+    }
 }
 
 /// Returns the intervals of the node's health track that have begun by `now`.

@@ -22,7 +22,9 @@ pub fn logs(context: &Context, replicas: &[ReplicaLog]) -> Html {
         <>
             <ul class="board-logs">{ for replicas.iter().map(|replica| log_row(context, replica, first, &lost)) }</ul>
             <p class="board-legend" aria-hidden="true">
-                { for key.map(|(state, label)| html! { <span><i class={format!("log-cell epoch-0 {state}")}></i>{ label }</span> }) }
+                { for key.map(|(state, label)| html! {
+                    <span><i class={format!("log-cell epoch-0 {state}")}></i>{ label }</span>
+                }) }
             </p>
         </>
     }
@@ -54,13 +56,19 @@ fn log_row(
         <li class={frame.health.is_down().then_some("down")}>
             <div class="board-log-header">
                 { context.node_button(*node) }
-                if let Some(epoch) = frame.view.epoch { <b class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</b> }
+                if let Some(epoch) = frame.view.epoch {
+                    <b class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</b>
+                }
                 <span class="role">{ role_text(frame, strings) }</span>
-                { for positions.iter().map(|(label, value)| html! { <span class="position">{ label.as_str() }{ " " }<code>{ value }</code></span> }) }
+                { for positions.iter().map(|(label, value)| html! {
+                    <span class="position">{ label.as_str() }{ " " }<code>{ value }</code></span>
+                }) }
             </div>
             <ol>
                 if let Some((summary, columns)) = summary {
-                    <li style={format!("grid-column:1/span {columns}")}><span class="log-cell snapshot" title={summary.clone()}>{ summary.clone() }</span></li>
+                    <li style={format!("grid-column:1/span {columns}")}>
+                        <span class="log-cell snapshot" title={summary.clone()}>{ summary.clone() }</span>
+                    </li>
                 }
                 { for cells.map(|(cell, position)| html! {
                     <li style={format!("grid-column:{}", position - first + 1)}>{ log_cell(strings, cell, lost) }</li>

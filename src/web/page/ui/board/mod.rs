@@ -23,7 +23,7 @@ use self::strings::BoardStrings;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::ui::widgets::glossary_text::GlossaryText;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct BoardProps {
@@ -38,7 +38,9 @@ pub struct BoardProps {
 pub fn Board(props: &BoardProps) -> Html {
     html! {
         if !props.view.frame.board.is_empty() {
-            <aside class="board" aria-label={BoardStrings::of(props.strings).system_state} tabindex="0"><BoardSections ..props.clone() /></aside>
+            <aside class="board" aria-label={BoardStrings::of(props.strings).system_state} tabindex="0">
+                <BoardSections ..props.clone() />
+            </aside>
         }
     }
 }
@@ -52,7 +54,11 @@ pub fn BoardSections(props: &BoardProps) -> Html {
     heights.select_run(format!("{} {} {}", view.run.system, view.run.scenario, strings.is_translated()));
     let context =
         Context { strings, frame: &view.frame, intervals: &view.timeline.intervals, selection: *selection, on_intent };
-    html! { <div class="board-sections">{ for view.frame.board.iter().map(|part| section(&context, part, &mut heights)) }</div> }
+    html! {
+        <div class="board-sections">
+            { for view.frame.board.iter().map(|part| section(&context, part, &mut heights)) }
+        </div>
+    }
 }
 
 fn section(context: &Context, section: &Section, heights: &mut RowHighWater) -> Html {
@@ -67,7 +73,11 @@ fn section(context: &Context, section: &Section, heights: &mut RowHighWater) -> 
         SectionBody::Programs(threads) => programs::programs(context, threads),
     };
     html! {
-        <div class={classes!("board-section", is_unused.then_some("unused"))} role="group" aria-label={section.title.to_string()}>
+        <div
+            class={classes!("board-section", is_unused.then_some("unused"))}
+            role="group"
+            aria-label={section.title.to_string()}
+        >
             <div class="board-header">
                 <h2><GlossaryText text={section.title.to_string()} is_focusable=false /></h2>
                 <span title={section.note.to_string()}>{ section.note.as_str() }</span>
@@ -92,10 +102,10 @@ impl Context<'_> {
         let Some(node) = self.frame.nodes.get(usize::from(id.0)) else { return Html::default() };
         let selection = Selection::Node(id);
         let symbol = match (node.health, node.view.role_style) {
-            (Health::Crashed | Health::PowerLost, _) => Some("cross"),
-            (Health::Paused, _) => Some("pause"),
-            (Health::Up, RoleStyle::Leader) => Some("crown"),
-            (Health::Up, RoleStyle::UnconfirmedLeader) => Some("crown-hollow"),
+            (Health::Crashed | Health::PowerLost, _) => Some(Icon::Cross),
+            (Health::Paused, _) => Some(Icon::Pause),
+            (Health::Up, RoleStyle::Leader) => Some(Icon::Crown),
+            (Health::Up, RoleStyle::UnconfirmedLeader) => Some(Icon::CrownHollow),
             (Health::Up, _) => None,
         };
         let class = classes!(
@@ -106,8 +116,14 @@ impl Context<'_> {
         );
         // The stage has a focusable button for every node, so these stay out of the tab order.
         html! {
-            <button {class} tabindex="-1" title={role_text(node, self.strings)} onclick={Intent::Select(Some(selection)).on_click(self.on_intent)}>
-                { &node.name }{ symbol.map(icon) }
+            <button
+                {class}
+                tabindex="-1"
+                title={role_text(node, self.strings)}
+                onclick={Intent::Select(Some(selection)).on_click(self.on_intent)}
+            >
+                { &node.name }
+                { symbol.map(icon) }
             </button>
         }
     }

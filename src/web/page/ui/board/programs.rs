@@ -16,7 +16,11 @@ pub fn programs(context: &Context, threads: &[ThreadView]) -> Html {
         let command = thread.step_command.clone();
         let is_disabled = command.is_none().then_some("true");
         let onclick = command.map(|command| Intent::RunCommand(command).on_click(context.on_intent));
-        html! { <button class="button-outlined" aria-disabled={is_disabled} {onclick}>{ fill(strings.step_thread, &[&thread.title]) }</button> }
+        html! {
+            <button class="button-outlined" aria-disabled={is_disabled} {onclick}>
+                { fill(strings.step_thread, &[&thread.title]) }
+            </button>
+        }
     };
     html! {
         <>

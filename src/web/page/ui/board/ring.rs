@@ -23,12 +23,20 @@ pub fn ring(context: &Context, ring: &HashRing) -> Html {
     let selected = owners.iter().map(|owner| owner.node).find(|node| context.selection == Some(Selection::Node(*node)));
     let arcs = owners.iter().map(|owner| {
         let is_faded = selected.is_some_and(|node| node != owner.node);
-        html! { <path class={classes!("arc", colour(owner.node), is_faded.then_some("faded"))} d={owner.path.clone()} /> }
+        html! {
+            <path class={classes!("arc", colour(owner.node), is_faded.then_some("faded"))} d={owner.path.clone()} />
+        }
     });
     let keys: String = ring.keys.iter().map(|key| format!("M{}h.01", point((*key).into(), RADIUS - 13.0))).collect();
     let shares = owners.iter().map(|owner| {
         let percent = (owner.length * 100 + TURN / 2) / TURN;
-        html! { <li><i class={colour(owner.node)}></i>{ context.node_button(owner.node) }<code>{ format!("{percent} %") }</code></li> }
+        html! {
+            <li>
+                <i class={colour(owner.node)}></i>
+                { context.node_button(owner.node) }
+                <code>{ format!("{percent} %") }</code>
+            </li>
+        }
     });
     html! {
         <div class="board-ring">
@@ -37,7 +45,10 @@ pub fn ring(context: &Context, ring: &HashRing) -> Html {
                 { for arcs }
                 <path class="keys" d={keys} />
                 if let Some((position, name)) = &ring.current {
-                    <path class="current" d={format!("M{}L{}", point((*position).into(), 30.0), point((*position).into(), RADIUS + 9.0))} />
+                    <path
+                        class="current"
+                        d={format!("M{}L{}", point((*position).into(), 30.0), point((*position).into(), RADIUS + 9.0))}
+                    />
                     <text y="4">{ name }</text>
                 }
             </svg>

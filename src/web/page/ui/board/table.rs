@@ -28,7 +28,13 @@ pub fn table(context: &Context, columns: &[Text], rows: &[TableRow], placeholder
             if !columns.is_empty() { <thead><tr>{ for columns.iter().enumerate().map(header) }</tr></thead> }
             <tbody>
                 { for rows.iter().map(|table_row| row(context, table_row, width)) }
-                if rows.is_empty() { <tr><td class="muted" style="grid-column:1/-1">{ if placeholder.is_empty() { "–" } else { placeholder.as_str() } }</td></tr> }
+                if rows.is_empty() {
+                    <tr>
+                        <td class="muted" style="grid-column:1/-1">
+                            { if placeholder.is_empty() { "–" } else { placeholder.as_str() } }
+                        </td>
+                    </tr>
+                }
             </tbody>
         </table>
     }
@@ -45,7 +51,12 @@ fn row(context: &Context, row: &TableRow, width: usize) -> Html {
         let spans_rest = index + 1 == row.cells.len() && row.cells.len() < width && !is_numeric;
         let style = spans_rest.then(|| format!("grid-column:{}/-1", index + 1));
         if index == 0 {
-            html! { <th scope="row" {style}>{ for (0..row.depth).map(|_| html! { <i class="indent"></i> }) }{ cell(context, value) }</th> }
+            html! {
+                <th scope="row" {style}>
+                    { for (0..row.depth).map(|_| html! { <i class="indent"></i> }) }
+                    { cell(context, value) }
+                </th>
+            }
         } else {
             html! { <td {style} class={is_numeric.then_some("numeric")}>{ cell(context, value) }</td> }
         }
@@ -111,7 +122,11 @@ fn status_label(context: &Context, status: Status, label: &Text) -> Html {
     html! {
         <b class={classes!("board-status", status_class(status))} title={label.to_string()}>
             <svg width="12" height="12" viewBox="0 0 12 12" aria-hidden="true"><path d={path} /></svg>
-            if label.is_empty() { <i class="visually-hidden">{ BoardStrings::of(context.strings).status(status) }</i> } else { <span>{ label.as_str() }</span> }
+            if label.is_empty() {
+                <i class="visually-hidden">{ BoardStrings::of(context.strings).status(status) }</i>
+            } else {
+                <span>{ label.as_str() }</span>
+            }
         </b>
     }
 }
@@ -119,7 +134,12 @@ fn status_label(context: &Context, status: Status, label: &Text) -> Html {
 /// The label takes at least `label_chars`, so that the bar does not move as it changes.
 fn meter(value: u64, max: u64, is_urgent: bool, label: String, label_chars: usize) -> Html {
     let percent = value.min(max).saturating_mul(100) / max.max(1);
-    html! { <b class={classes!("board-meter", is_urgent.then_some("urgent"))}><i style={format!("--filled:{percent}%")}></i><code style={format!("min-width:{label_chars}ch")}>{ label }</code></b> }
+    html! {
+        <b class={classes!("board-meter", is_urgent.then_some("urgent"))}>
+            <i style={format!("--filled:{percent}%")}></i>
+            <code style={format!("min-width:{label_chars}ch")}>{ label }</code>
+        </b>
+    }
 }
 
 /// Formats a countdown with few enough digits to be read while it runs. Rounds up, so it shows zero only at the end.

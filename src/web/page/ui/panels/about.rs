@@ -30,7 +30,9 @@ pub fn about_panel(
     html! {
         <>
             if scenario.is_some() && !is_unchanged { <p class="muted">{ AboutStrings::of(strings).original }</p> }
-            if let Some(scenario) = scenario { <p class="about"><GlossaryText text={scenario.caption.to_string()} /></p> }
+            if let Some(scenario) = scenario {
+                <p class="about"><GlossaryText text={scenario.caption.to_string()} /></p>
+            }
             <h3>{ system.title.as_str() }</h3>
             <p class="muted"><GlossaryText text={system.summary.to_string()} /></p>
             { system_manual_link(strings, system) }
@@ -40,5 +42,7 @@ pub fn about_panel(
 
 /// A link to the system's page of the manual.
 pub fn system_manual_link(strings: &Strings, system: &SystemInfo) -> Html {
-    html! { <a class="system-manual" href={manual::system_url(&system.name)} target="_blank">{ strings.system_manual }</a> }
+    html! {
+        <a class="system-manual" href={manual::system_url(&system.name)} target="_blank">{ strings.system_manual }</a>
+    }
 }

@@ -25,6 +25,8 @@ pub fn Caption(CaptionProps { view, is_playing }: &CaptionProps) -> Html {
         SentenceKind::Note | SentenceKind::Command => None,
     };
     html! {
-        <p class={classes!("stage-caption", kind)}><span><GlossaryText text={sentence.text.to_string()} is_focusable=false /></span></p>
+        <p class={classes!("stage-caption", kind)}>
+            <span><GlossaryText text={sentence.text.to_string()} is_focusable=false /></span>
+        </p>
     }
 }

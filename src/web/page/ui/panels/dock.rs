@@ -18,7 +18,14 @@ pub fn dock(driver: &Rc<Driver>, state: &AppState, is_narrow: bool, on_intent: &
             <footer class="slim-dock">
                 { basic_playback_controls(state, on_intent) }
                 if let Some(view) = view {
-                    <SlimTimeline driver={driver.clone()} strings={*strings} view={view.clone()} scale={*scale} loop_range={state.loop_range} on_intent={on_intent.clone()} />
+                    <SlimTimeline
+                        driver={driver.clone()}
+                        strings={*strings}
+                        view={view.clone()}
+                        scale={*scale}
+                        loop_range={state.loop_range}
+                        on_intent={on_intent.clone()}
+                    />
                 }
                 <Clock driver={driver.clone()} speed={state.speed} strings={*strings} is_precise=false />
             </footer>
@@ -30,7 +37,17 @@ pub fn dock(driver: &Rc<Driver>, state: &AppState, is_narrow: bool, on_intent: &
         <footer class="dock">
             { playback_controls(state, is_narrow, on_intent) }
             if let Some(view) = view {
-                <Tracks driver={driver.clone()} strings={*strings} view={view.clone()} scale={*scale} cursors={*cursors} fault={*selected_fault} {trace_version} {is_narrow} on_intent={on_intent.clone()} />
+                <Tracks
+                    driver={driver.clone()}
+                    strings={*strings}
+                    view={view.clone()}
+                    scale={*scale}
+                    cursors={*cursors}
+                    fault={*selected_fault}
+                    {trace_version}
+                    {is_narrow}
+                    on_intent={on_intent.clone()}
+                />
             }
         </footer>
     }

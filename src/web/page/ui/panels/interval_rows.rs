@@ -89,7 +89,11 @@ pub fn interval_bars(bars: &[&TrackInterval], end: Time, style_of: impl Fn(Time,
             format::duration(to.since(bar.from))
         );
         html! {
-            <div class={classes!("interval", certainty_class(bar), bar.to.is_none().then_some("ongoing"))} style={style_of(bar.from, to)} {title}>
+            <div
+                class={classes!("interval", certainty_class(bar), bar.to.is_none().then_some("ongoing"))}
+                style={style_of(bar.from, to)}
+                {title}
+            >
                 <span>{ bar.value.label.as_str() }</span>
             </div>
         }
@@ -136,11 +140,24 @@ fn ownership_section(view: &SharedView, subject: &str, strings: &'static Strings
     let conflicts = conflicting_beliefs(&bars, now);
     html! {
         <section class="ownership" aria-label={fill(strings.holder_of, &[&subject])}>
-            <div class="section-header"><span>{ fill(strings.holder_of, &[&subject]) }</span><span class="section-note">{ fill(strings.last_duration, &[&format::duration(now.since(from))]) }</span></div>
+            <div class="section-header">
+                <span>{ fill(strings.holder_of, &[&subject]) }</span>
+                <span class="section-note">{ fill(strings.last_duration, &[&format::duration(now.since(from))]) }</span>
+            </div>
             <div class="interval-table">
-                <b>{ strings.actual }</b><div class="interval-row">{ interval_bars(&actual, now, style_of) }</div>
-                { for rows.iter().map(|name| html! { <><span>{ *name }</span><div class="interval-row">{ interval_bars(&believed(name), now, style_of) }</div></> }) }
-                <div class="fault-shading">{ for conflicts.into_iter().map(|(a, b)| html! { <i style={style_of(a, b)} title={strings.conflicting_beliefs}></i> }) }</div>
+                <b>{ strings.actual }</b>
+                <div class="interval-row">{ interval_bars(&actual, now, style_of) }</div>
+                { for rows.iter().map(|name| html! {
+                    <>
+                        <span>{ *name }</span>
+                        <div class="interval-row">{ interval_bars(&believed(name), now, style_of) }</div>
+                    </>
+                }) }
+                <div class="fault-shading">
+                    { for conflicts.into_iter().map(|(a, b)| html! {
+                        <i style={style_of(a, b)} title={strings.conflicting_beliefs}></i>
+                    }) }
+                </div>
             </div>
         </section>
     }

@@ -42,7 +42,9 @@ pub fn LogCells(props: &LogCellsProps) -> Html {
         if labels.is_empty() {
             return Html::default();
         }
-        html! { <span class="log-pointer"><i></i>{ for labels.into_iter().map(|label| html! { <em>{ label }</em> }) }</span> }
+        html! {
+            <span class="log-pointer"><i></i>{ for labels.into_iter().map(|label| html! { <em>{ label }</em> }) }</span>
+        }
     };
     html! {
         <div class="log-cells">
@@ -56,8 +58,15 @@ pub fn LogCells(props: &LogCellsProps) -> Html {
                     <li key={i}>{ log_cell(strings, cell, lost_writes) }{ pointer_labels(i) }</li>
                 }) }
                 { for tracker.truncated.iter().enumerate().map(|(i, cell)| html! {
-                    <li class="falling" aria-hidden="true" key={format!("fell {}", cell.label)} style={format!("--index:{i}")}>
-                        <span class={format!("log-cell epoch-{} truncated", tint_index(cell.epoch))}>{ &cell.label }</span>
+                    <li
+                        class="falling"
+                        aria-hidden="true"
+                        key={format!("fell {}", cell.label)}
+                        style={format!("--index:{i}")}
+                    >
+                        <span class={format!("log-cell epoch-{} truncated", tint_index(cell.epoch))}>
+                            { &cell.label }
+                        </span>
                     </li>
                 }) }
             </ol>
@@ -111,7 +120,12 @@ pub fn log_cell(strings: &'static Strings, cell: &LogCell, lost_writes: &[AckedW
     let is_lost = lost_writes.iter().any(|entry| entry.label == cell.label && entry.epoch == cell.epoch);
     let class = format!("{}{}", cell_class(cell), if is_lost { " lost" } else { "" });
     let title = if is_lost { format!("{} · {}", cell.title, strings.lost_write) } else { cell.title.to_string() };
-    html! { <span {class} {title}>{ &cell.label }if is_lost { <b aria-hidden="true">{ "✕" }</b><span class="visually-hidden">{ strings.lost_write }</span> }</span> }
+    html! {
+        <span {class} {title}>
+            { &cell.label }
+            if is_lost { <b aria-hidden="true">{ "✕" }</b><span class="visually-hidden">{ strings.lost_write }</span> }
+        </span>
+    }
 }
 
 fn cell_class(cell: &LogCell) -> String {

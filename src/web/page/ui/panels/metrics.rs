@@ -53,7 +53,12 @@ pub fn metric_list(view: &SharedView) -> Html {
     let small = |metric: &&MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
         let class = if is_violation(metric) { "violation-text" } else { "" };
-        html! { <div class={zero_class(metric)}><dt>{ metric.label.as_str() }</dt><dd {class}>{ number }{ " " }{ unit }</dd></div> }
+        html! {
+            <div class={zero_class(metric)}>
+                <dt>{ metric.label.as_str() }</dt>
+                <dd {class}>{ number }{ " " }{ unit }</dd>
+            </div>
+        }
     };
     html! {
         <>
@@ -69,7 +74,12 @@ pub fn main_metric_rows(view: &SharedView, class: &'static str) -> Html {
     let row = |metric: &MetricFrame| {
         let (number, unit) = value_and_unit(&metric.value);
         let text_class = matches!(metric.value, MetricValue::Text(_)).then_some("textual");
-        html! { <div class={classes!(class, zero_class(metric))}><span class="row-label">{ metric.label.as_str() }</span><b class={text_class}>{ number }{ " " }{ unit }</b></div> }
+        html! {
+            <div class={classes!(class, zero_class(metric))}>
+                <span class="row-label">{ metric.label.as_str() }</span>
+                <b class={text_class}>{ number }{ " " }{ unit }</b>
+            </div>
+        }
     };
     html! { <>{ for main.map(row) }</> }
 }

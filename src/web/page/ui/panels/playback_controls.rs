@@ -15,7 +15,7 @@ use crate::model::panel::DrawerView;
 use crate::model::playback::{MAX_FLIGHT_INDEX, MAX_RATE_INDEX, PlaybackMode, PlaybackSpeed};
 use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::play_button::play_button;
 
 /// The controls of the default level: back to the start, play, and one of three speeds.
@@ -23,38 +23,65 @@ pub fn basic_playback_controls(state: &AppState, on_intent: &Callback<Intent>) -
     let (strings, speed) = (state.strings, state.speed.preset_label());
     html! {
         <div class="playback-controls" role="toolbar" aria-label={strings.timeline}>
-            <button class="icon-button" aria-label={strings.to_start} title={format!("{} (Home)", strings.to_start)} onclick={Intent::SeekToStart.on_click(on_intent)}>{ icon("start") }</button>
+            <button
+                class="icon-button"
+                aria-label={strings.to_start}
+                title={format!("{} (Home)", strings.to_start)}
+                onclick={Intent::SeekToStart.on_click(on_intent)}
+            >
+                { icon(Icon::Start) }
+            </button>
             { play_button(state, on_intent) }
-            <button class="icon-button" aria-label={format!("{} {speed}", strings.speed)} title={strings.speed} onclick={Intent::SetSpeed(state.speed.next_preset()).on_click(on_intent)}>{ speed }</button>
+            <button
+                class="icon-button"
+                aria-label={format!("{} {speed}", strings.speed)}
+                title={strings.speed}
+                onclick={Intent::SetSpeed(state.speed.next_preset()).on_click(on_intent)}
+            >
+                { speed }
+            </button>
         </div>
     }
 }
 
 pub fn playback_controls(state: &AppState, is_narrow: bool, on_intent: &Callback<Intent>) -> Html {
     let strings = state.strings;
-    let button = |name: &'static str, label: &'static str, keys: &'static str, intent: Intent| {
+    let button = |symbol: Icon, label: &'static str, keys: &'static str, intent: Intent| {
         html! {
-            <button class="icon-button" aria-label={label} title={format!("{label} ({keys})")} onclick={intent.clone().on_click(on_intent)}>{ icon(name) }</button>
+            <button
+                class="icon-button"
+                aria-label={label}
+                title={format!("{label} ({keys})")}
+                onclick={intent.clone().on_click(on_intent)}
+            >
+                { icon(symbol) }
+            </button>
         }
     };
     let timeline = state.view.as_ref().map(|view| &view.timeline);
     let fixed_speed = state.is_following().then(|| LiveStrings::of(strings).no_speed);
     html! {
         <div class="playback-controls" role="toolbar" aria-label={strings.timeline}>
-            { button("start", strings.to_start, "Home", Intent::SeekToStart) }
-            { button("mark-back", strings.previous_marker, "Alt ←", Intent::StepMark { forward: false }) }
-            { button("back", strings.step_back, "←", Intent::StepEvents(-1)) }
+            { button(Icon::Start, strings.to_start, "Home", Intent::SeekToStart) }
+            { button(Icon::MarkBack, strings.previous_marker, "Alt ←", Intent::StepMark { forward: false }) }
+            { button(Icon::Back, strings.step_back, "←", Intent::StepEvents(-1)) }
             { play_button(state, on_intent) }
-            { button("forward", strings.step_forward, "→", Intent::StepEvents(1)) }
-            { button("mark-forward", strings.next_marker, "Alt →", Intent::StepMark { forward: true }) }
-            { button("end", strings.to_end, "End", Intent::SeekToEnd) }
+            { button(Icon::Forward, strings.step_forward, "→", Intent::StepEvents(1)) }
+            { button(Icon::MarkForward, strings.next_marker, "Alt →", Intent::StepMark { forward: true }) }
+            { button(Icon::End, strings.to_end, "End", Intent::SeekToEnd) }
             if !is_narrow {
-                if let Some(view) = &state.view { <RunUntil {strings} view={view.clone()} on_intent={on_intent.clone()} /> }
-                <div class="speed-controls" aria-disabled={fixed_speed.map(|_| "true")} title={fixed_speed}>{ playback_mode_selector(strings, state.speed, on_intent) }</div>
+                if let Some(view) = &state.view {
+                    <RunUntil {strings} view={view.clone()} on_intent={on_intent.clone()} />
+                }
+                <div class="speed-controls" aria-disabled={fixed_speed.map(|_| "true")} title={fixed_speed}>
+                    { playback_mode_selector(strings, state.speed, on_intent) }
+                </div>
                 { scale_selector(strings, state.scale, on_intent) }
                 { measure_button(strings, state.view.as_ref(), state.cursors, Html::default(), on_intent) }
                 <span class="spacer"></span>
-                if let Some(timeline) = timeline.filter(|timeline| timeline.branches.len() > 1) { { branch_chips(timeline, strings, on_intent) } }
+                if let Some(timeline) = timeline.filter(|timeline| timeline.branches.len() > 1) {
+                    { branch_chips(timeline, strings, on_intent) }
+                }
                 { fuzz_indicator(state, on_intent) }
                 { drawer_button(strings, state.drawer, state.last_drawer, on_intent) }
             }
@@ -105,10 +132,18 @@ pub fn RunUntil(props: &RunUntilProps) -> Html {
     };
     let on_press = Callback::from(move |_: PointerEvent| *uses_keyboard.borrow_mut() = false);
     html! {
-        <select class="run-until" aria-label={strings.run_until} onchange={choose} onkeydown={on_key} onpointerdown={on_press}>
+        <select
+            class="run-until"
+            aria-label={strings.run_until}
+            onchange={choose}
+            onkeydown={on_key}
+            onpointerdown={on_press}
+        >
             <option value="" disabled=true selected=true>{ strings.run_until }</option>
             <option value="violation">{ strings.until_violation }</option>
-            { for view.run.milestones.iter().map(|(name, label)| html! { <option value={name.clone()}>{ label.as_str() }</option> }) }
+            { for view.run.milestones.iter().map(|(name, label)| html! {
+                <option value={name.clone()}>{ label.as_str() }</option>
+            }) }
         </select>
     }
 }
@@ -122,10 +157,23 @@ pub fn scale_selector(strings: &'static Strings, scale: TimeScale, on_intent: &C
     html! {
         <>
             <span class="segmented-control-label" aria-hidden="true">{ strings.axis }</span>
-            <div class="segmented-control" role="group" aria-label={strings.axis} title={format!("{} (A)", strings.axis)}>
+            <div
+                class="segmented-control"
+                role="group"
+                aria-label={strings.axis}
+                title={format!("{} (A)", strings.axis)}
+            >
                 { for choices.into_iter().map(|(choice, label, note)| {
                     let pressed = if choice == scale { "true" } else { "false" };
-                    html! { <button aria-pressed={pressed} title={note} onclick={Intent::SetScale(choice).on_click(on_intent)}>{ label }</button> }
+                    html! {
+                        <button
+                            aria-pressed={pressed}
+                            title={note}
+                            onclick={Intent::SetScale(choice).on_click(on_intent)}
+                        >
+                            { label }
+                        </button>
+                    }
                 }) }
             </div>
         </>
@@ -145,8 +193,16 @@ pub fn measure_button(
     let now = view.map_or(Time::ZERO, |view| view.frame.at.time);
     let next = (!is_measuring).then_some(Cursors { from: now, to: now });
     html! {
-        <button {class} aria-label={strings.measure} aria-pressed={if is_measuring { "true" } else { "false" }} title={format!("{} (M)", strings.measure)}
-            onclick={Intent::SetCursors(next).on_click(on_intent)}>{ icon("measure") }{ name }</button>
+        <button
+            {class}
+            aria-label={strings.measure}
+            aria-pressed={if is_measuring { "true" } else { "false" }}
+            title={format!("{} (M)", strings.measure)}
+            onclick={Intent::SetCursors(next).on_click(on_intent)}
+        >
+            { icon(Icon::Measure) }
+            { name }
+        </button>
     }
 }
 
@@ -168,15 +224,37 @@ pub fn playback_mode_selector(strings: &'static Strings, speed: PlaybackSpeed, o
                 { for modes.into_iter().map(|(mode, label)| {
                     let chosen = PlaybackSpeed { mode, ..speed };
                     let pressed = if speed.mode == mode { "true" } else { "false" };
-                    html! { <button aria-pressed={pressed} onclick={Intent::SetSpeed(chosen).on_click(on_intent)}>{ label }</button> }
+                    html! {
+                        <button aria-pressed={pressed} onclick={Intent::SetSpeed(chosen).on_click(on_intent)}>
+                            { label }
+                        </button>
+                    }
                 }) }
             </div>
             if speed.mode == PlaybackMode::Auto {
-                <input class="speed-slider flight-time" type="range" min="0" max={MAX_FLIGHT_INDEX.to_string()} step="1" value={speed.flight_index.to_string()}
-                    aria-label={strings.flight_time} title={fill(strings.flight_takes, &[&(f64::from(speed.flight_ms()) / 1e3)])} oninput={set_flight_time} />
+                <input
+                    class="speed-slider flight-time"
+                    type="range"
+                    min="0"
+                    max={MAX_FLIGHT_INDEX.to_string()}
+                    step="1"
+                    value={speed.flight_index.to_string()}
+                    aria-label={strings.flight_time}
+                    title={fill(strings.flight_takes, &[&(f64::from(speed.flight_ms()) / 1e3)])}
+                    oninput={set_flight_time}
+                />
             }
             if speed.mode == PlaybackMode::Fixed {
-                <input class="speed-slider" type="range" min="0" max={MAX_RATE_INDEX.to_string()} step="1" value={level.to_string()} aria-label={strings.speed} oninput={set_speed} />
+                <input
+                    class="speed-slider"
+                    type="range"
+                    min="0"
+                    max={MAX_RATE_INDEX.to_string()}
+                    step="1"
+                    value={level.to_string()}
+                    aria-label={strings.speed}
+                    oninput={set_speed}
+                />
             }
         </>
     }
@@ -191,7 +269,15 @@ fn branch_chips(timeline: &TimelineView, strings: &Strings, on_intent: &Callback
             { for branches.iter().enumerate().skip(from).map(|(i, branch)| {
                 let id = branch.id;
                 let pressed = if id == current { "true" } else { "false" };
-                html! { <button aria-pressed={pressed} title={branch_name(branch, strings)} onclick={Intent::SwitchBranch(id).on_click(on_intent)}>{ branch_letter(i) }</button> }
+                html! {
+                    <button
+                        aria-pressed={pressed}
+                        title={branch_name(branch, strings)}
+                        onclick={Intent::SwitchBranch(id).on_click(on_intent)}
+                    >
+                        { branch_letter(i) }
+                    </button>
+                }
             }) }
         </div>
     }
@@ -207,8 +293,16 @@ fn fuzz_indicator(state: &AppState, on_intent: &Callback<Intent>) -> Html {
     let title = drawer_view_name(DrawerView::Fuzzer, state.strings);
     html! {
         <div class="branch-chips">
-            <button onclick={Intent::ToggleDrawer(DrawerView::Fuzzer).on_click(on_intent)}>{ format!("{title} {}", progress.runs) }</button>
-            <button aria-label={state.strings.stop} title={state.strings.stop} onclick={Intent::StopFuzzing.on_click(on_intent)}>{ icon("cross") }</button>
+            <button onclick={Intent::ToggleDrawer(DrawerView::Fuzzer).on_click(on_intent)}>
+                { format!("{title} {}", progress.runs) }
+            </button>
+            <button
+                aria-label={state.strings.stop}
+                title={state.strings.stop}
+                onclick={Intent::StopFuzzing.on_click(on_intent)}
+            >
+                { icon(Icon::Cross) }
+            </button>
         </div>
     }
 }
@@ -222,8 +316,16 @@ fn drawer_button(
 ) -> Html {
     let view = open.unwrap_or(last);
     html! {
-        <button class="button-outlined drawer-button" aria-expanded={if open.is_some() { "true" } else { "false" }} onclick={Intent::ToggleDrawer(view).on_click(on_intent)}>
-            { icon("drawer") }{ strings.drawer }<kbd aria-hidden="true">{ "1" }</kbd><span aria-hidden="true">{ "–" }</span><kbd aria-hidden="true">{ "9" }</kbd>
+        <button
+            class="button-outlined drawer-button"
+            aria-expanded={if open.is_some() { "true" } else { "false" }}
+            onclick={Intent::ToggleDrawer(view).on_click(on_intent)}
+        >
+            { icon(Icon::Drawer) }
+            { strings.drawer }
+            <kbd aria-hidden="true">{ "1" }</kbd>
+            <span aria-hidden="true">{ "–" }</span>
+            <kbd aria-hidden="true">{ "9" }</kbd>
         </button>
     }
 }
@@ -234,7 +336,15 @@ pub fn drawer_tabs(strings: &'static Strings, drawer: Option<DrawerView>, on_int
             { for DrawerView::ALL.into_iter().map(|view| {
                 let open = drawer == Some(view);
                 let title = format!("{} ({})", drawer_view_name(view, strings), view.key());
-                html! { <button aria-pressed={if open { "true" } else { "false" }} {title} onclick={Intent::ToggleDrawer(view).on_click(on_intent)}>{ drawer_view_name(view, strings) }</button> }
+                html! {
+                    <button
+                        aria-pressed={if open { "true" } else { "false" }}
+                        {title}
+                        onclick={Intent::ToggleDrawer(view).on_click(on_intent)}
+                    >
+                        { drawer_view_name(view, strings) }
+                    </button>
+                }
             }) }
         </div>
     }

@@ -19,13 +19,13 @@ use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
 use crate::runtime::driver::Driver;
 use crate::ui::stage_view::{Legend, Toolbar};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::play_button::PlayStrings;
 
 string_table! {
     struct FooterStrings {
         name: "Caption and tools", "说明与工具";
-        branch: "Branch {}", "分支 {}";
+        branch(1): "Branch {}", "分支 {}";
     }
 }
 
@@ -61,21 +61,38 @@ pub fn stage_footer(
         html! {
             <>
                 if !shows_details {
-                    { story_caption(strings, view, on_intent).unwrap_or_else(|| html! { <Caption view={view.clone()} {is_playing} /> }) }
+                    { story_caption(strings, view, on_intent).unwrap_or_else(|| html! {
+                        <Caption view={view.clone()} {is_playing} />
+                    }) }
                 }
                 if let Some(hint) = hint { { hint_pill(strings, &view.frame, hint, on_intent) } }
                 if has_room_for_offer { { experiment_offer(strings, &view.controls.experiments, on_intent) } }
                 if let Some(card) = (!shows_details).then(card).flatten() {
                     <div class="stage-card" tabindex="0" role="group" aria-label={strings.details}>{ card }</div>
                 }
-                <Toolbar {strings} view={view.clone()} {tool} {has_previous_run} {hint} shows_all={shows_details} {is_narrow} on_intent={on_intent.clone()}>
+                <Toolbar
+                    {strings}
+                    view={view.clone()}
+                    {tool}
+                    {has_previous_run}
+                    {hint}
+                    shows_all={shows_details}
+                    {is_narrow}
+                    on_intent={on_intent.clone()}
+                >
                     if !shows_details || is_narrow { { branch_switcher(state, view, on_intent) } }
                 </Toolbar>
-                if shows_details && !is_narrow && hint.is_none() { <Legend view={view.clone()} {is_playing} {strings} /> }
+                if shows_details && !is_narrow && hint.is_none() {
+                    <Legend view={view.clone()} {is_playing} {strings} />
+                }
             </>
         }
     };
-    html! { <section class="stage-footer" aria-label={FooterStrings::of(strings).name}>{ state.view.as_ref().map(content) }</section> }
+    html! {
+        <section class="stage-footer" aria-label={FooterStrings::of(strings).name}>
+            { state.view.as_ref().map(content) }
+        </section>
+    }
 }
 
 /// Closes an answer and plays on. It stands in for the playback controls, whose space the answer takes.
@@ -88,7 +105,12 @@ fn continue_button(state: &AppState, on_intent: &Callback<Intent>) -> Html {
             on_intent.emit(Intent::PlayPause);
         }
     };
-    html! { <button class="button-primary" onclick={on_click}>{ icon("play") }{ PlayStrings::of(state.strings).continue_playing }</button> }
+    html! {
+        <button class="button-primary" onclick={on_click}>
+            { icon(Icon::Play) }
+            { PlayStrings::of(state.strings).continue_playing }
+        </button>
+    }
 }
 
 /// Shows the current branch if there are several. A click switches to the next one.
@@ -102,7 +124,7 @@ fn branch_switcher(state: &AppState, view: &SharedView, on_intent: &Callback<Int
     let description = fill(strings.next_branch, &[&branch_letter(index)]);
     html! {
         <button aria-label={description.clone()} title={description} onclick={next.on_click(on_intent)}>
-            { icon("branch") }<span>{ fill(FooterStrings::of(strings).branch, &[&branch_letter(index)]) }</span>
+            { icon(Icon::Branch) }<span>{ fill(FooterStrings::of(strings).branch, &[&branch_letter(index)]) }</span>
         </button>
     }
 }

@@ -10,7 +10,7 @@ use yew::{Callback, Html, classes, html};
 
 use crate::model::intent::Intent;
 use crate::ui::widgets::glossary_text::GlossaryText;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 const MAX_START_UP: Span = Span::seconds(10);
 
@@ -25,19 +25,26 @@ string_table! {
 pub fn status_sentence(strings: &'static Strings, frame: &Frame, on_intent: Option<&Callback<Intent>>) -> Html {
     let status = &frame.status;
     let (class, symbol) = match status.level {
-        _ if is_starting(frame) => (None, "dots"),
-        StatusLevel::Healthy => (None, "serving"),
-        StatusLevel::Degraded => (Some("degraded"), "warning"),
-        StatusLevel::Unavailable => (Some("unavailable"), "blocked"),
-        StatusLevel::Harmed => (Some("harmed"), "harm"),
+        _ if is_starting(frame) => (None, Icon::Dots),
+        StatusLevel::Healthy => (None, Icon::Serving),
+        StatusLevel::Degraded => (Some("degraded"), Icon::Warning),
+        StatusLevel::Unavailable => (Some("unavailable"), Icon::Blocked),
+        StatusLevel::Harmed => (Some("harmed"), Icon::Violation),
     };
     let level = StatusStrings::of(strings).levels[status.level as usize];
     html! {
         <div class={classes!("cluster-status", class)}>
             <span role="img" aria-label={level} title={level}>{ icon(symbol) }</span>
-            <p title={status.sentence.to_string()}><GlossaryText text={status.sentence.to_string()} is_focusable=false /></p>
+            <p title={status.sentence.to_string()}>
+                <GlossaryText text={status.sentence.to_string()} is_focusable=false />
+            </p>
             if let Some(on_intent) = on_intent.filter(|_| status.level != StatusLevel::Healthy && !is_starting(frame)) {
-                <button title={format!("{} (W)", strings.why)} onclick={Intent::AskWhy(Some(Question::MostNotable)).on_click(on_intent)}>{ strings.why }</button>
+                <button
+                    title={format!("{} (W)", strings.why)}
+                    onclick={Intent::AskWhy(Some(Question::MostNotable)).on_click(on_intent)}
+                >
+                    { strings.why }
+                </button>
             }
         </div>
     }

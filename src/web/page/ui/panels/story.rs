@@ -8,7 +8,7 @@ use yew::{Callback, Html, html};
 
 use crate::model::intent::Intent;
 use crate::ui::widgets::glossary_text::GlossaryText;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 string_table! {
     struct StoryStrings {
@@ -33,7 +33,13 @@ pub fn story_caption(strings: &Strings, view: &View, on_intent: &Callback<Intent
     let button = |label: &'static str, symbol, target: Option<&StoryStep>| {
         let onclick = target.map(|step| Intent::Seek(step.at).on_click(on_intent));
         html! {
-            <button class="button-plain" aria-label={label} title={label} aria-disabled={target.is_none().to_string()} {onclick}>
+            <button
+                class="button-plain"
+                aria-label={label}
+                title={label}
+                aria-disabled={target.is_none().to_string()}
+                {onclick}
+            >
                 { icon(symbol) }
             </button>
         }
@@ -42,7 +48,7 @@ pub fn story_caption(strings: &Strings, view: &View, on_intent: &Callback<Intent
 
     Some(html! {
         <div class="stage-caption story" role="group" aria-label={own.name}>
-            { button(own.back, "back", previous) }
+            { button(own.back, Icon::Back, previous) }
             <p aria-live="polite">
                 if let Some(step) = shown {
                     <b>{ counter }</b>{ " " }<GlossaryText text={step.text.to_string()} is_focusable=false />
@@ -53,7 +59,7 @@ pub fn story_caption(strings: &Strings, view: &View, on_intent: &Callback<Intent
             if is_result {
                 <button class="button-outlined" onclick={try_differently}>{ own.try_differently }</button>
             }
-            { button(own.next, "forward", story.next(here)) }
+            { button(own.next, Icon::Forward, story.next(here)) }
         </div>
     })
 }

@@ -6,7 +6,7 @@ use yew::{Callback, Html, html};
 use crate::model::intent::Intent;
 use crate::model::state::{Notice, WorkerStatus};
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn toast(
     strings: &'static Strings,
@@ -22,15 +22,29 @@ pub fn toast(
     html! {
         <div class="toasts" role="status" aria-live="polite">
             if let Some(failure) = failure {
-                <div class="toast"><span>{ failure }</span><button class="button-outlined" onclick={Intent::Reload.on_click(on_intent)}>{ strings.reload }</button></div>
+                <div class="toast">
+                    <span>{ failure }</span>
+                    <button class="button-outlined" onclick={Intent::Reload.on_click(on_intent)}>
+                        { strings.reload }
+                    </button>
+                </div>
             }
             if let Some(notice) = notice {
                 <div class="toast">
-                    <span>{ with_code(&notice.text) }if !notice.hint.is_empty() { <em>{ with_code(&notice.hint) }</em> }</span>
+                    <span>
+                        { with_code(&notice.text) }
+                        if !notice.hint.is_empty() { <em>{ with_code(&notice.hint) }</em> }
+                    </span>
                     if let Some((name, intent)) = notice.action.clone() {
                         <button class="button-outlined" onclick={intent.clone().on_click(on_intent)}>{ name }</button>
                     }
-                    <button class="button-plain" aria-label={strings.close} onclick={Intent::DismissNotice.on_click(on_intent)}>{ icon("cross") }</button>
+                    <button
+                        class="button-plain"
+                        aria-label={strings.close}
+                        onclick={Intent::DismissNotice.on_click(on_intent)}
+                    >
+                        { icon(Icon::Cross) }
+                    </button>
                 </div>
             }
         </div>

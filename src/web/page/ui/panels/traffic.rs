@@ -6,7 +6,7 @@ use worker_api::controls::Procedure;
 use yew::{Callback, Html, Properties, component, html};
 
 use crate::model::intent::Intent;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::select::Select;
 use crate::ui::widgets::stepped_slider::rate_slider;
 
@@ -76,7 +76,7 @@ fn policy_controls(own: &TrafficStrings, controls: &TrafficControls, on_intent: 
 }
 
 fn instance_stepper(own: &TrafficStrings, controls: &TrafficControls, on_intent: &Callback<Intent>) -> Html {
-    let button = |label: &'static str, symbol: &'static str, intent: Option<Intent>| {
+    let button = |label: &'static str, symbol: Icon, intent: Option<Intent>| {
         let disabled = intent.is_none();
         let onclick = intent.map(|intent| intent.on_click(on_intent));
         html! {
@@ -89,9 +89,9 @@ fn instance_stepper(own: &TrafficStrings, controls: &TrafficControls, on_intent:
     html! {
         <div class="instance-stepper" role="group" aria-label={own.instances}>
             <span aria-hidden="true">{ own.instances }</span>
-            { button(own.remove, "minus", drain) }
+            { button(own.remove, Icon::Minus, drain) }
             <b>{ controls.instance_count }</b>
-            { button(own.add, "plus", Some(Intent::Perform(Procedure::AddInstance))) }
+            { button(own.add, Icon::Plus, Some(Intent::Perform(Procedure::AddInstance))) }
         </div>
     }
 }

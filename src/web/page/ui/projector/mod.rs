@@ -46,7 +46,14 @@ pub fn projector_panels(
                 }
             </section>
             <footer class="projector-dock">
-                <SlimTimeline driver={driver.clone()} {strings} view={view.clone()} scale={state.scale} loop_range={state.loop_range} on_intent={on_intent.clone()} />
+                <SlimTimeline
+                    driver={driver.clone()}
+                    {strings}
+                    view={view.clone()}
+                    scale={state.scale}
+                    loop_range={state.loop_range}
+                    on_intent={on_intent.clone()}
+                />
                 <Clock driver={driver.clone()} speed={state.speed} {strings} is_precise={state.shows_details} />
                 { controls(state, on_intent) }
             </footer>

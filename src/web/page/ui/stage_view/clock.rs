@@ -36,7 +36,9 @@ pub fn Clock(ClockProps { driver, speed, strings, is_precise }: &ClockProps) -> 
     html! {
         <div class={classes!("clock", is_precise.then_some("precise"))} role="timer" aria-label={strings.clock}>
             <div class="clock-time">
-                <span ref={head}>{ "0.0" }</span><span class="minor-digits" ref={tail}></span><span class="unit">{ "s" }</span>
+                <span ref={head}>{ "0.0" }</span>
+                <span class="minor-digits" ref={tail}></span>
+                <span class="unit">{ "s" }</span>
             </div>
             if *is_precise { <div class="clock-speed"><b ref={idle_label}></b><span ref={speed_label}></span></div> }
         </div>

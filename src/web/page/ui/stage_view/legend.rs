@@ -64,10 +64,20 @@ pub fn Legend(props: &LegendProps) -> Html {
     let row = |line: LegendLine| match line {
         LegendLine::Message(i) => {
             let line = &frame.legend[i];
-            html! { <li key={line.label.to_string()}>{ message_glyph(line.shape, line.fill) }<span><GlossaryText text={line.label.to_string()} /></span></li> }
+            html! {
+                <li key={line.label.to_string()}>
+                    { message_glyph(line.shape, line.fill) }
+                    <span><GlossaryText text={line.label.to_string()} /></span>
+                </li>
+            }
         }
         LegendLine::Symbol(name) => {
-            html! { <li key={name}>{ legend_glyph(name) }<span><GlossaryText text={symbol_label(name, strings)} /></span></li> }
+            html! {
+                <li key={name}>
+                    { legend_glyph(name) }
+                    <span><GlossaryText text={symbol_label(name, strings)} /></span>
+                </li>
+            }
         }
     };
     html! { <ul class="legend" aria-label={strings.legend}>{ for shown.into_iter().map(row) }</ul> }

@@ -77,10 +77,10 @@ pub fn Stage(props: &StageProps) -> Html {
         first_picture,
         tool,
         arrangement,
-        hint,
         name,
         projected,
         on_intent,
+        ..
     } = props;
     let stage_ref = use_node_ref();
     let size = use_size(&stage_ref);
@@ -89,6 +89,7 @@ pub fn Stage(props: &StageProps) -> Html {
     let screen = use_screen(size, *is_narrow, *projected);
     let canvas_ref = use_canvas(driver, size, screen);
     let zoom = magnification(screen, size.0);
+
     // Memoized, since a layout caches its routes, and messages do not affect it.
     let roster = view.as_ref().map(|view| Roster::of(&view.frame)).unwrap_or_default();
     let plain =
@@ -102,6 +103,7 @@ pub fn Stage(props: &StageProps) -> Html {
         let pairs = links.iter().map(|drawn| (drawn.link.a, drawn.link.b)).collect::<Vec<_>>();
         use_memo((layout.clone(), pairs), |(layout, pairs)| layout.handles(pairs.iter().copied()))
     };
+
     let on_hover = {
         let (driver, hover) = (driver.clone(), hover.setter());
         Callback::from(move |hit| {
@@ -120,30 +122,72 @@ pub fn Stage(props: &StageProps) -> Html {
             on_hover: on_hover.clone(),
         },
     );
+
     let highlighted = match (*hover, selection) {
         (_, Some(Selection::Link(a, b))) => Some((*a, *b)),
         (Some(Hit::Link(a, b)), _) => Some((a, b)),
         _ => None,
     };
+    let overlay = view.as_ref().map(|view| {
+        let targets = HitTargets {
+            view,
+            layout: &layout,
+            links: &links,
+            handles: &handles,
+            selection: *selection,
+            highlighted,
+            is_playing: *is_playing,
+            glossary: &glossary,
+            strings,
+            on_hover: &on_hover,
+            on_intent,
+        };
+        overlay(props, &targets, zoom)
+    });
+
     let class = classes!("stage", (*tool == Tool::Cut).then_some("cutting"), (!is_playing).then_some("paused"));
     html! {
-        <div {class} role={if name.is_some() { "region" } else { "main" }} aria-label={name.clone().unwrap_or(strings.stage.into())} ref={stage_ref}>
+        <div
+            {class}
+            role={if name.is_some() { "region" } else { "main" }}
+            aria-label={name.clone().unwrap_or(strings.stage.into())}
+            ref={stage_ref}
+        >
             <canvas ref={canvas_ref} aria-hidden="true"></canvas>
             if let Some(first_picture) = first_picture {
                 { Html::from_html_unchecked(first_picture.clone()) }
             }
             if *is_starting {
-                <p class="stage-loading" role="status"><span class="loading-bar" aria-hidden="true"></span>{ strings.starting }</p>
+                <p class="stage-loading" role="status">
+                    <span class="loading-bar" aria-hidden="true"></span>
+                    { strings.starting }
+                </p>
             }
-            if let Some(view) = view {
-                <div class="stage-overlay" style={(zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{:.2}%;height:{:.2}%", 100.0 / zoom, 100.0 / zoom))}>
-                    { HitTargets { view, layout: &layout, links: &links, handles: &handles, selection: *selection, highlighted, is_playing: *is_playing, glossary: &glossary, strings, on_hover: &on_hover, on_intent }.render() }
-                    { registry_button::registry_button(strings, &view.frame, &layout, arrangement, on_intent) }
-                    { hint.and_then(Hint::target).map(|target| hint_ring::hint_ring(view, &layout, target)) }
-                    if !*is_narrow || *projected {
-                        <ActionMenu view={view.clone()} layout={layout.clone()} selection={*selection} {strings} on_intent={on_intent.clone()} />
-                    }
-                </div>
+            { overlay }
+        </div>
+    }
+}
+
+/// The controls over the canvas, magnified by `zoom` as the canvas is.
+fn overlay(props: &StageProps, targets: &HitTargets<'_>, zoom: f64) -> Html {
+    let StageProps { selection, strings, is_narrow, arrangement, hint, projected, on_intent, .. } = props;
+    let HitTargets { view, layout, .. } = *targets;
+    let percent = 100.0 / zoom;
+    let style = (zoom != 1.0).then(|| format!("transform:scale({zoom:.4});width:{percent:.2}%;height:{percent:.2}%"));
+
+    html! {
+        <div class="stage-overlay" {style}>
+            { targets.render() }
+            { registry_button::registry_button(strings, &view.frame, layout, arrangement, on_intent) }
+            { hint.and_then(Hint::target).map(|target| hint_ring::hint_ring(view, layout, target)) }
+            if !*is_narrow || *projected {
+                <ActionMenu
+                    view={view.clone()}
+                    layout={layout.clone()}
+                    selection={*selection}
+                    {strings}
+                    on_intent={on_intent.clone()}
+                />
             }
         </div>
     }

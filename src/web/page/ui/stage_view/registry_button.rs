@@ -10,7 +10,7 @@ use worker_api::frame::Frame;
 use yew::{Callback, Html, html};
 
 use crate::model::intent::Intent;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn registry_button(
     strings: &Strings,
@@ -34,7 +34,7 @@ pub fn registry_button(
             aria-expanded={is_open.to_string()}
             onclick={Intent::SetArrangement(toggled).on_click(on_intent)}
         >
-            { icon(if is_open { "minus" } else { "plus" }) }{ words.registry_servers }
+            { icon(if is_open { Icon::Minus } else { Icon::Plus }) }{ words.registry_servers }
         </button>
     })
 }

@@ -5,7 +5,7 @@ use yew::{Callback, Html, html};
 
 use crate::model::actions;
 use crate::model::intent::Intent;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// The button is keyed by `index`, so it keeps the focus when its action is replaced by the opposite one.
 pub fn action_button(index: usize, action: &NodeAction, on_intent: &Callback<Intent>) -> Html {
@@ -18,9 +18,18 @@ pub fn action_button(index: usize, action: &NodeAction, on_intent: &Callback<Int
     let disabled_reason = disabled_reason.as_ref().map(ToString::to_string);
     let title = disabled_reason.clone().unwrap_or_else(|| action.command.clone());
     html! {
-        <button key={index} class="action-button" onclick={on_click} {title} aria-label={label} aria-disabled={disabled_reason.is_some().then_some("true")}
-            aria-description={disabled_reason} data-line={action.command.clone()}>
-            { icon(actions::icon(action)) }<span>{ action.label.as_str() }</span>
+        <button
+            key={index}
+            class="action-button"
+            onclick={on_click}
+            {title}
+            aria-label={label}
+            aria-disabled={disabled_reason.is_some().then_some("true")}
+            aria-description={disabled_reason}
+            data-line={action.command.clone()}
+        >
+            { icon(Icon::for_action(action)) }
+            <span>{ action.label.as_str() }</span>
             if let Some(key) = actions::key(action) { <kbd aria-hidden="true" data-key={key}></kbd> }
         </button>
     }

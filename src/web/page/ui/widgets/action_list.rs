@@ -11,7 +11,7 @@ use worker_api::frame::{Frame, NodeAction};
 use yew::{Callback, Html, NodeRef, UseStateSetter, hook, html, use_mut_ref, use_node_ref, use_state_eq};
 
 use super::action_button::action_button;
-use super::icons::icon;
+use super::icons::{Icon, icon};
 use super::stepped_slider::{latency_slider, loss_slider};
 use crate::model::intent::Intent;
 use crate::model::open_menu::{MenuStrings, OpenMenu};
@@ -77,7 +77,7 @@ impl ActionList {
                         aria-expanded={is_open.to_string()}
                         onclick={move |_| set_shows_more.set(!is_open)}
                     >
-                        { icon("dots") }<span>{ self.strings.more }</span>
+                        { icon(Icon::Dots) }<span>{ self.strings.more }</span>
                     </button>
                 }
             </>

@@ -18,7 +18,11 @@ pub fn GlossaryText(props: &GlossaryTextProps) -> Html {
     let tabindex = if props.is_focusable { "0" } else { "-1" };
     let piece = |(text, definition): (&str, Option<&str>)| match definition {
         Some(definition) => {
-            html! { <dfn tabindex={tabindex} data-says={definition.to_string()} aria-description={definition.to_string()}>{ text }</dfn> }
+            html! {
+                <dfn tabindex={tabindex} data-says={definition.to_string()} aria-description={definition.to_string()}>
+                    { text }
+                </dfn>
+            }
         }
         None => html! { { text } },
     };

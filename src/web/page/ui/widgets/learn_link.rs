@@ -11,7 +11,8 @@ const BOOK_ICON: &str =
 pub fn learn_link(strings: &Strings, class: &'static str) -> Html {
     html! {
         <a {class} href={ADDRESS}>
-            <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d={BOOK_ICON} /></svg>{ strings.learn }
+            <svg class="icon" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><path d={BOOK_ICON} /></svg>
+            { strings.learn }
         </a>
     }
 }

@@ -3,7 +3,7 @@
 use ui_strings::string_table;
 use yew::{Callback, Html, classes, html};
 
-use super::icons::icon;
+use super::icons::{Icon, icon};
 use crate::model::intent::Intent;
 use crate::model::playback::StopReason;
 use crate::model::state::AppState;
@@ -19,9 +19,9 @@ string_table! {
 pub fn play_button(state: &AppState, on_intent: &Callback<Intent>) -> Html {
     let own = PlayStrings::of(state.strings);
     let (symbol, label) = match (state.is_playing, state.stop_reason) {
-        (true, _) => ("pause", state.strings.pause),
-        (false, Some(_)) => ("play", own.continue_playing),
-        (false, None) => ("play", state.strings.play),
+        (true, _) => (Icon::Pause, state.strings.pause),
+        (false, Some(_)) => (Icon::Play, own.continue_playing),
+        (false, None) => (Icon::Play, state.strings.play),
     };
     let reason = match state.stop_reason {
         Some(StopReason::Violation) => Some(own.violation),

@@ -104,6 +104,12 @@ impl Controller {
         self.play(self.moves().into_iter().chain(lines.lines().map(str::to_owned)).collect(), false);
     }
 
+    /// Plays and checks the known solution, which does not count as the reader's own.
+    pub fn demonstrate(&self, solution: Vec<String>) {
+        self.dispatcher.dispatch(GameEvent::Demonstrate);
+        self.play(solution, true);
+    }
+
     /// Replaces the choice in a row, or withdraws it if it is chosen again.
     pub fn choose(&self, row: &MoveRow, line: &str) {
         let mut moves = self.moves();

@@ -37,9 +37,15 @@ pub fn move_buttons(
         };
         let pressed = (row.kind == MoveKind::Choice).then(|| is_played(button).to_string());
         html! {
-            <button key={button.line.as_str()} class={if row.kind == MoveKind::Wait { "button-outlined wait-move" } else { "button-outlined" }}
-                title={obstacle.map_or(button.line.clone(), str::to_owned)} aria-label={full_label(row, button)}
-                aria-pressed={pressed} aria-disabled={obstacle.is_some().to_string()} {onclick}>
+            <button
+                key={button.line.as_str()}
+                class={if row.kind == MoveKind::Wait { "button-outlined wait-move" } else { "button-outlined" }}
+                title={obstacle.map_or(button.line.clone(), str::to_owned)}
+                aria-label={full_label(row, button)}
+                aria-pressed={pressed}
+                aria-disabled={obstacle.is_some().to_string()}
+                {onclick}
+            >
                 { button.label.as_str() }
             </button>
         }
@@ -113,7 +119,15 @@ pub fn move_list<'a>(view: &ChallengeView, lines: impl Iterator<Item = &'a str>)
             }
         });
         let is_free = found.is_some_and(|(row, _)| row.kind == MoveKind::Wait);
-        html! { <li class={is_free.then_some("wait-move")}>if let Some(label) = label { <span title={line.to_owned()}>{ label }</span> } else { <code>{ line }</code> }</li> }
+        html! {
+            <li class={is_free.then_some("wait-move")}>
+                if let Some(label) = label {
+                    <span title={line.to_owned()}>{ label }</span>
+                } else {
+                    <code>{ line }</code>
+                }
+            </li>
+        }
     };
     html! { <ol class="move-list">{ for lines.map(item) }</ol> }
 }

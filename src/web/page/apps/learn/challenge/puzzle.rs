@@ -10,7 +10,7 @@ use super::{figure, replay_notice, use_challenge};
 use crate::apps::learn::client::use_reply;
 use crate::apps::learn::{Course, problem, rendered};
 use crate::runtime::workers::pool;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub(in crate::apps::learn) struct PuzzleProps {
@@ -34,7 +34,11 @@ pub(in crate::apps::learn) fn Puzzle(PuzzleProps { course }: &PuzzleProps) -> Ht
     };
     let button = |button: &Button| {
         let line = button.line.clone();
-        html! { <button class="button-outlined" onclick={on_move.reform(move |_| line.clone())}>{ button.label.as_str() }</button> }
+        html! {
+            <button class="button-outlined" onclick={on_move.reform(move |_| line.clone())}>
+                { button.label.as_str() }
+            </button>
+        }
     };
     let again = {
         let controller = controller.clone();
@@ -47,7 +51,12 @@ pub(in crate::apps::learn) fn Puzzle(PuzzleProps { course }: &PuzzleProps) -> Ht
             <p class="eyebrow">{ words.puzzle }</p>
             <h2 id="puzzle">{ view.title.as_str() }</h2>
             <div class="prose">{ rendered(&view.goal_html) }</div>
-            <div class="puzzle-moves" aria-live="polite" onpointerenter={|_| pool::warm_up()} onfocusin={|_| pool::warm_up()}>
+            <div
+                class="puzzle-moves"
+                aria-live="polite"
+                onpointerenter={|_| pool::warm_up()}
+                onfocusin={|_| pool::warm_up()}
+            >
                 if attempt.moves.is_empty() {
                     { for view.rows.iter().flat_map(|row| &row.buttons).map(button) }
                 } else if game.is_replaying {
@@ -58,7 +67,7 @@ pub(in crate::apps::learn) fn Puzzle(PuzzleProps { course }: &PuzzleProps) -> Ht
                     } else {
                         <div class="prose solved">{ rendered(&view.explanation_html) }</div>
                     }
-                    <button class="button-outlined" onclick={again}>{ icon("undo") }{ words.try_another }</button>
+                    <button class="button-outlined" onclick={again}>{ icon(Icon::Undo) }{ words.try_another }</button>
                 }
                 if let Some(error) = &game.error { { problem(words, error) } }
             </div>

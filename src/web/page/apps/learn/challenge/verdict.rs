@@ -10,7 +10,7 @@ use super::game::Game;
 use crate::apps::learn::strings::LearnStrings;
 use crate::platform::clipboard::copy_to_clipboard;
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn verdict(
     words: &LearnStrings,
@@ -20,13 +20,21 @@ pub fn verdict(
     on_watch: &Callback<usize>,
 ) -> Html {
     let mark = |is_met: bool| {
-        html! { <>{ icon(if is_met { "check" } else { "cross" }) }<span class="visually-hidden">{ if is_met { words.met } else { words.not_met } }</span></> }
+        html! {
+            <>
+                { icon(if is_met { Icon::Check } else { Icon::Cross }) }
+                <span class="visually-hidden">{ if is_met { words.met } else { words.not_met } }</span>
+            </>
+        }
     };
     let condition_view = |condition: &GoalCondition| {
         html! {
             <li class={if condition.failure.is_none() { "met" } else { "unmet" }}>
                 { mark(condition.failure.is_none()) }
-                <div>{ condition.label.as_str() }if let Some(reason) = &condition.failure { <small>{ with_code(reason) }</small> }</div>
+                <div>
+                    { condition.label.as_str() }
+                    if let Some(reason) = &condition.failure { <small>{ with_code(reason) }</small> }
+                </div>
             </li>
         }
     };
@@ -37,7 +45,15 @@ pub fn verdict(
                 if attempt.trials.len() > 1 {
                     <p>
                         <b>{ label.as_str() }</b>
-                        <button class="button-plain" aria-label={format!("{} {label}", words.watch)} aria-pressed={(index == game.trial).to_string()} onclick={on_watch.reform(move |_| index)}>{ icon("play") }{ words.watch }</button>
+                        <button
+                            class="button-plain"
+                            aria-label={format!("{} {label}", words.watch)}
+                            aria-pressed={(index == game.trial).to_string()}
+                            onclick={on_watch.reform(move |_| index)}
+                        >
+                            { icon(Icon::Play) }
+                            { words.watch }
+                        </button>
                     </p>
                 }
                 <ul>{ for trial.conditions.iter().map(condition_view) }</ul>
@@ -89,9 +105,14 @@ pub fn SolutionLink(SolutionLinkProps { strings, link }: &SolutionLinkProps) -> 
     let select = |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().select();
     html! {
         <div class="solution-link">
-            <label><span>{ words.solution_link }</span><input readonly=true value={link.clone()} onfocus={select} /></label>
-            <button class="button-outlined" {onclick}>{ icon("copy") }{ words.copy_link }</button>
-            <small role="status">{ copied.map(|is_copied| if is_copied { words.copied } else { words.not_copied }) }</small>
+            <label>
+                <span>{ words.solution_link }</span>
+                <input readonly=true value={link.clone()} onfocus={select} />
+            </label>
+            <button class="button-outlined" {onclick}>{ icon(Icon::Copy) }{ words.copy_link }</button>
+            <small role="status">
+                { copied.map(|is_copied| if is_copied { words.copied } else { words.not_copied }) }
+            </small>
         </div>
     }
 }

@@ -8,7 +8,7 @@ use yew::{Callback, Html, Properties, component, html, use_effect_with, use_node
 use crate::model::intent::Intent;
 use crate::platform::hooks::use_focus_restore;
 use crate::ui::panels::tracks::branch_origin;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub struct BranchNameEditorProps {
@@ -60,14 +60,29 @@ pub fn BranchNameEditor(props: &BranchNameEditorProps) -> Html {
     };
     html! {
         <>
-            <button class="button-plain" aria-label={label.clone()} title={label} aria-expanded={if *is_open { "true" } else { "false" }} onclick={toggle}>
-                { icon("pencil") }
+            <button
+                class="button-plain"
+                aria-label={label.clone()}
+                title={label}
+                aria-expanded={if *is_open { "true" } else { "false" }}
+                onclick={toggle}
+            >
+                { icon(Icon::Pencil) }
             </button>
             if *is_open {
                 <form class="input-row rename-form" onsubmit={submit} onkeydown={close_on_escape}>
-                    <input ref={field} aria-label={strings.branch_name} value={branch.name.clone()} placeholder={branch_origin(branch, strings)}
-                        maxlength={MAX_BRANCH_NAME_CHARS.to_string()} autocomplete="off" spellcheck="false" />
-                    <button class="button-outlined" aria-label={strings.save_name} title={strings.save_name}>{ icon("check") }</button>
+                    <input
+                        ref={field}
+                        aria-label={strings.branch_name}
+                        value={branch.name.clone()}
+                        placeholder={branch_origin(branch, strings)}
+                        maxlength={MAX_BRANCH_NAME_CHARS.to_string()}
+                        autocomplete="off"
+                        spellcheck="false"
+                    />
+                    <button class="button-outlined" aria-label={strings.save_name} title={strings.save_name}>
+                        { icon(Icon::Check) }
+                    </button>
                 </form>
             }
         </>

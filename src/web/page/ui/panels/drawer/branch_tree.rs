@@ -25,7 +25,9 @@ pub fn branch_tree(
         <div class="branch-tree scroll-area">
             <ul>{ for roots.map(|root| branch_item(root, branches, strings, view, on_intent)) }</ul>
             <div class="drawer-row">
-                <button class="button-outlined" onclick={Intent::Undo.on_click(on_intent)}>{ strings.undo_last }</button>
+                <button class="button-outlined" onclick={Intent::Undo.on_click(on_intent)}>
+                    { strings.undo_last }
+                </button>
             </div>
             if branches.len() < 2 { <p class="muted">{ strings.one_branch }</p> }
             if let Some(compared) = compared { { comparison_table(strings, view, compared, on_intent) } }
@@ -47,16 +49,32 @@ fn branch_item(
     html! {
         <li key={id}>
             <div class={if is_current { "branch-row current" } else { "branch-row" }}>
-                <button class="jump-button" aria-pressed={if is_current { "true" } else { "false" }} onclick={Intent::SwitchBranch(id).on_click(on_intent)}>
-                    <b>{ branch_letter(index) }</b><span>{ branch_name(branch, strings) }</span>
+                <button
+                    class="jump-button"
+                    aria-pressed={if is_current { "true" } else { "false" }}
+                    onclick={Intent::SwitchBranch(id).on_click(on_intent)}
+                >
+                    <b>{ branch_letter(index) }</b>
+                    <span>{ branch_name(branch, strings) }</span>
                 </button>
-                <span class="muted mono">{ format!("{} – {} s", format::seconds_millis(branch.at), format::seconds_millis(branch.end)) }</span>
-                <BranchNameEditor branch={branch.clone()} letter={branch_letter(index)} {strings} on_intent={on_intent.clone()} />
+                <span class="muted mono">
+                    { format!("{} – {} s", format::seconds_millis(branch.at), format::seconds_millis(branch.end)) }
+                </span>
+                <BranchNameEditor
+                    branch={branch.clone()}
+                    letter={branch_letter(index)}
+                    {strings}
+                    on_intent={on_intent.clone()}
+                />
                 if !is_current {
-                    <button class="button-plain" onclick={Intent::CompareBranches(current, id).on_click(on_intent)}>{ strings.differences }</button>
+                    <button class="button-plain" onclick={Intent::CompareBranches(current, id).on_click(on_intent)}>
+                        { strings.differences }
+                    </button>
                 }
             </div>
-            if !children.is_empty() { <ul>{ for children.into_iter().map(|child| branch_item(child, all, strings, view, on_intent)) }</ul> }
+            if !children.is_empty() {
+                <ul>{ for children.into_iter().map(|child| branch_item(child, all, strings, view, on_intent)) }</ul>
+            }
         </li>
     }
 }
@@ -111,11 +129,18 @@ fn comparison_table(
         system_metrics.map(|(a, b)| (a.label.as_str(), [metric_text(&a.value), metric_text(&b.value)]));
     html! {
         <div class="branch-diff">
-            <h3>{ fill(strings.comparison_title, &[&letters[0], &letters[1], &format::seconds_millis(comparison.until)]) }</h3>
+            <h3>
+                { fill(
+                    strings.comparison_title,
+                    &[&letters[0], &letters[1], &format::seconds_millis(comparison.until)],
+                ) }
+            </h3>
             if let Some(divergence) = &comparison.first_divergence {
                 <p class="muted">{ strings.first_difference }</p>
                 <dl class="detail-list">
-                    { for letters.iter().zip(divergence).map(|(letter, side)| html! { <><dt>{ letter }</dt><dd>{ describe_entry(side) }</dd></> }) }
+                    { for letters.iter().zip(divergence).map(|(letter, side)| html! {
+                        <><dt>{ letter }</dt><dd>{ describe_entry(side) }</dd></>
+                    }) }
                 </dl>
             } else {
                 <p>{ strings.no_difference }</p>
@@ -124,11 +149,19 @@ fn comparison_table(
                 <thead><tr><th></th><th>{ &letters[0] }</th><th>{ &letters[1] }</th></tr></thead>
                 <tbody>
                     { for system_metrics.chain(common).map(|(label, [a, b])| {
-                        html! { <tr class={(a != b).then_some("different")}><th scope="row">{ label }</th><td>{ a }</td><td>{ b }</td></tr> }
+                        html! {
+                            <tr class={(a != b).then_some("different")}>
+                                <th scope="row">{ label }</th>
+                                <td>{ a }</td>
+                                <td>{ b }</td>
+                            </tr>
+                        }
                     }) }
                 </tbody>
             </table>
-            <button class="button-outlined" onclick={Intent::OpenSideBySide.on_click(on_intent)}>{ strings.side_by_side }</button>
+            <button class="button-outlined" onclick={Intent::OpenSideBySide.on_click(on_intent)}>
+                { strings.side_by_side }
+            </button>
             if !comparison.is_complete { <p class="muted">{ strings.compared_partly }</p> }
         </div>
     }

@@ -58,21 +58,34 @@ pub fn charts(
             { for view.frame.time_series.iter().map(|series| time_series_chart(series, &axis, playhead)) }
             if ok + failed + indeterminate > 0 || view.frame.time_series.is_empty() {
                 <figure>
-                    <figcaption class="section-header"><span>{ strings.operations }</span><span class="section-note">{ operation_totals.clone() }</span></figcaption>
+                    <figcaption class="section-header">
+                        <span>{ strings.operations }</span>
+                        <span class="section-note">{ operation_totals.clone() }</span>
+                    </figcaption>
                     { stacked_bar_chart(&bars, &operations, &axis, playhead, &operation_totals) }
                 </figure>
             }
             if !view.frame.links.is_empty() {
                 <figure>
-                    <figcaption class="section-header"><span>{ strings.messages_per_second }</span><span class="section-note">{ message_totals.clone() }</span></figcaption>
+                    <figcaption class="section-header">
+                        <span>{ strings.messages_per_second }</span>
+                        <span class="section-note">{ message_totals.clone() }</span>
+                    </figcaption>
                     { message_rate_chart(&notable, &periodic, &axis, playhead, &message_totals) }
                     <p class="caption">{ strings.logarithmic }</p>
                 </figure>
             }
             if has_leader_track(view) {
                 <figure>
-                    <figcaption class="section-header"><span>{ leader_terms(view, strings).current_gap }</span>
-                        <span class="section-note">{ leaderless_after_startup(&view.frame.stats).map(|span| fill(strings.after_startup, &[&format::duration(span)])) }</span></figcaption>
+                    <figcaption class="section-header">
+                        <span>{ leader_terms(view, strings).current_gap }</span>
+                        <span class="section-note">
+                            {
+                                leaderless_after_startup(&view.frame.stats)
+                                    .map(|span| fill(strings.after_startup, &[&format::duration(span)]))
+                            }
+                        </span>
+                    </figcaption>
                     { leaderless_chart(view, &axis, playhead, strings) }
                 </figure>
             }
@@ -88,12 +101,28 @@ pub fn chart(label: &str, peak: String, axis: &TimeAxis, content: Html) -> Html 
     // The shift keeps the first and the last label inside the axis.
     let ticks = axis.ticks(TimeScale::Linear, width, &[]).into_iter().map(|tick| {
         let percent = tick.at / width * 100.0;
-        let shift = if percent < 1.0 { 0 } else if percent > 97.0 { 100 } else { 50 };
-        html! { <span style={format!("left:{percent:.1}%;transform:translateX(-{shift}%)")}>{ tick.label }{ " s" }</span> }
+        let shift = if percent < 1.0 {
+            0
+        } else if percent > 97.0 {
+            100
+        } else {
+            50
+        };
+        html! {
+            <span style={format!("left:{percent:.1}%;transform:translateX(-{shift}%)")}>{ tick.label }{ " s" }</span>
+        }
     });
     html! {
         <div class="plot">
-            <svg class="chart" viewBox={format!("0 0 {} {CHART_HEIGHT}", BAR_COUNT as f64 * BAR_PITCH)} preserveAspectRatio="none" role="img" aria-label={label.to_owned()}>{ content }</svg>
+            <svg
+                class="chart"
+                viewBox={format!("0 0 {} {CHART_HEIGHT}", BAR_COUNT as f64 * BAR_PITCH)}
+                preserveAspectRatio="none"
+                role="img"
+                aria-label={label.to_owned()}
+            >
+                { content }
+            </svg>
             <span class="peak">{ peak }</span>
             <div class="chart-ticks" aria-hidden="true">{ for ticks }</div>
         </div>
@@ -146,7 +175,13 @@ fn message_rate_chart(notable: &[f64], periodic: &[f64], axis: &TimeAxis, playhe
         label,
         format!("{peak:.0}/s"),
         axis,
-        html! { <><path class="routine" d={path(periodic, 2.0)} /><path class="ok" d={path(notable, 0.0)} />{ playhead_line(playhead) }</> },
+        html! {
+            <>
+                <path class="routine" d={path(periodic, 2.0)} />
+                <path class="ok" d={path(notable, 0.0)} />
+                { playhead_line(playhead) }
+            </>
+        },
     )
 }
 
@@ -166,7 +201,13 @@ fn leaderless_chart(view: &SharedView, axis: &TimeAxis, playhead: f64, strings: 
         strings.leaderless_for,
         String::new(),
         axis,
-        html! { <><path class="baseline" d={format!("M0 30H{}", BAR_COUNT as f64 * BAR_PITCH)} />{ for gaps }{ playhead_line(playhead) }</> },
+        html! {
+            <>
+                <path class="baseline" d={format!("M0 30H{}", BAR_COUNT as f64 * BAR_PITCH)} />
+                { for gaps }
+                { playhead_line(playhead) }
+            </>
+        },
     )
 }
 
@@ -185,12 +226,22 @@ fn seed_sweep(
             { match outcomes {
                 Some(outcomes) if outcomes.completed < outcomes.total => html! {
                     <div class="drawer-row">
-                        <progress max={outcomes.total.to_string()} value={outcomes.completed.to_string()} aria-label={strings.sweep_title}></progress>
+                        <progress
+                            max={outcomes.total.to_string()}
+                            value={outcomes.completed.to_string()}
+                            aria-label={strings.sweep_title}
+                        ></progress>
                         <span class="mono">{ format!("{} / {}", outcomes.completed, outcomes.total) }</span>
-                        <button class="button-outlined" onclick={Intent::StopSampling.on_click(on_intent)}>{ strings.stop }</button>
+                        <button class="button-outlined" onclick={Intent::StopSampling.on_click(on_intent)}>
+                            { strings.stop }
+                        </button>
                     </div>
                 },
-                _ => html! { <button class="button-outlined" onclick={Intent::StartSampling.on_click(on_intent)}>{ strings.sweep_start }</button> },
+                _ => html! {
+                    <button class="button-outlined" onclick={Intent::StartSampling.on_click(on_intent)}>
+                        { strings.sweep_start }
+                    </button>
+                },
             } }
             if let Some(outcomes) = outcomes { { outcome_distribution(strings, outcomes, on_intent) } }
         </section>
@@ -209,15 +260,33 @@ fn outcome_distribution(strings: &'static Strings, outcomes: &SeedOutcomes, on_i
                     let is_bad = !outcome.violated.is_empty() || outcome.has_lost_write;
                     html! {
                         <li class={is_bad.then_some("violated")}>
-                            <span class="outcome-bar" style={format!("width:{:.1}%", f64::from(outcome.count) / total * 100.0)} aria-hidden="true"></span>
-                            <b>{ outcome.count }</b><span>{ describe_outcome(strings, outcome) }</span>
-                            <button class="button-plain" onclick={Intent::ChangeSetting(format!("option jitter on\nseed {seed}")).on_click(on_intent)}>{ fill(strings.show_seed, &[&seed]) }</button>
+                            <span
+                                class="outcome-bar"
+                                style={format!("width:{:.1}%", f64::from(outcome.count) / total * 100.0)}
+                                aria-hidden="true"
+                            ></span>
+                            <b>{ outcome.count }</b>
+                            <span>{ describe_outcome(strings, outcome) }</span>
+                            <button
+                                class="button-plain"
+                                onclick={
+                                    Intent::ChangeSetting(format!("option jitter on\nseed {seed}"))
+                                        .on_click(on_intent)
+                                }
+                            >
+                                { fill(strings.show_seed, &[&seed]) }
+                            </button>
                         </li>
                     }
                 }) }
             </ul>
             if let (Some(min), Some(median), Some(max)) = (quantile(0), quantile(50), quantile(100)) {
-                <p class="muted">{ fill(strings.leaderless_spread, &[&format::duration(min), &format::duration(median), &format::duration(max)]) }</p>
+                <p class="muted">
+                    { fill(
+                        strings.leaderless_spread,
+                        &[&format::duration(min), &format::duration(median), &format::duration(max)],
+                    ) }
+                </p>
             }
         </>
     }

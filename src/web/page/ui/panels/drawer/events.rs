@@ -49,6 +49,7 @@ pub fn Events(props: &EventsProps) -> Html {
             filter.apply(&driver.trace(), names, strings)
         })
     };
+
     let trace = driver.trace();
     let now = trace.index_at(view.frame.at);
     let current = trace.entries().get(now.saturating_sub(1)).map_or(0, |entry| entry.number);
@@ -57,6 +58,7 @@ pub fn Events(props: &EventsProps) -> Html {
     let selected = event.filter(|number| trace.get(*number).is_some_and(|entry| entry.at == view.frame.at));
     let active_row = selected.and_then(|number| matching.binary_search(&number).ok()).unwrap_or(row);
     let rows = use_virtual_list(&list, active_row, matching.len(), 0.6);
+
     let go_to = {
         let on_intent = on_intent.clone();
         move |entry: &TraceLine| {
@@ -74,12 +76,41 @@ pub fn Events(props: &EventsProps) -> Html {
             }
         })
     };
+
     let lines = matching
         .iter()
         .enumerate()
         .skip(rows.first)
         .take(rows.count)
         .filter_map(|(i, number)| Some((i, trace.get(*number)?)));
+    let lines = lines.map(|(i, entry)| {
+        let class = classes!(
+            "event",
+            (entry.number > current).then_some("future"),
+            (i == row && entry.number <= current).then_some("now"),
+            (*event == Some(entry.number)).then_some("selected"),
+            entry.is_routine.then_some("routine"),
+            (entry.kind == TraceKind::AssertionFailed).then_some("violation-text"),
+        );
+        let (go_to, line) = (go_to.clone(), entry.clone());
+        html! {
+            <div
+                {class}
+                key={entry.number}
+                id={option_id(entry.number)}
+                role="option"
+                aria-selected={if *event == Some(entry.number) { "true" } else { "false" }}
+                aria-setsize={matching.len().to_string()}
+                aria-posinset={(i + 1).to_string()}
+                style={format!("top:{}px", i as f64 * ROW_HEIGHT_PX)}
+                title={entry.text.to_string()}
+                onclick={Callback::from(move |_| go_to(&line))}
+            >
+                { event_cells(strings, &trace, view, entry) }
+            </div>
+        }
+    });
+
     html! {
         <div class="events">
             { filter_fields(strings, &filter, &names, {
@@ -90,28 +121,18 @@ pub fn Events(props: &EventsProps) -> Html {
                 { fill(strings.events_count, &[&matching.len(), &trace.entries().len()]) }
                 if !trace.is_loaded(view.live.is_some()) { { strings.loading } }
             </p>
-            <div class="event-list" ref={list} onscroll={rows.on_scroll} onkeydown={on_key} tabindex="0" role="listbox" aria-label={strings.view_events}
-                aria-activedescendant={matching.get(active_row).map(|number| option_id(*number))}>
+            <div
+                class="event-list"
+                ref={list}
+                onscroll={rows.on_scroll}
+                onkeydown={on_key}
+                tabindex="0"
+                role="listbox"
+                aria-label={strings.view_events}
+                aria-activedescendant={matching.get(active_row).map(|number| option_id(*number))}
+            >
                 <div style={format!("height:{}px", matching.len() as f64 * ROW_HEIGHT_PX)}>
-                    { for lines.map(|(i, entry)| {
-                        let class = classes!(
-                            "event",
-                            (entry.number > current).then_some("future"),
-                            (i == row && entry.number <= current).then_some("now"),
-                            (*event == Some(entry.number)).then_some("selected"),
-                            entry.is_routine.then_some("routine"),
-                            (entry.kind == TraceKind::AssertionFailed).then_some("violation-text"),
-                        );
-                        let (go_to, line) = (go_to.clone(), entry.clone());
-                        html! {
-                            <div {class} key={entry.number} id={option_id(entry.number)} role="option" aria-selected={if *event == Some(entry.number) { "true" } else { "false" }}
-                                aria-setsize={matching.len().to_string()} aria-posinset={(i + 1).to_string()} style={format!("top:{}px", i as f64 * ROW_HEIGHT_PX)}
-                                title={entry.text.to_string()} onclick={Callback::from(move |_| go_to(&line))}>
-                                <span class="timestamp">{ format::timestamp(entry.at.time) }</span><b>{ node_name(&view.frame, entry.node) }</b>
-                                <span class="event-name">{ event_label(strings, &trace, entry) }</span><span class="muted">{ entry.text.as_str() }</span>
-                            </div>
-                        }
-                    }) }
+                    { for lines }
                 </div>
             </div>
             if let Some(number) = event { { causal_chain(strings, &trace, view, *number, on_intent) } }
@@ -163,13 +184,23 @@ fn filter_fields(
     };
     html! {
         <div class="event-filters">
-            <input type="search" aria-label={strings.filter} placeholder={strings.filter} value={filter.text.clone()} oninput={on_text} />
+            <input
+                type="search"
+                aria-label={strings.filter}
+                placeholder={strings.filter}
+                value={filter.text.clone()}
+                oninput={on_text}
+            />
             <select aria-label={strings.filter_node} onchange={node}>
                 <option value="" selected={filter.node.is_none()}>{ strings.all_nodes }</option>
-                { for names.iter().enumerate().map(|(i, name)| html! { <option value={i.to_string()} selected={filter.node == Some(i as u16)}>{ name }</option> }) }
+                { for names.iter().enumerate().map(|(i, name)| html! {
+                    <option value={i.to_string()} selected={filter.node == Some(i as u16)}>{ name }</option>
+                }) }
             </select>
             <select aria-label={strings.filter_kind} onchange={kind}>
-                { for EventCategory::ALL.into_iter().map(|kind| html! { <option selected={filter.category == kind}>{ kind_name(kind, strings) }</option> }) }
+                { for EventCategory::ALL.into_iter().map(|kind| html! {
+                    <option selected={filter.category == kind}>{ kind_name(kind, strings) }</option>
+                }) }
             </select>
         </div>
     }
@@ -203,35 +234,61 @@ pub fn causal_chain(
     let effect = trace.get(number).map(|entry| entry.at.time);
     let concurrent =
         effect.map(|effect| concurrent_faults(view, effect, chain.iter().take(MAX_CAUSES).map(|entry| entry.at.time)));
+
+    let causes = chain.into_iter().take(MAX_CAUSES).map(|entry| {
+        let (to, number) = (entry.at, entry.number);
+        let on_intent = on_intent.clone();
+        let go_to = Callback::from(move |_| {
+            on_intent.emit(Intent::SelectEvent(Some(number)));
+            on_intent.emit(Intent::Seek(to));
+        });
+        html! { <li key={number}><button onclick={go_to}>{ event_cells(strings, trace, view, entry) }</button></li> }
+    });
+
     html! {
         <div class="event-causes" role="group" aria-label={strings.why}>
-            <div class="section-header"><span>{ strings.why }</span>
-                <button class="button-plain section-note" onclick={Intent::SelectEvent(None).on_click(on_intent)}>{ strings.close }</button></div>
+            <div class="section-header">
+                <span>{ strings.why }</span>
+                <button class="button-plain section-note" onclick={Intent::SelectEvent(None).on_click(on_intent)}>
+                    { strings.close }
+                </button>
+            </div>
             <ol>
-                { for chain.into_iter().take(MAX_CAUSES).map(|entry| {
-                    let (to, number) = (entry.at, entry.number);
-                    let on_intent = on_intent.clone();
-                    let go_to = Callback::from(move |_| {
-                        on_intent.emit(Intent::SelectEvent(Some(number)));
-                        on_intent.emit(Intent::Seek(to));
-                    });
-                    html! {
-                        <li key={number}><button onclick={go_to}><span class="timestamp">{ format::timestamp(to.time) }</span><b>{ node_name(&view.frame, entry.node) }</b>
-                            <span class="event-name">{ event_label(strings, trace, entry) }</span><span class="muted">{ entry.text.as_str() }</span></button></li>
-                    }
-                }) }
+                { for causes }
                 if has_more { <li class="muted">{ "…" }</li> }
             </ol>
-            { for concurrent.filter(|faults| !faults.is_empty()).map(|faults| html! {
-                <>
-                    <h3 class="caption">{ strings.concurrent_faults }</h3>
-                    <ul>{ for faults.into_iter().map(|bar| html! {
-                        <li key={bar.entry}><button onclick={Intent::Seek(Position::at(bar.from)).on_click(on_intent)}>
-                            <span class="timestamp">{ format::timestamp(bar.from) }</span><span class="event-name">{ fault_label(bar, strings) }</span></button></li>
-                    }) }</ul>
-                </>
-            }) }
+            { for concurrent.filter(|faults| !faults.is_empty()).map(|faults| fault_list(strings, faults, on_intent)) }
         </div>
+    }
+}
+
+/// An event's time, node, name and text.
+fn event_cells(strings: &Strings, trace: &TraceCache, view: &SharedView, entry: &TraceLine) -> Html {
+    html! {
+        <>
+            <span class="timestamp">{ format::timestamp(entry.at.time) }</span>
+            <b>{ node_name(&view.frame, entry.node) }</b>
+            <span class="event-name">{ event_label(strings, trace, entry) }</span>
+            <span class="muted">{ entry.text.as_str() }</span>
+        </>
+    }
+}
+
+fn fault_list(strings: &'static Strings, faults: Vec<&FaultBar>, on_intent: &Callback<Intent>) -> Html {
+    html! {
+        <>
+            <h3 class="caption">{ strings.concurrent_faults }</h3>
+            <ul>
+                { for faults.into_iter().map(|bar| html! {
+                    <li key={bar.entry}>
+                        <button onclick={Intent::Seek(Position::at(bar.from)).on_click(on_intent)}>
+                            <span class="timestamp">{ format::timestamp(bar.from) }</span>
+                            <span class="event-name">{ fault_label(bar, strings) }</span>
+                        </button>
+                    </li>
+                }) }
+            </ul>
+        </>
     }
 }
 

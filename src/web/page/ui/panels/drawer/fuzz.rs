@@ -10,7 +10,7 @@ use worker_api::fuzz::{Counterexample, FuzzTarget};
 use worker_api::fuzz_stats::{CountsByName, FuzzStats};
 use worker_api::seed_queue::campaign_of;
 use worker_api::{OptionView, SystemInfo};
-use yew::{Callback, Event, Html, Properties, TargetCast, component, html, use_state};
+use yew::{Callback, Event, Html, Properties, TargetCast, UseStateHandle, component, html, use_state};
 
 use crate::model::fuzzing::{FuzzJob, FuzzProgress, FuzzStatus, changed_options};
 use crate::model::intent::Intent;
@@ -32,10 +32,47 @@ pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
     // The user's choices. Until there are any, the last job's apply, or else the defaults for the open run.
     let chosen = use_state(|| progress.as_ref().map(|progress| progress.job.clone()));
     let job = chosen.as_ref().map_or_else(|| FuzzJob::default_for(view), |job| job.updated(view));
-    let target = &job.target;
     let systems = catalog.as_ref().map(|catalog| catalog.as_slice()).unwrap_or_default();
+
+    let is_running = progress.as_ref().is_some_and(|progress| !progress.status.is_finished());
+    let start_or_stop = match is_running {
+        true => Intent::StopFuzzing,
+        false => Intent::StartFuzzing { job: job.clone(), first_seed: FIRST_SEED },
+    }
+    .on_click(on_intent);
+    let label = if is_running { stop_label(strings, progress.as_deref()) } else { strings.fuzz_title };
+
+    html! {
+        <div class="fuzzer scroll-area">
+            <h3>{ strings.fuzz_title }</h3>
+            <p class="muted">{ strings.fuzz_note }</p>
+            { job_fields(strings, view, systems, &job, is_running, &chosen) }
+            <div class="drawer-row">
+                // Start and stop are one button, so that it keeps the focus.
+                <button class="button-primary" onclick={start_or_stop}>{ label }</button>
+                if let Some(progress) = progress.as_ref().filter(|progress| !is_running && progress.job == job) {
+                    { continue_button(strings, progress, on_intent) }
+                }
+            </div>
+            if let Some(progress) = progress { { progress_view(strings, progress, on_intent) } }
+        </div>
+    }
+}
+
+/// The fields for the cluster, the system and the seeded bug. A change stores the edited `job` in `chosen`.
+fn job_fields(
+    strings: &Strings,
+    view: &SharedView,
+    systems: &[SystemInfo],
+    job: &FuzzJob,
+    is_running: bool,
+    chosen: &UseStateHandle<Option<FuzzJob>>,
+) -> Html {
+    let target = &job.target;
     let card = systems.iter().find(|card| card.name == target.system);
     let bugs = card.map(|card| card.bugs.as_slice()).unwrap_or_default();
+    let cluster_note = fill(strings.fuzz_cluster_note, &[&view.run.title, &cluster_summary(strings, view)]);
+
     let on_change = |change: fn(&mut FuzzJob, &Event)| {
         let (chosen, job) = (chosen.clone(), job.clone());
         Callback::from(move |event: Event| {
@@ -51,47 +88,44 @@ pub fn FuzzPanel(props: &FuzzPanelProps) -> Html {
     let choose_bug = on_change(|job, event| {
         job.target.bugs = Some(selected_value(event)).filter(|bug| !bug.is_empty()).into_iter().collect()
     });
-    let is_running = progress.as_ref().is_some_and(|progress| !progress.status.is_finished());
-    let start_or_stop = match is_running {
-        true => Intent::StopFuzzing,
-        false => Intent::StartFuzzing { job: job.clone(), first_seed: FIRST_SEED },
-    }
-    .on_click(on_intent);
+
+    let radio = |label: &str, note: &str, checked: bool, onchange: Callback<Event>| {
+        html! {
+            <label class="checkbox-row">
+                <input type="radio" name="fuzz-subject" {checked} {onchange} disabled={is_running} />
+                <span>{ label }<small>{ note }</small></span>
+            </label>
+        }
+    };
+    let option = |value: &str, title: &str, selected: bool| {
+        html! { <option value={value.to_owned()} {selected}>{ title }</option> }
+    };
+    let system_options = systems.iter().map(|card| option(&card.name, card.title.as_str(), card.name == target.system));
+    let bug_options = bugs.iter().map(|(name, title)| option(name, title.as_str(), target.bugs.contains(name)));
+
     html! {
-        <div class="fuzzer scroll-area">
-            <h3>{ strings.fuzz_title }</h3>
-            <p class="muted">{ strings.fuzz_note }</p>
+        <>
             <div role="radiogroup" aria-label={strings.fuzz_subject}>
-                <label class="checkbox-row">
-                    <input type="radio" name="fuzz-subject" checked={job.cluster.is_some()} onchange={choose_cluster} disabled={is_running} />
-                    <span>{ strings.fuzz_cluster }<small>{ fill(strings.fuzz_cluster_note, &[&view.run.title, &cluster_summary(strings, view)]) }</small></span></label>
-                <label class="checkbox-row">
-                    <input type="radio" name="fuzz-subject" checked={job.cluster.is_none()} onchange={choose_random} disabled={is_running} />
-                    <span>{ strings.fuzz_random }<small>{ strings.fuzz_random_note }</small></span></label>
+                { radio(strings.fuzz_cluster, &cluster_note, job.cluster.is_some(), choose_cluster) }
+                { radio(strings.fuzz_random, strings.fuzz_random_note, job.cluster.is_none(), choose_random) }
             </div>
             if job.cluster.is_none() {
-                <label class="option"><span>{ strings.fuzz_system }</span>
+                <label class="option">
+                    <span>{ strings.fuzz_system }</span>
                     <select onchange={choose_system} disabled={is_running}>
-                        { for systems.iter().map(|card| html! {
-                            <option value={card.name.clone()} selected={card.name == target.system}>{ card.title.as_str() }</option>
-                        }) }
-                    </select></label>
+                        { for system_options }
+                    </select>
+                </label>
             }
-            <label class="option"><span>{ strings.fuzz_bug }</span>
+            <label class="option">
+                <span>{ strings.fuzz_bug }</span>
                 <select onchange={choose_bug} disabled={is_running}>
                     <option value="" selected={target.bugs.is_empty()}>{ strings.fuzz_no_bug }</option>
-                    { for bugs.iter().map(|(name, title)| html! {
-                        <option value={name.clone()} selected={target.bugs.contains(name)}>{ title.as_str() }</option>
-                    }) }
-                </select></label>
+                    { for bug_options }
+                </select>
+            </label>
             if target.bugs.is_empty() && !bugs.is_empty() { <p class="caption">{ strings.fuzz_no_bug_note }</p> }
-            <div class="drawer-row">
-                // Start and stop are one button, so that it keeps the focus.
-                <button class="button-primary" onclick={start_or_stop}>{ if is_running { stop_label(strings, progress.as_deref()) } else { strings.fuzz_title } }</button>
-                if let Some(progress) = progress.as_ref().filter(|progress| !is_running && progress.job == job) { { continue_button(strings, progress, on_intent) } }
-            </div>
-            if let Some(progress) = progress { { progress_view(strings, progress, on_intent) } }
-        </div>
+        </>
     }
 }
 
@@ -159,7 +193,12 @@ fn progress_view(strings: &'static Strings, progress: &FuzzProgress, on_intent: 
             <p {class} role="status">{ status }</p>
             { match &progress.status {
                 FuzzStatus::Shrinking { attempts, counterexample: Some(counterexample), .. } => html! {
-                    <><p>{ counterexample.message.as_str() }</p><p class="muted mono">{ fill(strings.fuzz_size, &[&counterexample.command_count, attempts]) }</p></>
+                    <>
+                        <p>{ counterexample.message.as_str() }</p>
+                        <p class="muted mono">
+                            { fill(strings.fuzz_size, &[&counterexample.command_count, attempts]) }
+                        </p>
+                    </>
                 },
                 FuzzStatus::Found(counterexample) => counterexample_view(strings, counterexample, on_intent),
                 FuzzStatus::Rejected(diagnostic) => diagnostic_view(strings, diagnostic),
@@ -178,7 +217,9 @@ fn counterexample_view(strings: &Strings, counterexample: &Rc<Counterexample>, o
     html! {
         <div class="counterexample">
             <p>{ &counterexample.message }<code>{ &counterexample.property_name }</code></p>
-            <p class="muted">{ fill(strings.fuzz_reproduced, &[&counterexample.command_count, &counterexample.seed]) }</p>
+            <p class="muted">
+                { fill(strings.fuzz_reproduced, &[&counterexample.command_count, &counterexample.seed]) }
+            </p>
             <button class="button-primary" onclick={replay}>{ strings.fuzz_replay }</button>
         </div>
     }
@@ -194,7 +235,13 @@ fn statistics(strings: &Strings, progress: &FuzzProgress) -> Html {
     html! {
         <dl class="detail-list">
             <dt>{ strings.fuzz_runs }</dt>
-            <dd>{ runs }<span class="note">{ fill(strings.fuzz_rate, &[&rate]) }{ format!(" · {:.1} s", progress.seconds) }</span></dd>
+            <dd>
+                { runs }
+                <span class="note">
+                    { fill(strings.fuzz_rate, &[&rate]) }
+                    { format!(" · {:.1} s", progress.seconds) }
+                </span>
+            </dd>
             <dt>{ strings.fuzz_effective_runs }</dt>
             <dd>{ effective }<span class="note own-line">{ strings.fuzz_effective_runs_note }</span></dd>
             if !known_problems.is_empty() {
@@ -207,10 +254,16 @@ fn statistics(strings: &Strings, progress: &FuzzProgress) -> Html {
             }
             if !faults.is_empty() {
                 <dt>{ strings.fuzz_faults }</dt>
-                <dd><ul class="sampled-options">{ for by_count.into_iter().map(|(name, count)| match strings.fault(name) {
-                    Some(description) => html! { <li>{ description }{ " " }<small>{ name }</small><b>{ count }</b></li> },
-                    None => html! { <li>{ name }<b>{ count }</b></li> },
-                }) }</ul></dd>
+                <dd>
+                    <ul class="sampled-options">
+                        { for by_count.into_iter().map(|(name, count)| match strings.fault(name) {
+                            Some(description) => html! {
+                                <li>{ description }{ " " }<small>{ name }</small><b>{ count }</b></li>
+                            },
+                            None => html! { <li>{ name }<b>{ count }</b></li> },
+                        }) }
+                    </ul>
+                </dd>
             }
             { coverage(strings.fuzz_messages, messages, strings) }
             { coverage(strings.fuzz_milestones, milestones, strings) }
@@ -228,8 +281,14 @@ fn coverage(label: &'static str, runs_by_name: &CountsByName, strings: &Strings)
     html! {
         <>
             <dt>{ label }</dt>
-            <dd>{ fill(strings.of, &[&(runs_by_name.len() - missing.len()), &runs_by_name.len()]) }
-                if !missing.is_empty() { <span class="note own-line">{ fill(strings.fuzz_not_covered, &[&missing.join(list_separator(strings, "、"))]) }</span> }</dd>
+            <dd>
+                { fill(strings.of, &[&(runs_by_name.len() - missing.len()), &runs_by_name.len()]) }
+                if !missing.is_empty() {
+                    <span class="note own-line">
+                        { fill(strings.fuzz_not_covered, &[&missing.join(list_separator(strings, "、"))]) }
+                    </span>
+                }
+            </dd>
         </>
     }
 }

@@ -27,7 +27,13 @@ pub fn logs(strings: &'static Strings, view: &SharedView, on_intent: &Callback<I
     html! {
         <div class="logs" style={format!("--columns:{}", (end - begin).max(1))}>
             if begin > 0 { <p class="caption">{ fill(strings.older_positions, &[&begin]) }</p> }
-            <ul>{ for replicas.into_iter().map(|(node, log)| log_row(strings, (node, log), begin, &lost_entries, on_intent)) }</ul>
+            <ul>
+                {
+                    for replicas
+                        .into_iter()
+                        .map(|(node, log)| log_row(strings, (node, log), begin, &lost_entries, on_intent))
+                }
+            </ul>
         </div>
     }
 }
@@ -51,8 +57,11 @@ fn log_row(
     html! {
         <li key={node.name.clone()}>
             <button class="log-header" onclick={Intent::Select(Some(selection)).on_click(on_intent)}>
-                <strong>{ &node.name }</strong><span class="muted">{ role_text(node, strings) }</span>
-                if let Some(epoch) = node.view.epoch { <span class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span> }
+                <strong>{ &node.name }</strong>
+                <span class="muted">{ role_text(node, strings) }</span>
+                if let Some(epoch) = node.view.epoch {
+                    <span class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span>
+                }
             </button>
             if log.cells.is_empty() && log.snapshot.is_empty() {
                 <p class="muted">{ strings.log_empty }</p>
@@ -64,7 +73,9 @@ fn log_row(
                         </li>
                     }
                     if let Some(last) = lagging_tail {
-                        <li style="grid-column:1/5"><span class="log-cell snapshot">{ fill(strings.log_ends, &[&last.label]) }</span></li>
+                        <li style="grid-column:1/5">
+                            <span class="log-cell snapshot">{ fill(strings.log_ends, &[&last.label]) }</span>
+                        </li>
                     }
                     { for cells.map(|(index, cell)| {
                         let column = position(index) - begin + 1;

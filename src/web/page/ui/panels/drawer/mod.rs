@@ -37,7 +37,7 @@ use crate::model::panel::DrawerView;
 use crate::model::shared_view::SharedView;
 use crate::model::state::AppState;
 use crate::runtime::driver::Driver;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn drawer(
     driver: &Rc<Driver>,
@@ -47,43 +47,97 @@ pub fn drawer(
     on_intent: &Callback<Intent>,
 ) -> Html {
     let strings = state.strings;
-    // The trace loads in chunks, and each chunk renders its views again.
-    let version = driver.trace().version();
     html! {
         <section class="drawer" tabindex="-1" aria-label={drawer_view_name(drawer_view, strings)}>
             <div class="drawer-header">
-                { drawer_tabs(strings, Some(drawer_view), on_intent) }<span class="spacer"></span>
-                <button class="button-plain" aria-label={strings.close} title="Esc" onclick={Intent::CloseDrawer.on_click(on_intent)}>{ icon("cross") }</button>
+                { drawer_tabs(strings, Some(drawer_view), on_intent) }
+                <span class="spacer"></span>
+                <button
+                    class="button-plain"
+                    aria-label={strings.close}
+                    title="Esc"
+                    onclick={Intent::CloseDrawer.on_click(on_intent)}
+                >
+                    { icon(Icon::Cross) }
+                </button>
             </div>
-            { match (drawer_view, view) {
-                (DrawerView::Script, _) if state.is_live() => crate::ui::live::script_view(strings, on_intent),
-                (DrawerView::Script, view) => html! {
-                    <ScriptEditor {strings} script={state.script.clone()} draft={state.draft.clone()} diagnostic={state.script_error.clone()} catalog={state.catalog.clone()} view={view.cloned()} on_intent={on_intent.clone()} />
-                },
-                // An imported history can be shown before a run has loaded.
-                (DrawerView::History, None) => {
-                    state.imported_history.as_ref().map(|imported| imported_history_view(driver, state, imported, on_intent)).unwrap_or_default()
-                }
-                (_, None) => Html::default(),
-                (DrawerView::Properties, Some(view)) => html! {
-                    <><p class="properties-summary">{ safety_summary(strings, &view.frame) }</p>{ property_list(strings, view, on_intent) }</>
-                },
-                (DrawerView::Logs, Some(view)) => logs(strings, view, on_intent),
-                (DrawerView::Diagram, Some(view)) => html! {
-                    <Diagram {strings} driver={driver.clone()} view={view.clone()} scale={state.scale} event={state.selected_event} {version}
-                        operation_trace={driver.operation_trace()} on_intent={on_intent.clone()} />
-                },
-                (DrawerView::Events, Some(view)) => html! {
-                    <Events {strings} driver={driver.clone()} view={view.clone()} event={state.selected_event} {version} on_intent={on_intent.clone()} />
-                },
-                (DrawerView::Charts, Some(view)) => charts(strings, driver, view, state.outcomes.as_deref(), on_intent),
-                (DrawerView::Fuzzer, Some(view)) => html! {
-                    <FuzzPanel {strings} view={view.clone()} catalog={state.catalog.clone()} progress={state.fuzz_progress.clone()} on_intent={on_intent.clone()} />
-                },
-                (DrawerView::Branches, Some(view)) => branch_tree(strings, view, state.comparison.as_deref(), on_intent),
-                (DrawerView::History, Some(view)) => history_tab(driver, state, view, on_intent),
-            } }
+            { content(driver, state, view, drawer_view, on_intent) }
         </section>
+    }
+}
+
+fn content(
+    driver: &Rc<Driver>,
+    state: &AppState,
+    view: Option<&SharedView>,
+    drawer_view: DrawerView,
+    on_intent: &Callback<Intent>,
+) -> Html {
+    let strings = state.strings;
+    // The trace loads in chunks, and each chunk renders its views again.
+    let version = driver.trace().version();
+
+    match (drawer_view, view) {
+        (DrawerView::Script, _) if state.is_live() => crate::ui::live::script_view(strings, on_intent),
+        (DrawerView::Script, view) => html! {
+            <ScriptEditor
+                {strings}
+                script={state.script.clone()}
+                draft={state.draft.clone()}
+                diagnostic={state.script_error.clone()}
+                catalog={state.catalog.clone()}
+                view={view.cloned()}
+                on_intent={on_intent.clone()}
+            />
+        },
+        // An imported history can be shown before a run has loaded.
+        (DrawerView::History, None) => state
+            .imported_history
+            .as_ref()
+            .map(|imported| imported_history_view(driver, state, imported, on_intent))
+            .unwrap_or_default(),
+        (_, None) => Html::default(),
+        (DrawerView::Properties, Some(view)) => html! {
+            <>
+                <p class="properties-summary">{ safety_summary(strings, &view.frame) }</p>
+                { property_list(strings, view, on_intent) }
+            </>
+        },
+        (DrawerView::Logs, Some(view)) => logs(strings, view, on_intent),
+        (DrawerView::Diagram, Some(view)) => html! {
+            <Diagram
+                {strings}
+                driver={driver.clone()}
+                view={view.clone()}
+                scale={state.scale}
+                event={state.selected_event}
+                {version}
+                operation_trace={driver.operation_trace()}
+                on_intent={on_intent.clone()}
+            />
+        },
+        (DrawerView::Events, Some(view)) => html! {
+            <Events
+                {strings}
+                driver={driver.clone()}
+                view={view.clone()}
+                event={state.selected_event}
+                {version}
+                on_intent={on_intent.clone()}
+            />
+        },
+        (DrawerView::Charts, Some(view)) => charts(strings, driver, view, state.outcomes.as_deref(), on_intent),
+        (DrawerView::Fuzzer, Some(view)) => html! {
+            <FuzzPanel
+                {strings}
+                view={view.clone()}
+                catalog={state.catalog.clone()}
+                progress={state.fuzz_progress.clone()}
+                on_intent={on_intent.clone()}
+            />
+        },
+        (DrawerView::Branches, Some(view)) => branch_tree(strings, view, state.comparison.as_deref(), on_intent),
+        (DrawerView::History, Some(view)) => history_tab(driver, state, view, on_intent),
     }
 }
 
@@ -95,9 +149,19 @@ fn history_tab(driver: &Rc<Driver>, state: &AppState, view: &SharedView, on_inte
             { match (&state.imported_history, &state.history) {
                 (Some(imported), _) => imported_history_view(driver, state, imported, on_intent),
                 (None, Some(history)) => html! {
-                    <HistoryPanel {strings} driver={driver.clone()} view={view.clone()} history={visible_history(history, state, view)} is_run=true
-                        selected_operation={driver.operation_trace().map(|operation| (operation.id, operation.invocation.at))}
-                        scale={state.scale} hides_future={state.is_presenting} on_intent={on_intent.clone()} />
+                    <HistoryPanel
+                        {strings}
+                        driver={driver.clone()}
+                        view={view.clone()}
+                        history={visible_history(history, state, view)}
+                        is_run=true
+                        selected_operation={
+                            driver.operation_trace().map(|operation| (operation.id, operation.invocation.at))
+                        }
+                        scale={state.scale}
+                        hides_future={state.is_presenting}
+                        on_intent={on_intent.clone()}
+                    />
                 },
                 (None, None) => html! { <p class="muted padded" role="status">{ strings.loading }</p> },
             } }

@@ -12,7 +12,16 @@ pub fn property_list(strings: &'static Strings, view: &SharedView, on_intent: &C
     if view.frame.properties.is_empty() {
         return html! { <p class="muted padded">{ strings.no_invariants }</p> };
     }
-    html! { <ul class="properties" tabindex="0" aria-label={strings.view_properties}>{ for view.frame.properties.iter().map(|property| property_row(property, future_violation(view, property), strings, on_intent)) }</ul> }
+    html! {
+        <ul class="properties" tabindex="0" aria-label={strings.view_properties}>
+            {
+                for view.frame
+                    .properties
+                    .iter()
+                    .map(|property| property_row(property, future_violation(view, property), strings, on_intent))
+            }
+        </ul>
+    }
 }
 
 /// Returns a known later violation of a property that still holds at the playhead.
@@ -59,13 +68,23 @@ fn property_row(
                 }
                 if let Some(violation) = property.violation.as_ref().or(future) {
                     <p class={property.violation.is_some().then_some("violation-text")}>
-                        { fill(if future.is_some() { strings.violated_later } else { strings.violated_at }, &[&format::timestamp(violation.at.time)]) }
-                        { strings.colon }{ &violation.message }
+                        { fill(
+                            if future.is_some() { strings.violated_later } else { strings.violated_at },
+                            &[&format::timestamp(violation.at.time)],
+                        ) }
+                        { strings.colon }
+                        { &violation.message }
                     </p>
-                    <button class="button-outlined" onclick={{ let to = violation.at; Intent::Seek(to).on_click(on_intent) }}>
+                    <button
+                        class="button-outlined"
+                        onclick={{ let to = violation.at; Intent::Seek(to).on_click(on_intent) }}
+                    >
                         { format!("{} {} s", strings.show_violation, format::timestamp(violation.at.time)) }
-                    </button>{ " " }
-                    <button class="button-outlined" onclick={Intent::ShowCause(violation.at).on_click(on_intent)}>{ strings.why }</button>
+                    </button>
+                    { " " }
+                    <button class="button-outlined" onclick={Intent::ShowCause(violation.at).on_click(on_intent)}>
+                        { strings.why }
+                    </button>
                 }
             </div>
             <span class="property-status">{ verdict }</span>

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use text::Text;
 use ui_strings::{Strings, format};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlTextAreaElement};
+use web_sys::{Element, HtmlTextAreaElement, MouseEvent};
 use worker_api::{Diagnostic, SystemInfo, Vocabulary};
 use yew::{Callback, Html, InputEvent, Properties, TargetCast, component, html, use_effect_with, use_node_ref};
 
@@ -13,7 +13,7 @@ use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::platform::download::text_data_url;
 use crate::ui::widgets::diagnostic::diagnostic_view;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub struct ScriptEditorProps {
@@ -43,6 +43,7 @@ pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
             }
         })
     };
+
     let editor = use_node_ref();
     {
         let editor = editor.clone();
@@ -52,38 +53,79 @@ pub fn ScriptEditor(props: &ScriptEditorProps) -> Html {
             }
         });
     }
+
     let lines = text.lines().count().max(1) + usize::from(text.ends_with('\n'));
     let located = diagnostic.as_ref().filter(|diagnostic| diagnostic.line > 0);
-    let error_marker = located.map(|diagnostic| {
-        let (line, column) = (diagnostic.line - 1, diagnostic.column.max(1) - 1);
-        html! {
-            <>
-                <i class="error-line" style={format!("top:calc({line} * var(--row-height))")}></i>
-                <i class="error-column" style={format!("top:calc({} * var(--row-height) - 3px);left:calc({column} * 1ch)", line + 1)}></i>
-            </>
-        }
-    });
+
     html! {
         <div class="script">
             <p class="note">{ strings.script_note }</p>
             <div class="editor" ref={editor}>
-                <pre class="line-numbers" aria-hidden="true">{ (1..=lines).map(|n| format!("{n}\n")).collect::<String>() }</pre>
+                <pre class="line-numbers" aria-hidden="true">
+                    { (1..=lines).map(|n| format!("{n}\n")).collect::<String>() }
+                </pre>
                 <div class="editor-text">
-                    { error_marker }
-                    <textarea ref={field} aria-label={strings.script_label} rows={(lines + 1).to_string()} spellcheck="false" autocapitalize="off" autocomplete="off"
-                        wrap="off" value={text} oninput={edit} aria-invalid={if diagnostic.is_some() { "true" } else { "false" }} />
+                    { located.map(error_marker) }
+                    <textarea
+                        ref={field}
+                        aria-label={strings.script_label}
+                        rows={(lines + 1).to_string()}
+                        spellcheck="false"
+                        autocapitalize="off"
+                        autocomplete="off"
+                        wrap="off"
+                        value={text}
+                        oninput={edit}
+                        aria-invalid={if diagnostic.is_some() { "true" } else { "false" }}
+                    />
                 </div>
             </div>
             if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }
             { no_effect_list(view.as_ref()) }
-            { view.as_ref().zip(catalog.as_ref()).map(|(view, catalog)| script_reference(strings, &view.run.system, catalog)) }
-            <div class="drawer-footer">
-                <button class="button-primary" onclick={run}>{ strings.run }</button>
-                if draft.is_some() { <button class="button-outlined" onclick={Intent::SetDraft(None).on_click(on_intent)}>{ strings.revert }</button> }
-                <span class="spacer"></span>
-                <a class="button-plain" download="script.txt" href={text_data_url(script)}>{ icon("download") }{ strings.download_script }</a>
-                <button class="button-plain" onclick={Intent::DownloadTranscript.on_click(on_intent)}>{ icon("download") }{ strings.download_transcript }</button>
-            </div>
+            {
+                view.as_ref()
+                    .zip(catalog.as_ref())
+                    .map(|(view, catalog)| script_reference(strings, &view.run.system, catalog))
+            }
+            { footer(props, run) }
+        </div>
+    }
+}
+
+/// Marks the line and the column of a diagnostic whose line is known.
+fn error_marker(diagnostic: &Diagnostic) -> Html {
+    let line = diagnostic.line - 1;
+    let column = diagnostic.column.max(1) - 1;
+    html! {
+        <>
+            <i class="error-line" style={format!("top:calc({line} * var(--row-height))")}></i>
+            <i
+                class="error-column"
+                style={format!("top:calc({} * var(--row-height) - 3px);left:calc({column} * 1ch)", line + 1)}
+            ></i>
+        </>
+    }
+}
+
+fn footer(props: &ScriptEditorProps, run: Callback<MouseEvent>) -> Html {
+    let ScriptEditorProps { strings, script, draft, on_intent, .. } = props;
+    html! {
+        <div class="drawer-footer">
+            <button class="button-primary" onclick={run}>{ strings.run }</button>
+            if draft.is_some() {
+                <button class="button-outlined" onclick={Intent::SetDraft(None).on_click(on_intent)}>
+                    { strings.revert }
+                </button>
+            }
+            <span class="spacer"></span>
+            <a class="button-plain" download="script.txt" href={text_data_url(script)}>
+                { icon(Icon::Download) }
+                { strings.download_script }
+            </a>
+            <button class="button-plain" onclick={Intent::DownloadTranscript.on_click(on_intent)}>
+                { icon(Icon::Download) }
+                { strings.download_transcript }
+            </button>
         </div>
     }
 }
@@ -113,7 +155,12 @@ fn script_reference(strings: &Strings, system: &str, catalog: &[SystemInfo]) -> 
     };
     let rows =
         sections.into_iter().flat_map(|(before, all, after)| all.iter().map(move |item| row(before, item, after)));
-    html! { <details class="command-reference"><summary>{ strings.script_reference }</summary><ul>{ for rows }</ul></details> }
+    html! {
+        <details class="command-reference">
+            <summary>{ strings.script_reference }</summary>
+            <ul>{ for rows }</ul>
+        </details>
+    }
 }
 
 /// Lists the last commands that had no effect, with the reasons. They stay in the script.
@@ -126,7 +173,10 @@ fn no_effect_list(view: Option<&SharedView>) -> Html {
     html! {
         <ul class="no-effect">
             { for entries.iter().rev().take(4).map(|entry| html! {
-                <li><code>{ format!("{}  {}", format::timestamp(entry.at.time), entry.line) }</code><span>{ entry.no_effect.as_deref() }</span></li>
+                <li>
+                    <code>{ format!("{}  {}", format::timestamp(entry.at.time), entry.line) }</code>
+                    <span>{ entry.no_effect.as_deref() }</span>
+                </li>
             }) }
         </ul>
     }

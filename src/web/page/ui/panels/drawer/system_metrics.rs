@@ -30,13 +30,21 @@ pub fn time_series_chart(series: &TimeSeries, axis: &TimeAxis, playhead: f64) ->
     let legend = series.iter().enumerate().map(|(part, description)| {
         let count: u32 = buckets.iter().filter_map(|bar| bar.get(part)).sum();
         html! {
-            <li><svg class="chart" viewBox="0 0 10 10" aria-hidden="true"><path class={series_class(part)} d="M1 1h8v8h-8z" /></svg>{ description }<b>{ count }</b></li>
+            <li>
+                <svg class="chart" viewBox="0 0 10 10" aria-hidden="true">
+                    <path class={series_class(part)} d="M1 1h8v8h-8z" />
+                </svg>
+                { description }
+                <b>{ count }</b>
+            </li>
         }
     });
     html! {
         <figure>
             <figcaption class="section-header">{ title.as_str() }</figcaption>
-            { chart(title, format!("{max} / {}", format::duration(*bucket_width)), axis, html! { <>{ for shapes }{ playhead_line(playhead) }</> }) }
+            { chart(title, format!("{max} / {}", format::duration(*bucket_width)), axis, html! {
+                <>{ for shapes }{ playhead_line(playhead) }</>
+            }) }
             <ul class="chart-legend">{ for legend }</ul>
         </figure>
     }
@@ -66,7 +74,11 @@ fn table(table: &Table) -> Html {
         <div class="counter-table" tabindex="0">
             <table>
                 <caption>{ table.title.as_str() }</caption>
-                <thead><tr>{ for table.columns.iter().map(|column| html! { <th scope="col">{ column.as_str() }</th> }) }</tr></thead>
+                <thead>
+                    <tr>
+                        { for table.columns.iter().map(|column| html! { <th scope="col">{ column.as_str() }</th> }) }
+                    </tr>
+                </thead>
                 <tbody>{ for table.rows.iter().map(row) }</tbody>
             </table>
         </div>

@@ -10,7 +10,7 @@ use crate::model::intent::Intent;
 use crate::model::panel::Panel;
 use crate::ui::panels::about::system_manual_link;
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// A scenario and its system.
 type Entry<'c> = (&'c SystemInfo, &'c ScenarioInfo);
@@ -30,8 +30,15 @@ pub fn system_page(props: &GalleryProps, system: &SystemInfo) -> Html {
         <>
             <div class="gallery-header">
                 { picture(&system.name) }
-                <div><h3>{ system.title.as_str() }</h3><p>{ system.summary.as_str() }</p>{ system_manual_link(strings, system) }</div>
-                <button class="button-primary" title={strings.new_cluster_note} onclick={new_cluster}>{ icon("plus") }{ strings.new_cluster }</button>
+                <div>
+                    <h3>{ system.title.as_str() }</h3>
+                    <p>{ system.summary.as_str() }</p>
+                    { system_manual_link(strings, system) }
+                </div>
+                <button class="button-primary" title={strings.new_cluster_note} onclick={new_cluster}>
+                    { icon(Icon::Plus) }
+                    { strings.new_cluster }
+                </button>
             </div>
             { grouped(props, &entries, false) }
         </>
@@ -86,11 +93,16 @@ fn scenario_list(props: &GalleryProps, entries: &[Entry<'_>], names_system: bool
     let item = |(system, scenario): &Entry<'_>| {
         let is_current = props.current.as_ref().is_some_and(|open| open.0 == system.name && open.1 == scenario.name);
         html! {
-            <li><button aria-current={is_current.then_some("true")} onclick={open_intent(system, &scenario.name).on_click(&props.on_intent)}>
-                <b>{ scenario.title.as_str() }</b>
-                if names_system { <em>{ system.title.as_str() }</em> }
-                <small>{ with_code(&scenario.caption) }</small>
-            </button></li>
+            <li>
+                <button
+                    aria-current={is_current.then_some("true")}
+                    onclick={open_intent(system, &scenario.name).on_click(&props.on_intent)}
+                >
+                    <b>{ scenario.title.as_str() }</b>
+                    if names_system { <em>{ system.title.as_str() }</em> }
+                    <small>{ with_code(&scenario.caption) }</small>
+                </button>
+            </li>
         }
     };
     html! { <ul class="scenarios">{ for entries.iter().map(item) }</ul> }

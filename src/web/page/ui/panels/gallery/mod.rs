@@ -19,7 +19,7 @@ use yew::{
 
 use super::top_bar::cap_url;
 use crate::model::intent::Intent;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub struct GalleryProps {
@@ -97,7 +97,10 @@ pub fn Gallery(props: &GalleryProps) -> Html {
         Callback::from(move |next| page.set(next))
     };
     let back = html! {
-        <button class="button-plain gallery-back" onclick={on_page.reform(|_| Page::Front)}>{ icon("back") }{ strings.gallery_back }</button>
+        <button class="button-plain gallery-back" onclick={on_page.reform(|_| Page::Front)}>
+            { icon(Icon::Back) }
+            { strings.gallery_back }
+        </button>
     };
     let body = match *page {
         _ if !query.trim().is_empty() => search_results(props, search(catalog, &query)),
@@ -107,7 +110,14 @@ pub fn Gallery(props: &GalleryProps) -> Html {
     };
     html! {
         <>
-            <input type="search" class="gallery-search" placeholder={strings.find_scenario_hint} aria-label={strings.find_scenario} oninput={on_input} onkeydown={on_key} />
+            <input
+                type="search"
+                class="gallery-search"
+                placeholder={strings.find_scenario_hint}
+                aria-label={strings.find_scenario}
+                oninput={on_input}
+                onkeydown={on_key}
+            />
             <div class="gallery" tabindex="-1" ref={content}>{ body }</div>
         </>
     }
@@ -118,9 +128,12 @@ fn front_page(props: &GalleryProps, on_page: &Callback<Page>) -> Html {
     let featured = (0..=u8::MAX).map_while(|rank| scenarios(catalog).find(|(_, found)| found.featured == Some(rank)));
     let featured = featured.map(|(system, scenario)| {
         html! {
-            <li><button onclick={open_intent(system, &scenario.name).on_click(on_intent)}>
-                { picture(&system.name) }<span><b>{ scenario.title.as_str() }</b><small>{ system.title.as_str() }</small></span>
-            </button></li>
+            <li>
+                <button onclick={open_intent(system, &scenario.name).on_click(on_intent)}>
+                    { picture(&system.name) }
+                    <span><b>{ scenario.title.as_str() }</b><small>{ system.title.as_str() }</small></span>
+                </button>
+            </li>
         }
     });
     let tile = |page: Page, picture_name: &str, title: &str, count: usize, is_current: bool| {
@@ -156,7 +169,13 @@ fn front_page(props: &GalleryProps, on_page: &Callback<Page>) -> Html {
             <h3>{ strings.gallery_topics }</h3>
             <ul class="tiles">
                 <>{ for topics }</>
-                <li><a href={cap_url()}>{ picture("cap") }<b>{ strings.cap_comparison }</b><small>{ strings.cap_tile_note }</small></a></li>
+                <li>
+                    <a href={cap_url()}>
+                        { picture("cap") }
+                        <b>{ strings.cap_comparison }</b>
+                        <small>{ strings.cap_tile_note }</small>
+                    </a>
+                </li>
             </ul>
         </>
     }

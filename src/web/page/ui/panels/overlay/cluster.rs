@@ -7,7 +7,7 @@ use yew::{Callback, Html, html};
 use super::OverlayProps;
 use crate::model::intent::Intent;
 use crate::ui::panels::experiments::{ExperimentStrings, experiment_buttons};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::stepped_slider::{latency_slider, loss_slider};
 
 /// A larger cluster offers to remove only its last servers.
@@ -15,16 +15,16 @@ const MAX_REMOVE_BUTTONS: usize = 13;
 
 string_table! {
     struct ClusterStrings {
-        servers: "Servers: {}", "服务器：{}";
+        servers(1): "Servers: {}", "服务器：{}";
         add_server: "Add a server", "添加服务器";
         remove: "Remove", "移除";
-        remove_node: "Remove {}", "移除 {}";
+        remove_node(1): "Remove {}", "移除 {}";
         keeps_running: "A membership change, while the cluster keeps running.", "在线成员变更，集群持续运行。";
         restarts:
             "The run restarts with the new size and replays your actions: this model has no membership change.",
             "此模型不支持成员变更：将以新的规模重新运行，并重放你的操作。";
         is_fixed: "The number of servers is fixed here.", "此处的服务器数量是固定的。";
-        clients: "Clients: {}", "客户端：{}";
+        clients(1): "Clients: {}", "客户端：{}";
         add_client: "Add a client", "添加客户端";
         network: "Whole network", "整个网络";
         too_large: "In a cluster this large, set latency and loss under Options.", "集群较大，请在“选项”中设置延迟和丢包。";
@@ -92,7 +92,7 @@ fn server_section(own: &ClusterStrings, controls: &ClusterControls, on_intent: &
 
 fn add_button(label: &'static str, procedure: Procedure, on_intent: &Callback<Intent>) -> Html {
     let onclick = Intent::Perform(procedure).on_click(on_intent);
-    html! { <button class="button-outlined" {onclick}>{ icon("plus") }{ label }</button> }
+    html! { <button class="button-outlined" {onclick}>{ icon(Icon::Plus) }{ label }</button> }
 }
 
 fn network_section(strings: &Strings, faults: NetworkFaults, on_intent: &Callback<Intent>) -> Html {

@@ -80,12 +80,21 @@ pub fn CommandForm(props: &CommandFormProps) -> Html {
             <form onsubmit={submit}>
                 <label for="command">{ strings.command_hint }</label>
                 <div class="input-row">
-                    <input id="command" ref={field.clone()} placeholder={request} autocapitalize="off" autocomplete="off" spellcheck="false" />
+                    <input
+                        id="command"
+                        ref={field.clone()}
+                        placeholder={request}
+                        autocapitalize="off"
+                        autocomplete="off"
+                        spellcheck="false"
+                    />
                     <button class="button-primary">{ strings.send }</button>
                 </div>
             </form>
             <div class="command-examples" role="group" aria-label={own.examples}>{ for examples.map(example) }</div>
-            if let Some(diagnostic) = line_error.as_ref().or(diagnostic.as_ref()) { { diagnostic_view(strings, diagnostic) } }
+            if let Some(diagnostic) = line_error.as_ref().or(diagnostic.as_ref()) {
+                { diagnostic_view(strings, diagnostic) }
+            }
         </>
     }
 }

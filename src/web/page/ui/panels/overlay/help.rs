@@ -29,7 +29,11 @@ pub fn Help(props: &HelpProps) -> Html {
             </dl>
             <p class="muted">{ strings.keys_note }</p>
             <h3>{ strings.glossary }</h3>
-            <dl class="term-list">{ for glossary.entries().map(|(term, definition)| html! { <><dt>{ term }</dt><dd>{ definition }</dd></> }) }</dl>
+            <dl class="term-list">
+                { for glossary.entries().map(|(term, definition)| html! {
+                    <><dt>{ term }</dt><dd>{ definition }</dd></>
+                }) }
+            </dl>
         </>
     }
 }

@@ -46,15 +46,32 @@ pub fn IncidentEditor(props: &IncidentEditorProps) -> Html {
     html! {
         <>
             <p class="muted">{ strings.incident_note }</p>
-            <label class="option"><span>{ strings.incident_title }</span><Field value={AttrValue::from(shown_title)} on_submit={rename} /></label>
+            <label class="option">
+                <span>{ strings.incident_title }</span>
+                <Field value={AttrValue::from(shown_title)} on_submit={rename} />
+            </label>
             <form onsubmit={add}>
                 <label for="incident-note">{ strings.note_here }</label>
-                <div class="input-row"><input id="incident-note" value={(*note).clone()} oninput={on_input} autocomplete="off" /><button class="button-outlined">{ strings.add_note }</button></div>
+                <div class="input-row">
+                    <input id="incident-note" value={(*note).clone()} oninput={on_input} autocomplete="off" />
+                    <button class="button-outlined">{ strings.add_note }</button>
+                </div>
             </form>
-            <ol class="note-list">{ for notes.map(|mark| html! {
-                <li><button class="jump-button" onclick={Intent::Seek(mark.at).on_click(on_intent)}><code>{ format!("{} s", format::timestamp(mark.at.time)) }</code><span>{ mark.text.replace('`', "") }</span></button></li>
-            }) }</ol>
-            <div class="dialog-actions"><button class="button-primary" onclick={Intent::SaveIncident.on_click(on_intent)}>{ strings.save_report }</button></div>
+            <ol class="note-list">
+                { for notes.map(|mark| html! {
+                    <li>
+                        <button class="jump-button" onclick={Intent::Seek(mark.at).on_click(on_intent)}>
+                            <code>{ format!("{} s", format::timestamp(mark.at.time)) }</code>
+                            <span>{ mark.text.replace('`', "") }</span>
+                        </button>
+                    </li>
+                }) }
+            </ol>
+            <div class="dialog-actions">
+                <button class="button-primary" onclick={Intent::SaveIncident.on_click(on_intent)}>
+                    { strings.save_report }
+                </button>
+            </div>
         </>
     }
 }

@@ -29,11 +29,21 @@ pub fn menu(
     html! {
         <>
             if let Some(catalog) = catalog {
-                <Gallery {strings} catalog={catalog.clone()} current={view.map(open_scenario)} on_intent={on_intent.clone()} />
+                <Gallery
+                    {strings}
+                    catalog={catalog.clone()}
+                    current={view.map(open_scenario)}
+                    on_intent={on_intent.clone()}
+                />
             }
             if !is_side_by_side {
                 <div class="menu-footer">
-                    <button class="button-outlined" onclick={Intent::TogglePanel(Panel::Import(None)).on_click(on_intent)}>{ ImportStrings::of(strings).title }</button>
+                    <button
+                        class="button-outlined"
+                        onclick={Intent::TogglePanel(Panel::Import(None)).on_click(on_intent)}
+                    >
+                        { ImportStrings::of(strings).title }
+                    </button>
                     <a class="button-outlined" href={fragment::path() + "#both"}>{ strings.side_by_side }</a>
                 </div>
             }

@@ -38,7 +38,7 @@ use crate::model::shared_view::SharedView;
 use crate::platform::hooks::{use_focus_restore, use_media_query};
 use crate::ui::assess::{Assess, AssessStrings, setup_script};
 use crate::ui::live;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::qr::QrCode;
 
 #[derive(Properties, PartialEq)]
@@ -106,9 +106,21 @@ pub fn Overlay(props: &OverlayProps) -> Html {
         Intent::ClosePanel
     });
     html! {
-        <dialog class={format!("dialog {class}")} aria-label={title.clone()} tabindex="-1" ref={dialog} onclick={on_backdrop_click} oncancel={cancel}>
-            <div class="dialog-header"><h2>{ title }</h2><span class="spacer"></span>
-                <button class="button-plain" aria-label={strings.close} title="Esc" onclick={close}>{ icon("cross") }</button></div>
+        <dialog
+            class={format!("dialog {class}")}
+            aria-label={title.clone()}
+            tabindex="-1"
+            ref={dialog}
+            onclick={on_backdrop_click}
+            oncancel={cancel}
+        >
+            <div class="dialog-header">
+                <h2>{ title }</h2>
+                <span class="spacer"></span>
+                <button class="button-plain" aria-label={strings.close} title="Esc" onclick={close}>
+                    { icon(Icon::Cross) }
+                </button>
+            </div>
             <div class="dialog-body" tabindex={body_tabindex}>{ body }</div>
         </dialog>
     }
@@ -136,7 +148,9 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
         Panel::Presentation => (
             "presentation-dialog",
             strings.presentation.to_owned(),
-            html! { <PresentationEditor {strings} presentation={presentation.clone()} on_intent={on_intent.clone()} /> },
+            html! {
+                <PresentationEditor {strings} presentation={presentation.clone()} on_intent={on_intent.clone()} />
+            },
         ),
         Panel::Assess => {
             let report = view.as_ref().map(|view| {
@@ -147,7 +161,14 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
         Panel::Import(outcome) => crate::ui::import_dialog::import_dialog(strings, outcome.as_deref(), on_intent),
         Panel::Incident => {
             let editor = view.as_ref().map(|view| {
-                html! { <IncidentEditor {strings} view={view.clone()} title={incident_title.clone()} on_intent={on_intent.clone()} /> }
+                html! {
+                    <IncidentEditor
+                        {strings}
+                        view={view.clone()}
+                        title={incident_title.clone()}
+                        on_intent={on_intent.clone()}
+                    />
+                }
             });
             ("incident-dialog", strings.incident.to_owned(), editor.unwrap_or_default())
         }
@@ -171,7 +192,15 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
         Panel::ClientRequest => (
             "command-dialog",
             strings.command.to_owned(),
-            html! { <CommandForm {strings} catalog={catalog.clone()} view={view.clone()} diagnostic={diagnostic.clone()} on_intent={on_intent.clone()} /> },
+            html! {
+                <CommandForm
+                    {strings}
+                    catalog={catalog.clone()}
+                    view={view.clone()}
+                    diagnostic={diagnostic.clone()}
+                    on_intent={on_intent.clone()}
+                />
+            },
         ),
         Panel::Link(address) => (
             "link-dialog",
@@ -190,7 +219,10 @@ fn dialog_content(panel: &Panel, props: &OverlayProps) -> (&'static str, String,
             "link-dialog",
             strings.copy_state.to_owned(),
             html! {
-                <><p>{ strings.copy_text_by_hand }</p><textarea readonly=true rows="12" value={text.clone()} aria-label={strings.copy_state} /></>
+                <>
+                    <p>{ strings.copy_text_by_hand }</p>
+                    <textarea readonly=true rows="12" value={text.clone()} aria-label={strings.copy_state} />
+                </>
             },
         ),
     }

@@ -13,7 +13,7 @@ use crate::ui::panels::playback_controls::{
     RunUntil, drawer_tabs, measure_button, playback_mode_selector, scale_selector,
 };
 use crate::ui::panels::top_bar::cap_url;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::learn_link::learn_link;
 
 /// The playback and timeline settings that the phone's menu shows with Details.
@@ -25,7 +25,7 @@ pub struct TimeControls {
 }
 
 pub fn more_menu(props: &OverlayProps) -> Html {
-    let OverlayProps { strings, view, time_controls, drawer, is_narrow, on_intent, .. } = props;
+    let OverlayProps { strings, time_controls, is_narrow, on_intent, .. } = props;
     // The menu would hide the effect of these.
     let emit_and_close = {
         let on_intent = on_intent.clone();
@@ -34,43 +34,64 @@ pub fn more_menu(props: &OverlayProps) -> Html {
             on_intent.emit(Intent::ClosePanel);
         })
     };
-    let item = |symbol: &'static str, label: &'static str, key: Option<&'static str>, intent: Intent| {
+    let item = |symbol: Icon, label: &'static str, key: Option<&'static str>, intent: Intent| {
         html! {
             <button class="button-plain" onclick={intent.on_click(on_intent)}>
                 { icon(symbol) }{ label }if let Some(key) = key { <kbd aria-hidden="true" data-key={key}></kbd> }
             </button>
         }
     };
+
     html! {
         <>
             <div class="menu-group">
-                { item("sliders", strings.options, None, Intent::TogglePanel(Panel::Settings)) }
-                { item("check", AssessStrings::of(strings).assess, None, Intent::TogglePanel(Panel::Assess)) }
-                <a class="button-plain" href={cap_url()}>{ icon("cap") }{ strings.cap_comparison }</a>
+                { item(Icon::Sliders, strings.options, None, Intent::TogglePanel(Panel::Settings)) }
+                { item(Icon::Check, AssessStrings::of(strings).assess, None, Intent::TogglePanel(Panel::Assess)) }
+                <a class="button-plain" href={cap_url()}>{ icon(Icon::Cap) }{ strings.cap_comparison }</a>
                 if *is_narrow { { learn_link(strings, "button-plain") } }
             </div>
             <div class="menu-group">
-                { item("present", strings.present, Some("P"), Intent::TogglePresenting) }
-                { item("share", strings.embed_or_export, None, Intent::EmbedOrExport) }
-                { item("copy", strings.presentation, None, Intent::TogglePanel(Panel::Presentation)) }
-                { item("flag", strings.incident, None, Intent::TogglePanel(Panel::Incident)) }
+                { item(Icon::Present, strings.present, Some("P"), Intent::TogglePresenting) }
+                { item(Icon::Share, strings.embed_or_export, None, Intent::EmbedOrExport) }
+                { item(Icon::Copy, strings.presentation, None, Intent::TogglePanel(Panel::Presentation)) }
+                { item(Icon::Flag, strings.incident, None, Intent::TogglePanel(Panel::Incident)) }
             </div>
             <div class="menu-group">
-                <button class="button-plain" lang={strings.other().language_tag} onclick={Intent::ToggleLanguage.on_click(&emit_and_close)}>{ icon("language") }{ strings.other_language }</button>
-                <button class="button-plain" onclick={Intent::ToggleTheme.on_click(&emit_and_close)}>{ icon("theme") }{ strings.theme }</button>
-                { item("keyboard", strings.keys, Some("?"), Intent::TogglePanel(Panel::Shortcuts)) }
+                <button
+                    class="button-plain"
+                    lang={strings.other().language_tag}
+                    onclick={Intent::ToggleLanguage.on_click(&emit_and_close)}
+                >
+                    { icon(Icon::Language) }
+                    { strings.other_language }
+                </button>
+                <button class="button-plain" onclick={Intent::ToggleTheme.on_click(&emit_and_close)}>
+                    { icon(Icon::Theme) }
+                    { strings.theme }
+                </button>
+                { item(Icon::Keyboard, strings.keys, Some("?"), Intent::TogglePanel(Panel::Shortcuts)) }
             </div>
-            if let Some(TimeControls { speed, scale, cursors }) = *time_controls {
-                <div class="menu-footer">
-                    { drawer_tabs(strings, *drawer, on_intent) }
-                    { playback_mode_selector(strings, speed, on_intent) }
-                </div>
-                <div class="menu-footer">
-                    { scale_selector(strings, scale, &emit_and_close) }
-                    { measure_button(strings, view.as_ref(), cursors, html! { { strings.measure } }, &emit_and_close) }
-                    if let Some(view) = view { <RunUntil {strings} view={view.clone()} on_intent={emit_and_close.clone()} /> }
-                </div>
-            }
+            if let Some(controls) = *time_controls { { footer(props, controls, &emit_and_close) } }
+        </>
+    }
+}
+
+fn footer(props: &OverlayProps, controls: TimeControls, emit_and_close: &Callback<Intent>) -> Html {
+    let OverlayProps { strings, view, drawer, on_intent, .. } = props;
+    let TimeControls { speed, scale, cursors } = controls;
+    html! {
+        <>
+            <div class="menu-footer">
+                { drawer_tabs(strings, *drawer, on_intent) }
+                { playback_mode_selector(strings, speed, on_intent) }
+            </div>
+            <div class="menu-footer">
+                { scale_selector(strings, scale, emit_and_close) }
+                { measure_button(strings, view.as_ref(), cursors, html! { { strings.measure } }, emit_and_close) }
+                if let Some(view) = view {
+                    <RunUntil {strings} view={view.clone()} on_intent={emit_and_close.clone()} />
+                }
+            </div>
         </>
     }
 }

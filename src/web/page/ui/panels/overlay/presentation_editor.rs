@@ -9,7 +9,7 @@ use yew::{AttrValue, Callback, Html, Properties, TargetCast, component, html, us
 
 use crate::model::intent::{Intent, PresentationCommand};
 use crate::ui::widgets::field::Field;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub struct PresentationEditorProps {
@@ -39,17 +39,37 @@ pub fn PresentationEditor(props: &PresentationEditorProps) -> Html {
     html! {
         <>
             <p class="muted">{ strings.presentation_note }</p>
-            <label class="option"><span>{ strings.presentation_title }</span><Field value={AttrValue::from(presentation.title.clone())} on_submit={title} /></label>
+            <label class="option">
+                <span>{ strings.presentation_title }</span>
+                <Field value={AttrValue::from(presentation.title.clone())} on_submit={title} />
+            </label>
             <form onsubmit={add}>
                 <label for="speaker-note">{ strings.speaker_note }</label>
-                <div class="input-row"><input id="speaker-note" value={(*note).clone()} oninput={on_input} autocomplete="off" /><button class="button-primary">{ strings.add_slide }</button></div>
+                <div class="input-row">
+                    <input id="speaker-note" value={(*note).clone()} oninput={on_input} autocomplete="off" />
+                    <button class="button-primary">{ strings.add_slide }</button>
+                </div>
             </form>
-            <ol class="note-list">{ for presentation.scenes.iter().enumerate().map(|(index, item)| scene_item(index, item, strings, on_intent)) }</ol>
+            <ol class="note-list">
+                {
+                    for presentation
+                        .scenes
+                        .iter()
+                        .enumerate()
+                        .map(|(index, item)| scene_item(index, item, strings, on_intent))
+                }
+            </ol>
             if !presentation.scenes.is_empty() {
                 <div class="menu-footer">
-                    <button class="button-primary" onclick={on_command(PresentationCommand::Start)}>{ strings.start_presentation }</button>
-                    <button class="button-outlined" onclick={on_command(PresentationCommand::CopyLink)}>{ strings.copy_presentation }</button>
-                    <button class="button-outlined" onclick={on_command(PresentationCommand::OpenNotes)}>{ strings.notes_window }</button>
+                    <button class="button-primary" onclick={on_command(PresentationCommand::Start)}>
+                        { strings.start_presentation }
+                    </button>
+                    <button class="button-outlined" onclick={on_command(PresentationCommand::CopyLink)}>
+                        { strings.copy_presentation }
+                    </button>
+                    <button class="button-outlined" onclick={on_command(PresentationCommand::OpenNotes)}>
+                        { strings.notes_window }
+                    </button>
                 </div>
             }
         </>
@@ -70,8 +90,24 @@ fn scene_item(
         let position = PresentationStep { scene: index, stop: Some(nth) };
         html! {
             <li>
-                <button class="jump-button" onclick={Intent::Presentation(PresentationCommand::GoTo(position)).on_click(on_intent)}><code>{ format!("{} s", format::timestamp(at.time)) }</code><span>{ note }</span></button>
-                <button class="button-plain" aria-label={strings.remove_slide} title={strings.remove_slide} onclick={Intent::Presentation(PresentationCommand::RemoveStop { scene: index, stop: nth }).on_click(on_intent)}>{ icon("cross") }</button>
+                <button
+                    class="jump-button"
+                    onclick={Intent::Presentation(PresentationCommand::GoTo(position)).on_click(on_intent)}
+                >
+                    <code>{ format!("{} s", format::timestamp(at.time)) }</code>
+                    <span>{ note }</span>
+                </button>
+                <button
+                    class="button-plain"
+                    aria-label={strings.remove_slide}
+                    title={strings.remove_slide}
+                    onclick={
+                        Intent::Presentation(PresentationCommand::RemoveStop { scene: index, stop: nth })
+                            .on_click(on_intent)
+                    }
+                >
+                    { icon(Icon::Cross) }
+                </button>
             </li>
         }
     };

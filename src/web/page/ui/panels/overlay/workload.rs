@@ -43,19 +43,27 @@ pub fn WorkloadEditor(props: &WorkloadEditorProps) -> Html {
     let custom_interval = (!INTERVALS.contains(&interval.as_str())).then(|| (*interval).clone());
     html! {
         <>
-            <label class="option"><span>{ strings.workload_kind }<small>{ description.as_deref() }</small></span>
+            <label class="option">
+                <span>{ strings.workload_kind }<small>{ description.as_deref() }</small></span>
                 <select onchange={choose}>
                     <option value="" selected={kind.is_empty()}>{ strings.workload_none }</option>
-                    { for view.run.workloads.iter().map(|(name, _)| html! { <option value={name.clone()} selected={*name == *kind}>{ name }</option> }) }
+                    { for view.run.workloads.iter().map(|(name, _)| html! {
+                        <option value={name.clone()} selected={*name == *kind}>{ name }</option>
+                    }) }
                 </select>
             </label>
-            <label class="option"><span>{ strings.workload_every }</span>
+            <label class="option">
+                <span>{ strings.workload_every }</span>
                 <select onchange={rate}>
                     { for custom_interval.iter().map(|own| html! { <option selected=true>{ own }</option> }) }
-                    { for INTERVALS.iter().map(|rate| html! { <option selected={*interval == *rate}>{ *rate }</option> }) }
+                    { for INTERVALS.iter().map(|rate| html! {
+                        <option selected={*interval == *rate}>{ *rate }</option>
+                    }) }
                 </select>
             </label>
-            <div class="dialog-actions"><button class="button-outlined" onclick={apply}>{ strings.workload_apply }</button></div>
+            <div class="dialog-actions">
+                <button class="button-outlined" onclick={apply}>{ strings.workload_apply }</button>
+            </div>
         </>
     }
 }

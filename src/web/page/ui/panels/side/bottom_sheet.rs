@@ -92,7 +92,16 @@ pub fn SheetHandle(props: &SheetHandleProps) -> Html {
     });
     let expanded = if height == SheetHeight::Collapsed { "false" } else { "true" };
     html! {
-        <button class="sheet-handle" onpointerdown={on_down} onpointerup={on_up} onclick={on_click} aria-label={strings.bottom_sheet} aria-expanded={expanded}><i></i></button>
+        <button
+            class="sheet-handle"
+            onpointerdown={on_down}
+            onpointerup={on_up}
+            onclick={on_click}
+            aria-label={strings.bottom_sheet}
+            aria-expanded={expanded}
+        >
+            <i></i>
+        </button>
     }
 }
 

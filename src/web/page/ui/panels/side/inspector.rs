@@ -26,7 +26,7 @@ use crate::model::trace_cache::operation::OperationTrace;
 use crate::ui::panels::log_cells::{LogCells, lost_writes};
 use crate::ui::widgets::glossary_text::GlossaryText;
 use crate::ui::widgets::glyphs::message_glyph;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn inspector(
     strings: &'static Strings,
@@ -77,14 +77,25 @@ pub fn headline(
     let frame = &view.frame;
     let title = match selection {
         Selection::Node(id) => frame.nodes.get(usize::from(id.0)).map(|node| node_title(node, strings)),
-        Selection::Link(a, b) => Some(
-            html! { <><strong>{ format!("{} – {}", node_name(frame, a), node_name(frame, b)) }</strong><span class="muted">{ strings.link }</span></> },
-        ),
+        Selection::Link(a, b) => Some(html! {
+            <>
+                <strong>{ format!("{} – {}", node_name(frame, a), node_name(frame, b)) }</strong>
+                <span class="muted">{ strings.link }</span>
+            </>
+        }),
         Selection::Zone(index) => frame.zones.get(usize::from(index)).map(|zone| {
-            html! { <><strong>{ zone_title(zone, strings) }</strong><span class="muted">{ fill(strings.node_count, &[&zone.members.len()]) }</span></> }
+            html! {
+                <>
+                    <strong>{ zone_title(zone, strings) }</strong>
+                    <span class="muted">{ fill(strings.node_count, &[&zone.members.len()]) }</span>
+                </>
+            }
         }),
         Selection::Group(group) => Some(html! {
-            <><strong>{ fill(strings.node_count, &[&group.len()]) }</strong><span class="muted">{ node_names(frame, &group.iter().collect::<Vec<_>>()) }</span></>
+            <>
+                <strong>{ fill(strings.node_count, &[&group.len()]) }</strong>
+                <span class="muted">{ node_names(frame, &group.iter().collect::<Vec<_>>()) }</span>
+            </>
         }),
         Selection::Operation(id) => {
             find_operation(frame, operation_trace, id).map(|operation| operation_title(frame, &operation, strings))
@@ -97,8 +108,18 @@ pub fn headline(
     };
     html! {
         <div class="inspector-header">
-            { title }<span class="spacer"></span>{ why_button(strings, selection, on_intent) }{ copy_button(strings, selection, on_intent) }
-            <button class="button-plain" aria-label={strings.deselect} title={format!("{} (Esc)", strings.deselect)} onclick={Intent::Select(None).on_click(on_intent)}>{ icon("cross") }</button>
+            { title }
+            <span class="spacer"></span>
+            { why_button(strings, selection, on_intent) }
+            { copy_button(strings, selection, on_intent) }
+            <button
+                class="button-plain"
+                aria-label={strings.deselect}
+                title={format!("{} (Esc)", strings.deselect)}
+                onclick={Intent::Select(None).on_click(on_intent)}
+            >
+                { icon(Icon::Cross) }
+            </button>
         </div>
     }
 }
@@ -110,7 +131,14 @@ fn why_button(strings: &'static Strings, selection: Selection, on_intent: &Callb
         _ => return Html::default(),
     };
     html! {
-        <button class="button-plain" aria-label={strings.explain_selection} title={strings.explain_selection} onclick={Intent::AskWhy(Some(question)).on_click(on_intent)}>{ icon("why") }</button>
+        <button
+            class="button-plain"
+            aria-label={strings.explain_selection}
+            title={strings.explain_selection}
+            onclick={Intent::AskWhy(Some(question)).on_click(on_intent)}
+        >
+            { icon(Icon::Why) }
+        </button>
     }
 }
 
@@ -118,7 +146,14 @@ fn why_button(strings: &'static Strings, selection: Selection, on_intent: &Callb
 fn copy_button(strings: &'static Strings, selection: Selection, on_intent: &Callback<Intent>) -> Html {
     let Selection::Node(id) = selection else { return Html::default() };
     html! {
-        <button class="button-plain" aria-label={strings.copy_state} title={strings.copy_state} onclick={Intent::CopyNodeState(id).on_click(on_intent)}>{ icon("copy") }</button>
+        <button
+            class="button-plain"
+            aria-label={strings.copy_state}
+            title={strings.copy_state}
+            onclick={Intent::CopyNodeState(id).on_click(on_intent)}
+        >
+            { icon(Icon::Copy) }
+        </button>
     }
 }
 
@@ -126,19 +161,25 @@ fn node_title(node: &NodeFrame, strings: &Strings) -> Html {
     let view = &node.view;
     let crown = match view.role_style {
         RoleStyle::Leader => {
-            html! { <span class={format!("crown epoch-text-{}", tint_index(view.epoch))}>{ icon("crown") }</span> }
+            html! { <span class={format!("crown epoch-text-{}", tint_index(view.epoch))}>{ icon(Icon::Crown) }</span> }
         }
         RoleStyle::UnconfirmedLeader => {
-            html! { <span class={format!("crown epoch-text-{}", tint_index(view.epoch))}>{ icon("crown-hollow") }</span> }
+            html! {
+                <span class={format!("crown epoch-text-{}", tint_index(view.epoch))}>{ icon(Icon::CrownHollow) }</span>
+            }
         }
         _ => Html::default(),
     };
     html! {
         <>
-            { crown }<strong>{ &node.name }</strong>
+            { crown }
+            <strong>{ &node.name }</strong>
             <span class="muted"><GlossaryText text={role_with_detail(node, strings)} /></span>
             if let Some(epoch) = view.epoch {
-                <span class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }if view.has_stale_epoch { { " ▼" } }</span>
+                <span class={format!("epoch-chip epoch-{}", tint_index(Some(epoch)))}>
+                    { epoch_label(epoch) }
+                    if view.has_stale_epoch { { " ▼" } }
+                </span>
             }
         </>
     }
@@ -159,14 +200,29 @@ fn node_body(frame: &Frame, node: &NodeFrame, strings: &'static Strings, on_inte
         frame.operations.iter().filter(|operation| operation.id.client == node.id).collect();
     html! {
         <>
-            if let Some(log) = &view.log { <LogCells key={node.name.clone()} {strings} log={log.clone()} lost_writes={lost_writes(frame)} max_cells={6} at={frame.at} /> }
+            if let Some(log) = &view.log {
+                <LogCells
+                    key={node.name.clone()}
+                    {strings}
+                    log={log.clone()}
+                    lost_writes={lost_writes(frame)}
+                    max_cells={6}
+                    at={frame.at}
+                />
+            }
             { unblock_hints(frame, node.id, None, strings) }
             { for view.queues.iter().map(|queue| queue_row(queue, frame.at.time, strings)) }
             { for view.beliefs.iter().map(|belief| belief_row(belief, frame.at.time, strings)) }
             { thread_list(&view.threads, strings) }
             { for view.tallies.iter().map(|tally| tally_row(frame, tally, strings)) }
-            if !view.gauges.is_empty() { <ul class="gauges">{ for view.gauges.iter().map(|gauge| gauge_row(gauge, frame.at.time, strings)) }</ul> }
-            if !operations.is_empty() { <ul class="operations">{ for operations.iter().rev().take(6).map(|operation| operation_row(operation, on_intent)) }</ul> }
+            if !view.gauges.is_empty() {
+                <ul class="gauges">{ for view.gauges.iter().map(|gauge| gauge_row(gauge, frame.at.time, strings)) }</ul>
+            }
+            if !operations.is_empty() {
+                <ul class="operations">
+                    { for operations.iter().rev().take(6).map(|operation| operation_row(operation, on_intent)) }
+                </ul>
+            }
             { definition_list(view.rows.iter().cloned().chain(host_rows(node, strings))) }
         </>
     }
@@ -194,11 +250,20 @@ fn queue_row(queue: &LockView, now: Time, strings: &Strings) -> Html {
     let holders: Vec<String> = holders.collect();
     html! {
         <section class="wait-queue" aria-label={fill(strings.lock_of, &[&queue.resource])}>
-            <p><b>{ fill(strings.lock_of, &[&queue.resource]) }</b>{ " " }{ if holders.is_empty() { strings.lock_free.to_string() } else { holders.join("; ") } }</p>
+            <p>
+                <b>{ fill(strings.lock_of, &[&queue.resource]) }</b>
+                { " " }
+                { if holders.is_empty() { strings.lock_free.to_string() } else { holders.join("; ") } }
+            </p>
             if !queue.waiters.is_empty() {
-                <ol>{ for queue.waiters.iter().map(|waiter| html! {
-                    <li>{ &waiter.name }if let Some(left) = time_left(&waiter.gauge) { <small>{ left }</small> }</li>
-                }) }</ol>
+                <ol>
+                    { for queue.waiters.iter().map(|waiter| html! {
+                        <li>
+                            { &waiter.name }
+                            if let Some(left) = time_left(&waiter.gauge) { <small>{ left }</small> }
+                        </li>
+                    }) }
+                </ol>
             }
         </section>
     }
@@ -212,8 +277,11 @@ fn belief_row(belief: &BelievedLock, now: Time, strings: &Strings) -> Html {
     };
     let until = belief.gauge.as_ref().map(|gauge| duration(gauge.ends_at.since(now)));
     html! {
-        <p class="lock-belief"><b>{ verb }</b>{ format!(" {} {}", belief.resource, belief.token.as_deref().unwrap_or_default()) }
-            if let Some(until) = until { <small>{ until }</small> }</p>
+        <p class="lock-belief">
+            <b>{ verb }</b>
+            { format!(" {} {}", belief.resource, belief.token.as_deref().unwrap_or_default()) }
+            if let Some(until) = until { <small>{ until }</small> }
+        </p>
     }
 }
 
@@ -231,7 +299,13 @@ fn host_rows(node: &NodeFrame, strings: &Strings) -> Vec<Row> {
 }
 
 pub fn definition_list(rows: impl Iterator<Item = Row>) -> Html {
-    html! { <dl class="detail-list">{ for rows.map(|row| html! { <div><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></div> }) }</dl> }
+    html! {
+        <dl class="detail-list">
+            { for rows.map(|row| html! {
+                <div><dt><GlossaryText text={row.label.to_string()} /></dt><dd>{ row.value.as_str() }</dd></div>
+            }) }
+        </dl>
+    }
 }
 
 /// A vote count: the granted votes first, with a mark at the quorum size.
@@ -240,18 +314,34 @@ fn tally_row(frame: &Frame, tally: &Tally, strings: &Strings) -> Html {
     let mut votes = tally.votes.iter().copied().collect_vec();
     votes.sort_by_key(|(_, vote)| vote_order(*vote));
     let quorum_label = fill(strings.votes_needed, &[&tally.needed]);
+
+    let items = votes.iter().enumerate().map(|(i, (id, vote))| {
+        let class = match vote {
+            Vote::Granted => "granted",
+            Vote::Pending => "pending",
+            Vote::Rejected => "rejected",
+        };
+        html! {
+            <>
+                <li {class}><i></i>{ node_name(frame, *id) }</li>
+                if i + 1 == tally.needed as usize {
+                    <li
+                        class="quorum-mark"
+                        title={quorum_label.clone()}
+                        aria-label={quorum_label.clone()}
+                    ></li>
+                }
+            </>
+        }
+    });
+
     html! {
         <div class="vote-tally">
-            <div class="section-header"><span><GlossaryText text={tally.title.to_string()} /></span><span class="section-note">{ fill(strings.of, &[&granted, &votes.len()]) }</span></div>
-            <ul>{ for votes.iter().enumerate().map(|(i, (id, vote))| {
-                let class = match vote { Vote::Granted => "granted", Vote::Pending => "pending", Vote::Rejected => "rejected" };
-                html! {
-                    <>
-                        <li {class}><i></i>{ node_name(frame, *id) }</li>
-                        if i + 1 == tally.needed as usize { <li class="quorum-mark" title={quorum_label.clone()} aria-label={quorum_label.clone()}></li> }
-                    </>
-                }
-            }) }</ul>
+            <div class="section-header">
+                <span><GlossaryText text={tally.title.to_string()} /></span>
+                <span class="section-note">{ fill(strings.of, &[&granted, &votes.len()]) }</span>
+            </div>
+            <ul>{ for items }</ul>
         </div>
     }
 }
@@ -264,9 +354,17 @@ fn gauge_row(gauge: &Gauge, now: Time, strings: &Strings) -> Html {
         <li>
             <svg width="16" height="16" viewBox="0 0 16 16" aria-hidden="true">
                 <circle class="ring-track" cx="8" cy="8" r="6" />
-                <circle class="arc" cx="8" cy="8" r="6" transform="rotate(-90 8 8)" stroke-dasharray={format!("{:.2} {circumference}", fraction * circumference)} />
+                <circle
+                    class="arc"
+                    cx="8"
+                    cy="8"
+                    r="6"
+                    transform="rotate(-90 8 8)"
+                    stroke-dasharray={format!("{:.2} {circumference}", fraction * circumference)}
+                />
             </svg>
-            <span><GlossaryText text={gauge.label.to_string()} /></span><span class="detail-value">{ fill(strings.in_duration, &[&duration(left)]) }</span>
+            <span><GlossaryText text={gauge.label.to_string()} /></span>
+            <span class="detail-value">{ fill(strings.in_duration, &[&duration(left)]) }</span>
         </li>
     }
 }
@@ -316,8 +414,13 @@ fn direction_status(direction: &LinkDirection, strings: &Strings) -> String {
 fn message_title(frame: &Frame, message: &InFlightMessage, strings: &Strings) -> Html {
     let ends = fill(strings.from_to, &[&node_name(frame, message.from), &node_name(frame, message.to)]);
     html! {
-        <><span class={format!("message-glyph epoch-text-{}", tint_index(message.view.epoch))}>{ message_glyph(message.view.shape, message.view.fill) }</span>
-        <strong class="mono">{ &message.view.label }</strong><span class="muted">{ ends }</span></>
+        <>
+            <span class={format!("message-glyph epoch-text-{}", tint_index(message.view.epoch))}>
+                { message_glyph(message.view.shape, message.view.fill) }
+            </span>
+            <strong class="mono">{ &message.view.label }</strong>
+            <span class="muted">{ ends }</span>
+        </>
     }
 }
 
@@ -335,7 +438,11 @@ fn message_body(message: &InFlightMessage, strings: &'static Strings, on_intent:
     html! {
         <>
             { definition_list(message.view.rows.iter().cloned().chain(details)) }
-            <p class="drawer-row"><button class="button-outlined" onclick={Intent::ExplainMessage(message.id).on_click(on_intent)}>{ strings.why }</button></p>
+            <p class="drawer-row">
+                <button class="button-outlined" onclick={Intent::ExplainMessage(message.id).on_click(on_intent)}>
+                    { strings.why }
+                </button>
+            </p>
         </>
     }
 }

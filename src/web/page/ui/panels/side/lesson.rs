@@ -11,7 +11,7 @@ use crate::model::panel::Panel;
 use crate::model::shared_view::{SharedView, is_opening};
 use crate::platform::fragment;
 use crate::ui::widgets::glossary_text::GlossaryText;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// Returns the lesson if the playhead has reached the end of the unedited scenario.
 pub fn finished_lesson(view: &View) -> Option<&Lesson> {
@@ -58,7 +58,7 @@ pub fn use_lesson_card(
     Some(html! {
         <div {class} role="note">
             <div>{ content }</div>
-            <button class="button-plain" aria-label={strings.dismiss} onclick={dismiss}>{ icon("cross") }</button>
+            <button class="button-plain" aria-label={strings.dismiss} onclick={dismiss}>{ icon(Icon::Cross) }</button>
         </div>
     })
 }
@@ -72,10 +72,18 @@ fn conclusion(strings: &Strings, view: &View, lesson: &Lesson, on_intent: &Callb
     };
     html! {
         <>
-            <p><b>{ strings.conclusion }{ strings.colon }</b><GlossaryText text={text.to_owned()} is_focusable=false /></p>
+            <p>
+                <b>{ strings.conclusion }{ strings.colon }</b>
+                <GlossaryText text={text.to_owned()} is_focusable=false />
+            </p>
             <div class="lesson-actions">
-                <button class="button-primary" title={next_label.clone()} onclick={next.on_click(on_intent)}><span>{ next_label }</span>{ icon("forward") }</button>
-                <button class="button-outlined" onclick={open(&view.run.scenario).on_click(on_intent)}>{ strings.watch_again }</button>
+                <button class="button-primary" title={next_label.clone()} onclick={next.on_click(on_intent)}>
+                    <span>{ next_label }</span>
+                    { icon(Icon::Forward) }
+                </button>
+                <button class="button-outlined" onclick={open(&view.run.scenario).on_click(on_intent)}>
+                    { strings.watch_again }
+                </button>
             </div>
         </>
     }

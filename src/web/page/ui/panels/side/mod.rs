@@ -110,8 +110,16 @@ pub fn SidePanel(props: &SidePanelProps) -> Html {
                         { action_row(strings, view, *selection, on_intent) }
                     }
                     <div class="scroll-area" tabindex="0" role="group" aria-label={strings.recent_events}>
-                        { why_section }{ inspected }{ lesson }{ outage }{ readout(strings, view, true) }{ board.clone() }
-                        { graph }{ waiting }{ ownership_sections(view, strings) }{ narration(strings, view, true, on_intent) }
+                        { why_section }
+                        { inspected }
+                        { lesson }
+                        { outage }
+                        { readout(strings, view, true) }
+                        { board.clone() }
+                        { graph }
+                        { waiting }
+                        { ownership_sections(view, strings) }
+                        { narration(strings, view, true, on_intent) }
                     </div>
                 </div>
             </aside>

@@ -28,7 +28,13 @@ pub fn find_operation(frame: &Frame, trace: Option<&OperationTrace>, id: Operati
 pub fn operation_title(frame: &Frame, operation: &OperationFrame, strings: &Strings) -> Html {
     let OperationFrame { id, outcome: result, .. } = operation;
     let status = format!("{}, {}", node_name(frame, id.client), outcome_text(*result, strings));
-    html! { <>{ outcome_glyph(*result) }<strong class="mono">{ &operation.request }</strong><span class="muted">{ status }</span></> }
+    html! {
+        <>
+            { outcome_glyph(*result) }
+            <strong class="mono">{ &operation.request }</strong>
+            <span class="muted">{ status }</span>
+        </>
+    }
 }
 
 pub fn operation_body(
@@ -96,9 +102,14 @@ fn caused_messages(
         };
         let ends = format!("{} → {}", node_name(frame, message.from), node_name(frame, message.to));
         html! {
-            <li key={message.entry}><button onclick={show_messages(message.entry, message.sent)}>
-                <span class="timestamp">{ timestamp(message.sent.time) }</span><span class="event-name">{ &message.name }</span><span>{ ends }</span><span class="detail-value">{ arrived }</span>
-            </button></li>
+            <li key={message.entry}>
+                <button onclick={show_messages(message.entry, message.sent)}>
+                    <span class="timestamp">{ timestamp(message.sent.time) }</span>
+                    <span class="event-name">{ &message.name }</span>
+                    <span>{ ends }</span>
+                    <span class="detail-value">{ arrived }</span>
+                </button>
+            </li>
         }
     };
     html! {
@@ -108,7 +119,9 @@ fn caused_messages(
             <ul>{ for sent[earlier..].iter().map(row) }</ul>
             <p class="drawer-row">
                 <button class="button-outlined" onclick={show_messages(last.number, last.at)}>{ strings.why }</button>
-                <button class="button-plain" onclick={Intent::OpenDrawer(DrawerView::History).on_click(on_intent)}>{ strings.view_history }</button>
+                <button class="button-plain" onclick={Intent::OpenDrawer(DrawerView::History).on_click(on_intent)}>
+                    { strings.view_history }
+                </button>
             </p>
         </section>
     }
@@ -118,8 +131,14 @@ fn caused_messages(
 pub fn operation_row(operation: &OperationFrame, on_intent: &Callback<Intent>) -> Html {
     let selection = Selection::Operation(operation.id);
     html! {
-        <li><button onclick={Intent::Select(Some(selection)).on_click(on_intent)}>{ outcome_glyph(operation.outcome) }<code>{ &operation.request }</code>
-            <span class="muted">{ operation.result.as_deref() }</span><span class="detail-value">{ format!("{} s", timestamp(operation.invoked_at)) }</span></button></li>
+        <li>
+            <button onclick={Intent::Select(Some(selection)).on_click(on_intent)}>
+                { outcome_glyph(operation.outcome) }
+                <code>{ &operation.request }</code>
+                <span class="muted">{ operation.result.as_deref() }</span>
+                <span class="detail-value">{ format!("{} s", timestamp(operation.invoked_at)) }</span>
+            </button>
+        </li>
     }
 }
 

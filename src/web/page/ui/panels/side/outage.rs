@@ -33,7 +33,11 @@ pub fn outages(strings: &'static Strings, frame: &Frame, what_ifs: &[WhatIf], on
     let (helpful, unhelpful): (Vec<&WhatIf>, Vec<&WhatIf>) =
         what_ifs.iter().partition(|what_if| matches!(what_if.outcome, HealOutcome::Recovers { .. }));
     let repairs = |what_ifs: &[&WhatIf]| {
-        html! { <ul class="outage-faults">{ for what_ifs.iter().map(|what_if| heal_row(strings, frame, what_if, on_intent)) }</ul> }
+        html! {
+            <ul class="outage-faults">
+                { for what_ifs.iter().map(|what_if| heal_row(strings, frame, what_if, on_intent)) }
+            </ul>
+        }
     };
     html! {
         <section class="outage">
@@ -43,7 +47,10 @@ pub fn outages(strings: &'static Strings, frame: &Frame, what_ifs: &[WhatIf], on
             if !helpful.is_empty() {
                 { repairs(&helpful) }
                 if !unhelpful.is_empty() {
-                    <details><summary>{ fill(strings.unhelpful_repairs, &[&unhelpful.len()]) }</summary>{ repairs(&unhelpful) }</details>
+                    <details>
+                        <summary>{ fill(strings.unhelpful_repairs, &[&unhelpful.len()]) }</summary>
+                        { repairs(&unhelpful) }
+                    </details>
                 }
             } else if !unhelpful.is_empty() {
                 { repairs(&unhelpful) }
@@ -70,7 +77,13 @@ fn heal_row(strings: &'static Strings, frame: &Frame, what_if: &WhatIf, on_inten
     html! {
         <li class={if helps { "helps" } else { "" }}>
             <span>{ with_code(&what_if.fault) }</span>
-            <button class="button-outlined" title={what_if.heal_command.clone()} onclick={Intent::RunCommand(what_if.heal_command.clone()).on_click(on_intent)}>{ action_label.unwrap_or(strings.heal) }</button>
+            <button
+                class="button-outlined"
+                title={what_if.heal_command.clone()}
+                onclick={Intent::RunCommand(what_if.heal_command.clone()).on_click(on_intent)}
+            >
+                { action_label.unwrap_or(strings.heal) }
+            </button>
             <span class="heal-effect">{ with_code(&result) }</span>
         </li>
     }
@@ -83,7 +96,16 @@ pub fn deadlines(strings: &'static Strings, frame: &Frame) -> Html {
     let row = |deadline: &&describe::Deadline| {
         let left = duration(deadline.ends_at.since(frame.at.time));
         html! {
-            <p title={deadline.option.as_ref().map(|option| format!("{}{}{option}", strings.deadline_option, strings.colon))}>{ fill(strings.deadline, &[&node_name(frame, deadline.node), &deadline.action, &left]) }</p>
+            <p
+                title={
+                    deadline
+                        .option
+                        .as_ref()
+                        .map(|option| format!("{}{}{option}", strings.deadline_option, strings.colon))
+                }
+            >
+                { fill(strings.deadline, &[&node_name(frame, deadline.node), &deadline.action, &left]) }
+            </p>
         }
     };
     html! { <>{ for next.iter().take(MAX_ROWS).map(row) }</> }

@@ -43,7 +43,14 @@ pub fn readout(strings: &'static Strings, view: &SharedView, is_narrow: bool) ->
             }
             if has_operations {
                 <table>
-                    <thead><tr><th title={counted_since}>{ operations_heading(strings, stats) }</th><th>{ strings.ok_count }</th><th>{ strings.failed_count }</th><th>{ strings.indeterminate_count }</th></tr></thead>
+                    <thead>
+                        <tr>
+                            <th title={counted_since}>{ operations_heading(strings, stats) }</th>
+                            <th>{ strings.ok_count }</th>
+                            <th>{ strings.failed_count }</th>
+                            <th>{ strings.indeterminate_count }</th>
+                        </tr>
+                    </thead>
                     <tbody>{ for stats.sides.iter().map(|side| side_row(view, side, strings)) }</tbody>
                 </table>
             }
@@ -70,7 +77,12 @@ pub fn call_counts(strings: &Strings, stats: &RunStats) -> Html {
 fn leader_row(strings: &Strings, view: &SharedView) -> Html {
     let (stats, terms) = (&view.frame.stats, leader_terms(view, strings));
     let Some((label, period)) = leaderless_period(view, strings) else {
-        return html! { <div class="leader-line"><span class="caption">{ terms.leader }</span><span>{ leader_name(view, strings) }</span></div> };
+        return html! {
+            <div class="leader-line">
+                <span class="caption">{ terms.leader }</span>
+                <span>{ leader_name(view, strings) }</span>
+            </div>
+        };
     };
     let (number, unit) = format::duration_parts(period);
     html! {
@@ -130,7 +142,10 @@ pub fn leader_name(view: &SharedView, strings: &Strings) -> Html {
     html! {
         <>
             { fill(strings.leads, &[&node_name(&view.frame, id)]) }
-            if let Some(epoch) = epoch { { strings.comma }<span class={format!("epoch-text-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span> }
+            if let Some(epoch) = epoch {
+                { strings.comma }
+                <span class={format!("epoch-text-{}", tint_index(Some(epoch)))}>{ epoch_label(epoch) }</span>
+            }
         </>
     }
 }
@@ -159,7 +174,13 @@ pub fn side_row(view: &SharedView, side: &PartitionSide, strings: &Strings) -> H
 
 fn phone_row(view: &SharedView, side: &PartitionSide, strings: &'static Strings) -> Html {
     let count = |kind: Outcome, count: u32, label: &'static str| {
-        html! { <span class={if count == 0 { "outcome-count zero" } else { "outcome-count" }}><span class="visually-hidden">{ label }</span>{ outcome_glyph(kind) }<b>{ count }</b></span> }
+        html! {
+            <span class={if count == 0 { "outcome-count zero" } else { "outcome-count" }}>
+                <span class="visually-hidden">{ label }</span>
+                { outcome_glyph(kind) }
+                <b>{ count }</b>
+            </span>
+        }
     };
     html! {
         <div class="summary-row">
@@ -185,7 +206,12 @@ fn write_ledger(strings: &'static Strings, view: &SharedView) -> Html {
     let newest = &shown[oldest.len().min(shown.len())..];
     html! {
         <div class="acked-writes">
-            <div class="section-header"><span>{ strings.replicas_per_write }</span><span class={if readout.lost_writes > 0 { "section-note violation-text" } else { "section-note" }}>{ note }</span></div>
+            <div class="section-header">
+                <span>{ strings.replicas_per_write }</span>
+                <span class={if readout.lost_writes > 0 { "section-note violation-text" } else { "section-note" }}>
+                    { note }
+                </span>
+            </div>
             <div class="write-squares">{ for oldest.into_iter().chain(newest).map(write_square) }</div>
         </div>
     }
@@ -265,7 +291,12 @@ pub fn wait_list(strings: &'static Strings, frame: &Frame, waits: &[WaitsFor]) -
     };
     html! {
         <section class="waits">
-            <div class="section-header"><span>{ strings.waiting }</span>if groups.len() > MAX_WAITS { <span class="section-note">{ fill(strings.of, &[&MAX_WAITS, &groups.len()]) }</span> }</div>
+            <div class="section-header">
+                <span>{ strings.waiting }</span>
+                if groups.len() > MAX_WAITS {
+                    <span class="section-note">{ fill(strings.of, &[&MAX_WAITS, &groups.len()]) }</span>
+                }
+            </div>
             { for groups.iter().take(MAX_WAITS).map(|group| html! { <p>{ with_code(&sentence(group)) }</p> }) }
             { deadlines(strings, frame) }
         </section>

@@ -8,7 +8,9 @@ pub fn thread_list(threads: &[ThreadView], strings: &Strings) -> Html {
     if threads.is_empty() {
         return Html::default();
     }
-    html! { <section class="programs" aria-label={strings.threads}>{ for threads.iter().map(thread_listing) }</section> }
+    html! {
+        <section class="programs" aria-label={strings.threads}>{ for threads.iter().map(thread_listing) }</section>
+    }
 }
 
 fn thread_listing(thread: &ThreadView) -> Html {
@@ -26,7 +28,10 @@ fn thread_listing(thread: &ThreadView) -> Html {
     };
     html! {
         <div class="program" role="group" aria-label={thread.title.clone()}>
-            <div class="section-header"><strong>{ &thread.title }</strong><span class="section-note">{ thread.state.as_str() }</span></div>
+            <div class="section-header">
+                <strong>{ &thread.title }</strong>
+                <span class="section-note">{ thread.state.as_str() }</span>
+            </div>
             if !thread.lines.is_empty() { <ol>{ for thread.lines.iter().enumerate().map(line) }</ol> }
         </div>
     }

@@ -9,7 +9,7 @@ use yew::{Callback, Html, html};
 use crate::model::intent::Intent;
 use crate::model::panel::DrawerView;
 use crate::ui::widgets::glossary_text::with_code;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// The state of a run in which no invariant is violated.
 #[derive(Debug, PartialEq)]
@@ -75,11 +75,17 @@ pub fn verdict_bar(strings: &'static Strings, frame: &Frame, on_intent: &Callbac
     if let Some((name, first)) = violated.min_by_key(|(_, violation)| violation.at) {
         return html! {
             <div class="verdict violated">
-                { icon("warning") }
+                { icon(Icon::Warning) }
                 <button onclick={Intent::Seek(first.at).on_click(on_intent)} title={first.message.to_string()}>
-                    <span class="verdict-headline">{ with_code(&first.message) }</span><span class="coverage">{ safety_summary(strings, frame) }</span>
+                    <span class="verdict-headline">{ with_code(&first.message) }</span>
+                    <span class="coverage">{ safety_summary(strings, frame) }</span>
                 </button>
-                <button class="button-outlined" onclick={Intent::AskWhy(Some(Question::Property(name.clone()))).on_click(on_intent)}>{ strings.why }</button>
+                <button
+                    class="button-outlined"
+                    onclick={Intent::AskWhy(Some(Question::Property(name.clone()))).on_click(on_intent)}
+                >
+                    { strings.why }
+                </button>
             </div>
         };
     }
@@ -94,8 +100,15 @@ pub fn verdict_bar(strings: &'static Strings, frame: &Frame, on_intent: &Callbac
         Health::Ok => ("verdict", "M5.2 9.4l2.6 2.7 5.1-5.8", safe.to_owned(), covered),
     };
     html! {
-        <button {class} title={detail.clone()} onclick={Intent::ToggleDrawer(DrawerView::Properties).on_click(on_intent)}>
-            <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true"><circle cx="9" cy="9" r="8.2" /><path d={symbol} /></svg>
+        <button
+            {class}
+            title={detail.clone()}
+            onclick={Intent::ToggleDrawer(DrawerView::Properties).on_click(on_intent)}
+        >
+            <svg width="18" height="18" viewBox="0 0 18 18" aria-hidden="true">
+                <circle cx="9" cy="9" r="8.2" />
+                <path d={symbol} />
+            </svg>
             <span><span class="verdict-headline">{ headline }</span><span class="coverage">{ detail }</span></span>
         </button>
     }

@@ -176,7 +176,13 @@ fn graph_svg(graph: &Graph, heading: &'static str, note: &str) -> Html {
                 by + BOX_HEIGHT_PX + 5.0
             )
         };
-        html! { <path class={if is_in_cycle { "wait-edge in-cycle" } else { "wait-edge" }} d={path} marker-end="url(#arrow-head)" /> }
+        html! {
+            <path
+                class={if is_in_cycle { "wait-edge in-cycle" } else { "wait-edge" }}
+                d={path}
+                marker-end="url(#arrow-head)"
+            />
+        }
     };
     let vertex = |(i, vertex): (usize, &Vertex)| {
         let (x, y) = corner(vertex);
@@ -184,9 +190,18 @@ fn graph_svg(graph: &Graph, heading: &'static str, note: &str) -> Html {
         let middle = x + box_width / 2.0;
         html! {
             <g {class}>
-                <rect x={x.to_string()} y={y.to_string()} width={box_width.to_string()} height={BOX_HEIGHT_PX.to_string()} rx="5" />
+                <rect
+                    x={x.to_string()}
+                    y={y.to_string()}
+                    width={box_width.to_string()}
+                    height={BOX_HEIGHT_PX.to_string()}
+                    rx="5"
+                />
                 <text class="name" x={middle.to_string()} y={(y + 18.5).to_string()}>{ &vertex.name }</text>
-                <text x={middle.to_string()} y={(y + 34.5).to_string()}>{ ellipsize(&vertex.status, (box_width / CHAR_WIDTH_PX) as usize) }<title>{ &vertex.status }</title></text>
+                <text x={middle.to_string()} y={(y + 34.5).to_string()}>
+                    { ellipsize(&vertex.status, (box_width / CHAR_WIDTH_PX) as usize) }
+                    <title>{ &vertex.status }</title>
+                </text>
             </g>
         }
     };
@@ -198,8 +213,25 @@ fn graph_svg(graph: &Graph, heading: &'static str, note: &str) -> Html {
     html! {
         <section class="wait-graph">
             <div class="section-header"><span>{ heading }</span><span class="section-note">{ note }</span></div>
-            <svg role="img" aria-label={edge_labels.join(", ")} viewBox={format!("0 0 {width} {height}")} style={format!("max-width:{width}px")}>
-                <defs><marker id="arrow-head" viewBox="0 0 8 8" refX="6" refY="4" markerWidth="7" markerHeight="7" orient="auto"><path d="M0 0.6 7 4 0 7.4z" /></marker></defs>
+            <svg
+                role="img"
+                aria-label={edge_labels.join(", ")}
+                viewBox={format!("0 0 {width} {height}")}
+                style={format!("max-width:{width}px")}
+            >
+                <defs>
+                    <marker
+                        id="arrow-head"
+                        viewBox="0 0 8 8"
+                        refX="6"
+                        refY="4"
+                        markerWidth="7"
+                        markerHeight="7"
+                        orient="auto"
+                    >
+                        <path d="M0 0.6 7 4 0 7.4z" />
+                    </marker>
+                </defs>
                 { for graph.edges.iter().map(arrow) }
                 { for graph.vertices.iter().enumerate().map(vertex) }
             </svg>

@@ -11,14 +11,14 @@ use yew::{Callback, Html, html};
 use crate::model::intent::Intent;
 use crate::model::why::WhyState;
 use crate::ui::widgets::glossary_text::{GlossaryText, with_code};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 string_table! {
     /// The strings that only this panel uses.
     struct WhyStrings {
-        temporary_because: "{}. This is temporary, and happens because {}.", "{}。这只是暂时的，原因是 {}。";
-        as_of: "at {} s", "{} 秒时";
-        explain_node: "Explain {} instead", "改为解释 {}";
+        temporary_because(2): "{}. This is temporary, and happens because {}.", "{}。这只是暂时的，原因是 {}。";
+        as_of(1): "at {} s", "{} 秒时";
+        explain_node(1): "Explain {} instead", "改为解释 {}";
         explain_status: "Explain the status instead", "改为解释集群状态";
         steps: "Step by step", "分步经过";
         replay: "Replay the steps", "重放这些步骤";
@@ -42,6 +42,7 @@ pub fn why_panel(
         }
         _ => None,
     };
+
     let head = match (&query.answer, query.is_finished) {
         (_, true) => Html::default(),
         (answer, false) => {
@@ -57,16 +58,33 @@ pub fn why_panel(
     html! {
         <section class="explanation" aria-label={strings.why}>
             <div class="inspector-header">
-                { icon("why") }<strong>{ strings.why }</strong>
-                if view.frame.at != query.at { <span class="muted">{ fill(own.as_of, &[&timestamp(query.at.time)]) }</span> }
-                <span class="spacer"></span>{ head }
-                if let Some((label, question)) = alternative.filter(|_| query.is_finished) {
-                    <button class="button-plain" onclick={Intent::AskWhy(Some(question)).on_click(on_intent)}>{ label }</button>
+                { icon(Icon::Why) }
+                <strong>{ strings.why }</strong>
+                if view.frame.at != query.at {
+                    <span class="muted">{ fill(own.as_of, &[&timestamp(query.at.time)]) }</span>
                 }
-                <button class="button-plain" aria-label={strings.close} title={strings.close} onclick={Intent::CloseWhy.on_click(on_intent)}>{ icon("cross") }</button>
+                <span class="spacer"></span>
+                { head }
+                if let Some((label, question)) = alternative.filter(|_| query.is_finished) {
+                    <button class="button-plain" onclick={Intent::AskWhy(Some(question)).on_click(on_intent)}>
+                        { label }
+                    </button>
+                }
+                <button
+                    class="button-plain"
+                    aria-label={strings.close}
+                    title={strings.close}
+                    onclick={Intent::CloseWhy.on_click(on_intent)}
+                >
+                    { icon(Icon::Cross) }
+                </button>
             </div>
-            if let Some(diagnostic) = &query.error { <p class="cause">{ format!("{}{}{}", diagnostic.message, strings.colon, diagnostic.hint) }</p> }
-            if let Some(answer) = &query.answer { { answer_view(strings, answer, query.is_finished, &view.run, on_intent) } }
+            if let Some(diagnostic) = &query.error {
+                <p class="cause">{ format!("{}{}{}", diagnostic.message, strings.colon, diagnostic.hint) }</p>
+            }
+            if let Some(answer) = &query.answer {
+                { answer_view(strings, answer, query.is_finished, &view.run, on_intent) }
+            }
         </section>
     }
 }
@@ -78,6 +96,66 @@ fn answer_view(
     run: &RunInfo,
     on_intent: &Callback<Intent>,
 ) -> Html {
+    html! {
+        <>
+            <div class="answer">
+                if let Some(mechanism) = answer.mechanism() {
+                    <p class="cause"><GlossaryText text={mechanism.to_string()} /></p>
+                }
+                <p class={answer.mechanism().is_none().then_some("cause")}>
+                    <GlossaryText text={cause_sentence(strings, answer)} />
+                </p>
+                if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
+            </div>
+            <div class="evidence">
+                <div>
+                    if !answer.steps.is_empty() {
+                        <h3 class="caption">{ WhyStrings::of(strings).steps }</h3>
+                        <ol class="explanation-steps">
+                            { for answer.steps.iter().map(|step| event_item(step.at, &step.text, on_intent)) }
+                        </ol>
+                    }
+                    if !answer.blockers.is_empty() { { blockers(strings, answer) } }
+                    { counterfactuals(strings, answer, is_over, on_intent) }
+                    if answer.steps.is_empty() && !answer.narrative.is_empty() {
+                        <h3 class="caption">{ strings.recent_events }</h3>
+                        <ol class="explanation-steps">
+                            {
+                                for answer
+                                    .narrative
+                                    .iter()
+                                    .map(|event| event_item(Position::at(event.at), &event.text, on_intent))
+                            }
+                        </ol>
+                    }
+                    { follow_up_buttons(strings, answer, run, on_intent) }
+                </div>
+            </div>
+        </>
+    }
+}
+
+/// The unmet requirements, each with the time since which it is unmet.
+fn blockers(strings: &Strings, answer: &Explanation) -> Html {
+    html! {
+        <ul class="blockers">
+            { for answer.blockers.iter().map(|missing| html! {
+                <li>
+                    if missing.description != answer.fact { { with_code(&missing.description) } }
+                    <span class="timestamp">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span>
+                </li>
+            }) }
+        </ul>
+    }
+}
+
+/// The counterfactual runs, grouped by their influence on the outcome.
+fn counterfactuals(
+    strings: &'static Strings,
+    answer: &Explanation,
+    is_over: bool,
+    on_intent: &Callback<Intent>,
+) -> Html {
     let [decisive, timing, others] = [Influence::Decisive, Influence::Timing, Influence::None]
         .map(|influence| answer.counterfactuals_with(influence).collect::<Vec<_>>());
     let names = |experiment: &Counterfactual| {
@@ -85,57 +163,59 @@ fn answer_view(
     };
     let experiment = |experiment: &&Counterfactual| {
         html! {
-            <li><button onclick={Intent::BranchWithout(experiment.without.clone()).on_click(on_intent)} title={strings.opens_a_branch}>
-                { icon("branch") }<span>{ with_code(&experiment.description) }</span>
-            </button></li>
+            <li>
+                <button
+                    onclick={Intent::BranchWithout(experiment.without.clone()).on_click(on_intent)}
+                    title={strings.opens_a_branch}
+                >
+                    { icon(Icon::Branch) }
+                    <span>{ with_code(&experiment.description) }</span>
+                </button>
+            </li>
         }
     };
+
     html! {
         <>
-        <div class="answer">
-            if let Some(mechanism) = answer.mechanism() { <p class="cause"><GlossaryText text={mechanism.to_string()} /></p> }
-            <p class={answer.mechanism().is_none().then_some("cause")}><GlossaryText text={cause_sentence(strings, answer)} /></p>
-            if let Some(outlook) = &answer.outlook { <p>{ with_code(outlook) }{ strings.full_stop }</p> }
-        </div>
-        <div class="evidence"><div>
-            if !answer.steps.is_empty() {
-                <h3 class="caption">{ WhyStrings::of(strings).steps }</h3>
-                <ol class="explanation-steps">{ for answer.steps.iter().map(|step| event_item(step.at, &step.text, on_intent)) }</ol>
+            if !decisive.is_empty() {
+                <h3 class="caption">{ strings.causes }</h3>
+                <ul class="counterfactuals">{ for decisive.iter().map(experiment) }</ul>
             }
-            if !answer.blockers.is_empty() {
-                <ul class="blockers">{ for answer.blockers.iter().map(|missing| html! {
-                    <li>if missing.description != answer.fact { { with_code(&missing.description) } }<span class="timestamp">{ fill(strings.since_time, &[&timestamp(missing.since)]) }</span></li>
-                }) }</ul>
-            }
-            if !decisive.is_empty() { <h3 class="caption">{ strings.causes }</h3><ul class="counterfactuals">{ for decisive.iter().map(experiment) }</ul> }
             if is_over && decisive.is_empty() { <p class="muted">{ strings.no_cause_found }</p> }
             if !timing.is_empty() {
                 <h3 class="caption">{ WhyStrings::of(strings).only_timing }</h3>
                 <ul class="counterfactuals">{ for timing.iter().map(experiment) }</ul>
             }
             if !others.is_empty() {
-                <details><summary>{ fill(strings.no_effect, &[&others.len()]) }</summary>
-                    <ul class="counterfactuals">{ for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }</ul>
+                <details>
+                    <summary>{ fill(strings.no_effect, &[&others.len()]) }</summary>
+                    <ul class="counterfactuals">
+                        { for others.iter().map(|experiment| html! { <li>{ with_code(&names(experiment)) }</li> }) }
+                    </ul>
                 </details>
             }
-            if answer.steps.is_empty() && !answer.narrative.is_empty() {
-                <h3 class="caption">{ strings.recent_events }</h3>
-                <ol class="explanation-steps">{ for answer.narrative.iter().map(|event| event_item(Position::at(event.at), &event.text, on_intent)) }</ol>
-            }
-            <p class="drawer-row">
-                if let Some(first) = answer.steps.first() {
-                    <button class="button-outlined" onclick={Intent::ReplayStory(first.at).on_click(on_intent)}>{ icon("play") }{ WhyStrings::of(strings).replay }</button>
-                }
-                if let Some(last) = answer.narrative.last() {
-                    <button class="button-outlined" onclick={Intent::ShowCause(Position::at(last.at)).on_click(on_intent)}>{ strings.view_diagram }</button>
-                }
-                if let Some((name, title)) = answer.related_scenario.as_ref().filter(|(name, _)| *name != run.scenario) {
-                    <button class="button-outlined" onclick={Intent::OpenScenario { system: run.system.clone(), name: name.clone() }.on_click(on_intent)}>{ fill(strings.related_scenario, &[title]) }</button>
-                }
-            </p>
-        </div></div>
         </>
     }
+}
+
+fn follow_up_buttons(strings: &Strings, answer: &Explanation, run: &RunInfo, on_intent: &Callback<Intent>) -> Html {
+    let button = |intent: Intent, content: Html| {
+        html! { <button class="button-outlined" onclick={intent.on_click(on_intent)}>{ content }</button> }
+    };
+
+    let replay = answer.steps.first().map(|first| {
+        button(Intent::ReplayStory(first.at), html! { <>{ icon(Icon::Play) }{ WhyStrings::of(strings).replay }</> })
+    });
+    let diagram = answer
+        .narrative
+        .last()
+        .map(|last| button(Intent::ShowCause(Position::at(last.at)), strings.view_diagram.into()));
+    let related = answer.related_scenario.as_ref().filter(|(name, _)| *name != run.scenario).map(|(name, title)| {
+        let open = Intent::OpenScenario { system: run.system.clone(), name: name.clone() };
+        button(open, fill(strings.related_scenario, &[title]).into())
+    });
+
+    html! { <p class="drawer-row">{ replay }{ diagram }{ related }</p> }
 }
 
 fn event_item(at: Position, text: &str, on_intent: &Callback<Intent>) -> Html {

@@ -28,7 +28,11 @@ pub fn acknowledged_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Ht
         paths[path_index(entry)].push_str(&format!("M{:.1} 8h{box_width:.1}v13h-{box_width:.1}z", x - box_width / 2.0));
         if has_room {
             let class = format!("write-label-{}", path_index(entry));
-            numbers.push(html! { <text {class} x={format!("{x:.1}")} y="18.4">{ if entry.is_lost { "✕".to_owned() } else { entry.replicas.to_string() } }</text> });
+            numbers.push(html! {
+                <text {class} x={format!("{x:.1}")} y="18.4">
+                    { if entry.is_lost { "✕".to_owned() } else { entry.replicas.to_string() } }
+                </text>
+            });
         }
         last = x;
     }
@@ -46,7 +50,9 @@ pub fn acknowledged_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Ht
     html! {
         <svg aria-hidden="true">
             <path class="ok" d={rest} />
-            { for paths.into_iter().enumerate().filter(|(_, path)| !path.is_empty()).map(|(i, path)| html! { <path class={format!("write-fill-{i}")} d={path} /> }) }
+            { for paths.into_iter().enumerate().filter(|(_, path)| !path.is_empty()).map(|(i, path)| html! {
+                <path class={format!("write-fill-{i}")} d={path} />
+            }) }
             { for numbers }
         </svg>
     }

@@ -100,7 +100,12 @@ pub fn branch_track<'a>(
         });
         let start = if fork.is_some() { lane.from + FORK_RADIUS_PX } else { lane.from };
         let path = format!("{}M{start:.1} {:.1}H{:.1}", fork.unwrap_or_default(), middle(row), lane.to);
-        html! { <><path {class} d={path} /><circle {class} cx={format!("{:.1}", lane.to)} cy={format!("{:.1}", middle(row))} r="2.6" /></> }
+        html! {
+            <>
+                <path {class} d={path} />
+                <circle {class} cx={format!("{:.1}", lane.to)} cy={format!("{:.1}", middle(row))} r="2.6" />
+            </>
+        }
     };
     let label = |row: usize| {
         let branch = lanes[row].branch;
@@ -121,8 +126,16 @@ pub fn branch_track<'a>(
         );
         let style = format!("{style};top:{:.1}px;height:{lane_height:.1}px", row as f64 * lane_height);
         html! {
-            <button {class} {style} title={branch_tooltip(branch, strings)} aria-pressed={if is_current { "true" } else { "false" }}
-                onclick={Intent::SwitchBranch(id).on_click(on_intent)}><b>{ branch_letter(number) }</b><span>{ name }</span></button>
+            <button
+                {class}
+                {style}
+                title={branch_tooltip(branch, strings)}
+                aria-pressed={if is_current { "true" } else { "false" }}
+                onclick={Intent::SwitchBranch(id).on_click(on_intent)}
+            >
+                <b>{ branch_letter(number) }</b>
+                <span>{ name }</span>
+            </button>
         }
     };
     html! {

@@ -16,9 +16,9 @@ const MIN_FAILURE_HEIGHT: f64 = 8.0;
 string_table! {
     pub struct CallStrings {
         calls: "Calls", "调用";
-        succeeded: "ok {}/s", "成功 {}/s";
-        failed: "failed {}/s", "失败 {}/s";
-        latency: "latency {}", "延迟 {}";
+        succeeded(1): "ok {}/s", "成功 {}/s";
+        failed(1): "failed {}/s", "失败 {}/s";
+        latency(1): "latency {}", "延迟 {}";
     }
 }
 

@@ -14,7 +14,7 @@ use crate::model::axis::TimeAxis;
 use crate::model::fault_edit::FaultSpan;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// A narrower bar has no label.
 const MIN_LABELED_WIDTH_PX: f64 = 34.0;
@@ -79,7 +79,9 @@ pub fn FaultTrack(props: &FaultTrackProps) -> Html {
         fault_bar(&editor, drag, margin + row_height * row as f64, row_height)
     };
     html! {
-        <div class="track faults" style={format!("--track-height:{height}px")}>{ for rows.into_iter().enumerate().map(bar) }</div>
+        <div class="track faults" style={format!("--track-height:{height}px")}>
+            { for rows.into_iter().enumerate().map(bar) }
+        </div>
     }
 }
 
@@ -106,12 +108,23 @@ fn fault_bar(editor: &FaultEditor, drag: Option<Drag>, top: f64, row_height: f64
     });
     html! {
         <>
-            <button {class} {style} title={title.clone()} aria-label={title} aria-description={strings.fault_keys}
-                aria-pressed={if is_selected { "true" } else { "false" }} disabled={!editor.is_editable()}
-                onpointerdown={editor.callback(FaultEditor::on_pointer_down)} onpointermove={editor.callback(FaultEditor::on_pointer_move)}
-                onpointerup={editor.callback(|editor, _| editor.finish_drag())} onpointercancel={editor.callback(|editor, _| editor.set_drag(None))}
-                onkeydown={editor.callback(FaultEditor::on_key)}>
-                if bar_width > MIN_LABELED_WIDTH_PX && row_height >= MIN_FAULT_ROW_PX { <span>{ fault_label(bar, strings) }</span> }
+            <button
+                {class}
+                {style}
+                title={title.clone()}
+                aria-label={title}
+                aria-description={strings.fault_keys}
+                aria-pressed={if is_selected { "true" } else { "false" }}
+                disabled={!editor.is_editable()}
+                onpointerdown={editor.callback(FaultEditor::on_pointer_down)}
+                onpointermove={editor.callback(FaultEditor::on_pointer_move)}
+                onpointerup={editor.callback(|editor, _| editor.finish_drag())}
+                onpointercancel={editor.callback(|editor, _| editor.set_drag(None))}
+                onkeydown={editor.callback(FaultEditor::on_key)}
+            >
+                if bar_width > MIN_LABELED_WIDTH_PX && row_height >= MIN_FAULT_ROW_PX {
+                    <span>{ fault_label(bar, strings) }</span>
+                }
             </button>
             { actions.unwrap_or_default() }
         </>
@@ -123,8 +136,13 @@ fn fault_actions(editor: &FaultEditor, caption: String, style: String) -> Html {
     html! {
         <div class="fault-actions" {style}>
             <span>{ caption }</span>
-            <button onclick={Intent::Seek(Position::at(editor.bar().from)).on_click(on_intent)}>{ strings.jump_to }</button>
-            <button onclick={editor.callback(|editor, _| editor.remove())}>{ icon("cross") }{ strings.remove_fault }</button>
+            <button onclick={Intent::Seek(Position::at(editor.bar().from)).on_click(on_intent)}>
+                { strings.jump_to }
+            </button>
+            <button onclick={editor.callback(|editor, _| editor.remove())}>
+                { icon(Icon::Cross) }
+                { strings.remove_fault }
+            </button>
         </div>
     }
 }

@@ -10,7 +10,7 @@ use yew::{Html, classes, html};
 use crate::model::axis::TimeAxis;
 use crate::model::shared_view::SharedView;
 use crate::ui::panels::leader_terms;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Strings) -> Html {
     let timeline = &view.timeline;
@@ -35,7 +35,7 @@ pub fn leader_bars(view: &SharedView, axis: &TimeAxis, width: f64, strings: &Str
             classes!("leader-bar", format!("epoch-{}", tint_index(bar.epoch)), bar.to.is_none().then_some("ongoing"));
         parts.push(html! {
             <div {class} style={axis.bar_style(bar.from, to)} title={format!("{leader} {epoch}")}>
-                if pixels > 64.0 { { icon("crown") } }
+                if pixels > 64.0 { { icon(Icon::Crown) } }
                 if pixels > 26.0 { <b>{ leader }</b> }
                 if pixels > 84.0 { <span>{ epoch }</span> }
             </div>

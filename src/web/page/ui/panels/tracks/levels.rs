@@ -27,7 +27,9 @@ pub fn step_chart(bars: &[&TrackInterval], end: Time, axis: &TimeAxis, width: f6
         }
         path.push_str(&format!("H{left:.1}V{y:.1}H{right:.1}"));
         if right - left > text_width(&bar.value.label) + 4.0 {
-            numbers.push(html! { <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ bar.value.label.as_str() }</text> });
+            numbers.push(html! {
+                <text x={format!("{:.1}", left + 3.0)} y={format!("{:.1}", y + 9.5)}>{ bar.value.label.as_str() }</text>
+            });
         }
         previous_end = to;
     }

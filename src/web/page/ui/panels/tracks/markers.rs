@@ -103,7 +103,13 @@ impl Flag<'_> {
         let to = self.mark.at;
         let title = format!("{} · {} s", self.label(), format::timestamp(to.time));
         html! {
-            <button class={self.class()} style={self.axis.left_style(to.time)} title={title.clone()} aria-label={title} onclick={Intent::Seek(to).on_click(on_intent)}>
+            <button
+                class={self.class()}
+                style={self.axis.left_style(to.time)}
+                title={title.clone()}
+                aria-label={title}
+                onclick={Intent::Seek(to).on_click(on_intent)}
+            >
                 { self.content() }
             </button>
         }

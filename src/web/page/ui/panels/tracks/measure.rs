@@ -9,7 +9,7 @@ use crate::model::axis::TimeAxis;
 use crate::model::cursors::Cursors;
 use crate::model::intent::Intent;
 use crate::runtime::driver::Driver;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub fn measurement(
     strings: &'static Strings,
@@ -35,10 +35,17 @@ pub fn measurement(
     html! {
         <div class="measure">
             <i class="measure-range" style={axis.bar_style(from, to)}></i>
-            <i class="measure-cursor" style={axis.left_style(from)}></i><i class="measure-cursor" style={axis.left_style(to)}></i>
+            <i class="measure-cursor" style={axis.left_style(from)}></i>
+            <i class="measure-cursor" style={axis.left_style(to)}></i>
             <div class="measure-result" style={style} role="status">
                 <span>{ if cursors.from == cursors.to { strings.measure_hint.to_owned() } else { summary } }</span>
-                <button class="button-plain" aria-label={strings.close} onclick={Intent::SetCursors(None).on_click(on_intent)}>{ icon("cross") }</button>
+                <button
+                    class="button-plain"
+                    aria-label={strings.close}
+                    onclick={Intent::SetCursors(None).on_click(on_intent)}
+                >
+                    { icon(Icon::Cross) }
+                </button>
             </div>
         </div>
     }

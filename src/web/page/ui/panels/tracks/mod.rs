@@ -80,6 +80,7 @@ pub fn Tracks(props: &TracksProps) -> Html {
     let now = view.frame.at.time;
     let axis = TimeAxis::new(*scale, timeline, now);
     let playhead = use_playhead(driver, &axis, &field, width);
+
     let is_measuring = cursors.is_some();
     let on_scrub = {
         let (axis, cursors) = (axis.clone(), *cursors);
@@ -95,6 +96,7 @@ pub fn Tracks(props: &TracksProps) -> Html {
     };
     let controls = if is_measuring { ".measure-result button" } else { "button, .fault-actions" };
     let ScrubHandlers { on_down, on_move, on_up } = use_scrubbing(&field, &axis, Some(controls), on_scrub);
+
     let shows_leader = has_leader_track(view);
     let shows_calls = view.frame.calls.is_some();
     let max_rows = if *is_narrow { MAX_PHONE_ROWS } else { MAX_ROWS };
@@ -109,11 +111,24 @@ pub fn Tracks(props: &TracksProps) -> Html {
         TrackHeights::available(shows_leader, actual.len() + levels.len() + usize::from(shows_calls), is_short_window);
     let heights = TrackHeights::new(available, assign_fault_rows(&timeline.faults).1, timeline.branches.len());
     let name_column = track_names(strings, view, shows_leader, &actual, &levels, heights);
+
+    let end = timeline.end.max(now);
+    let interval_tracks = actual
+        .iter()
+        .map(|(name, bars)| keyed_track(name, interval_bars(bars, end, |from, to| axis.bar_style(from, to))));
+    let level_tracks = levels.iter().map(|(name, bars)| keyed_track(name, step_chart(bars, end, &axis, width)));
+
     html! {
         <div class="tracks">
             if !*is_narrow { { name_column } }
-            <div class={if is_measuring { "track-area measuring" } else { "track-area" }} ref={field.clone()} onpointerdown={on_down} onpointermove={on_move}
-                onpointerup={on_up.clone()} onpointercancel={on_up}>
+            <div
+                class={if is_measuring { "track-area measuring" } else { "track-area" }}
+                ref={field.clone()}
+                onpointerdown={on_down}
+                onpointermove={on_move}
+                onpointerup={on_up.clone()}
+                onpointercancel={on_up}
+            >
                 { ruler(strings, &axis, *scale, width, timeline, now, on_intent) }
                 if shows_calls {
                     <div class="track intervals">{ call_chart(&timeline.calls, |time| axis.fraction_at(time)) }</div>
@@ -121,27 +136,44 @@ pub fn Tracks(props: &TracksProps) -> Html {
                 if shows_leader {
                     <div class="track leaders">{ leader_bars(view, &axis, width, strings) }</div>
                 }
-                { for actual.iter().map(|(name, bars)| html! {
-                    <div class="track intervals" key={name.clone()}>{ interval_bars(bars, timeline.end.max(now), |from, to| axis.bar_style(from, to)) }</div>
-                }) }
+                { for interval_tracks }
                 if !timeline.faults.is_empty() {
-                    <FaultTrack strings={*strings} view={view.clone()} axis={axis.clone()} width={width} height={heights.faults} selected={*fault} {is_measuring} field={field.clone()} on_intent={on_intent.clone()} />
+                    <FaultTrack
+                        strings={*strings}
+                        view={view.clone()}
+                        axis={axis.clone()}
+                        width={width}
+                        height={heights.faults}
+                        selected={*fault}
+                        {is_measuring}
+                        field={field.clone()}
+                        on_intent={on_intent.clone()}
+                    />
                 }
-                { for levels.iter().map(|(name, bars)| html! {
-                    <div class="track intervals" key={name.clone()}>{ step_chart(bars, timeline.end.max(now), &axis, width) }</div>
-                }) }
-                if has_writes(view) {
-                    <div class="track writes">
-                        if timeline.arrivals.is_empty() { { acknowledged_writes::acknowledged_writes(view, &axis, width) } } else { { resource_writes::resource_writes(view, &axis, width) } }
-                    </div>
-                }
+                { for level_tracks }
+                if has_writes(view) { { writes_track(view, &axis, width) } }
                 <div class="track markers">{ for markers(timeline, &axis, width, view.frame.at, on_intent) }</div>
-                if !*is_narrow && heights.lanes > 0 { { branch_track(timeline, heights, &axis, width, strings, on_intent) } }
+                if !*is_narrow && heights.lanes > 0 {
+                    { branch_track(timeline, heights, &axis, width, strings, on_intent) }
+                }
                 if let Some(cursors) = cursors { { measurement(strings, driver, &axis, *cursors, on_intent) } }
                 { playhead }
             </div>
         </div>
     }
+}
+
+fn keyed_track(name: &str, content: Html) -> Html {
+    html! { <div class="track intervals" key={name}>{ content }</div> }
+}
+
+fn writes_track(view: &SharedView, axis: &TimeAxis, width: f64) -> Html {
+    let writes = if view.timeline.arrivals.is_empty() {
+        acknowledged_writes::acknowledged_writes(view, axis, width)
+    } else {
+        resource_writes::resource_writes(view, axis, width)
+    };
+    html! { <div class="track writes">{ writes }</div> }
 }
 
 fn has_writes(view: &SharedView) -> bool {
@@ -163,9 +195,15 @@ fn track_names(
             <span class="ruler-spacer"></span>
             if view.frame.calls.is_some() { <span class="intervals">{ CallStrings::of(strings).calls }</span> }
             if shows_leader { <span>{ leader_terms(view, strings).leader }</span> }
-            { for actual.iter().map(|(name, _)| html! { <span class="intervals" title={name.clone()}>{ name }</span> }) }
-            if !view.timeline.faults.is_empty() { <span style={height_style(heights.faults)}>{ strings.track_faults }</span> }
-            { for levels.iter().map(|(name, _)| html! { <span class="intervals" title={name.clone()}>{ name }</span> }) }
+            { for actual.iter().map(|(name, _)| html! {
+                <span class="intervals" title={name.clone()}>{ name }</span>
+            }) }
+            if !view.timeline.faults.is_empty() {
+                <span style={height_style(heights.faults)}>{ strings.track_faults }</span>
+            }
+            { for levels.iter().map(|(name, _)| html! {
+                <span class="intervals" title={name.clone()}>{ name }</span>
+            }) }
             if has_writes(view) { <span>{ resource_writes::track_title(view, strings) }</span> }
             <span class="markers">{ strings.track_markers }</span>
             if heights.lanes > 0 { <span style={height_style(heights.branches)}>{ strings.track_branches }</span> }

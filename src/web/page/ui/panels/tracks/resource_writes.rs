@@ -43,7 +43,13 @@ pub fn resource_writes(view: &SharedView, axis: &TimeAxis, width: f64) -> Html {
         squares.push(html! {
             <g {class}>
                 <title>{ title }</title>
-                <rect x={format!("{:.1}", x - box_width / 2.0)} y="7" width={format!("{box_width:.1}")} height="16" rx="3" />
+                <rect
+                    x={format!("{:.1}", x - box_width / 2.0)}
+                    y="7"
+                    width={format!("{box_width:.1}")}
+                    height="16"
+                    rx="3"
+                />
                 if has_room { <text x={format!("{x:.1}")} y="18.6">{ &write.label }</text> }
                 if class == "rejected" { <path d={format!("M{:.1} 4l6 6m0-6l-6 6", x + box_width / 2.0 - 3.0)} /> }
             </g>

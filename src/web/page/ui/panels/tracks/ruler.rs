@@ -54,11 +54,19 @@ fn ruler_labels(axis: &TimeAxis, scale: TimeScale, width: f64, timeline: &Timeli
     axis.ticks(scale, width, &notable_times(timeline))
         .into_iter()
         // A label that the playhead's flag covers in part would read as another number.
-        .filter(|tick| tick.left > flag + FLAG_HALF_WIDTH_PX || tick.left + tick.label.chars().count() as f64 * CHAR_WIDTH_PX < flag - FLAG_HALF_WIDTH_PX)
+        .filter(|tick| {
+            tick.left > flag + FLAG_HALF_WIDTH_PX
+                || tick.left + tick.label.chars().count() as f64 * CHAR_WIDTH_PX < flag - FLAG_HALF_WIDTH_PX
+        })
         .map(|tick| {
             let mark = format!("left:{:.1}px", tick.at - tick.left);
             let class = tick.is_idle_period.then_some("idle");
-            html! { <span {class} style={format!("left:{:.1}px", tick.left)}>{ tick.label }if !tick.is_idle_period { <i style={mark}></i> }</span> }
+            html! {
+                <span {class} style={format!("left:{:.1}px", tick.left)}>
+                    { tick.label }
+                    if !tick.is_idle_period { <i style={mark}></i> }
+                </span>
+            }
         })
         .collect()
 }

@@ -62,15 +62,30 @@ pub fn SlimTimeline(props: &SlimTimelineProps) -> Html {
         Subject::None => Html::default(),
     };
     let slider = html! {
-        <div class="slim-timeline" ref={field} role="slider" tabindex="0" aria-label={strings.timeline} aria-valuemin="0"
-            aria-valuemax={(end.0 / 100_000).to_string()} aria-valuenow={(now.0 / 100_000).to_string()}
-            aria-valuetext={format!("{} s", format::clock_parts(now).0)} onkeydown={on_ruler_key(on_intent)}
-            onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up}>
+        <div
+            class="slim-timeline"
+            ref={field}
+            role="slider"
+            tabindex="0"
+            aria-label={strings.timeline}
+            aria-valuemin="0"
+            aria-valuemax={(end.0 / 100_000).to_string()}
+            aria-valuenow={(now.0 / 100_000).to_string()}
+            aria-valuetext={format!("{} s", format::clock_parts(now).0)}
+            onkeydown={on_ruler_key(on_intent)}
+            onpointerdown={on_down}
+            onpointermove={on_move}
+            onpointerup={on_up.clone()}
+            onpointercancel={on_up}
+        >
             <div class="subject-lane">{ lane(view) }</div>
             if let Some((other, _)) = beside { <div class="subject-lane">{ lane(other) }</div> }
             <div class="fault-marks">{ fault_marks(timeline, end, &axis, text_width) }</div>
             if let Some(range) = loop_range {
-                <div class="loop-span" style={axis.bar_style(range.from, range.to.unwrap_or(now).max(range.from))}></div>
+                <div
+                    class="loop-span"
+                    style={axis.bar_style(range.from, range.to.unwrap_or(now).max(range.from))}
+                ></div>
             }
             { playhead }
         </div>
@@ -90,9 +105,14 @@ fn fault_marks(timeline: &TimelineView, end: Time, axis: &TimeAxis, width: f64) 
         let space = next - axis.fraction_at(fault.from);
         html! {
             <>
-                <i style={axis.bar_style(fault.from, fault.to.unwrap_or(end))} title={fault.description.to_string()}></i>
+                <i
+                    style={axis.bar_style(fault.from, fault.to.unwrap_or(end))}
+                    title={fault.description.to_string()}
+                ></i>
                 if space * width >= MIN_LABEL_WIDTH_PX {
-                    <span style={format!("{};max-width:{:.2}%", axis.left_style(fault.from), space * 100.0)}>{ fault.description.replace('`', "") }</span>
+                    <span style={format!("{};max-width:{:.2}%", axis.left_style(fault.from), space * 100.0)}>
+                        { fault.description.replace('`', "") }
+                    </span>
                 }
             </>
         }

@@ -17,7 +17,7 @@ use crate::model::open_menu::OpenMenu;
 use crate::model::shared_view::SharedView;
 use crate::platform::hooks::use_media_query;
 use crate::ui::widgets::action_list::{keyed_menu, link_sliders, use_action_list};
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 const MAX_PRIMARY: usize = 5;
 /// Has room for the inverse of each common action. A longer label wraps.
@@ -73,14 +73,22 @@ fn SelectionMenu(props: &SelectionMenuProps) -> Html {
     let Some(menu) = menu else { return Html::default() };
     let notch = menu.area.grown(-1.0).nearest(menu.target.centre());
     html! {
-        <div class="action-menu" role="toolbar" aria-label={selection.to_text(&view.frame)} style={format!("--row-height:{pitch}px")}>
+        <div
+            class="action-menu"
+            role="toolbar"
+            aria-label={selection.to_text(&view.frame)}
+            style={format!("--row-height:{pitch}px")}
+        >
             if target == Some(menu.target) {
                 <i class="action-menu-notch" style={format!("left:{:.0}px;top:{:.0}px", notch.x, notch.y)}></i>
             }
             <div class="action-menu-rows" style={area_style(menu.area)}>
                 { list.buttons(on_intent) }
                 if let Selection::Message(number) = selection {
-                    <button class="action-button" onclick={Intent::ExplainMessage(number).on_click(on_intent)}>{ icon("why") }{ strings.why }</button>
+                    <button class="action-button" onclick={Intent::ExplainMessage(number).on_click(on_intent)}>
+                        { icon(Icon::Why) }
+                        { strings.why }
+                    </button>
                 }
                 { link_sliders(strings, &view.frame, selection, on_intent) }
             </div>

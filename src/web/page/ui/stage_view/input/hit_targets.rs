@@ -25,7 +25,7 @@ use super::ports::ports;
 use crate::model::actions;
 use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 pub struct HitTargets<'a> {
     pub view: &'a SharedView,
@@ -46,76 +46,181 @@ pub struct HitTargets<'a> {
 
 /// Above this number of links, their buttons stay in place instead of moving away from messages.
 const MAX_MOVABLE_HANDLES: usize = 60;
+const MAX_MESSAGE_TARGETS: usize = 60;
+const MESSAGE_RADIUS_PX: f64 = 12.0;
+/// How far a node's button extends beyond the node.
+const NODE_MARGIN_PX: f64 = 3.0;
+
+/// A transparent button that selects one object.
+struct Target {
+    selects: Selection,
+    key: String,
+    class: &'static str,
+    style: String,
+    label: String,
+    tooltip: Option<String>,
+    /// What keyboard focus highlights. From such a target, once it is selected, Tab goes to the action menu.
+    hit: Option<Hit>,
+}
 
 impl HitTargets<'_> {
     pub fn render(&self) -> Html {
-        let HitTargets { view, layout, selection, glossary, strings, on_intent, on_hover, .. } = *self;
-        let frame = &view.frame;
-        let on_focus = |hit: Hit| on_hover.reform(move |_: FocusEvent| Some(hit));
-        let on_blur = on_hover.reform(|_: FocusEvent| None);
-        let nodes = layout.nodes(frame).map(|(node, placement)| {
-            let id = node.id;
-            let label = accessible_name(frame, node, strings);
-            // Shift-click toggles the node in the selection.
-            let select = on_intent.reform(move |event: MouseEvent| {
-                let joined = event.shift_key().then(|| Selection::toggled(selection, id));
-                Intent::Select(joined.unwrap_or(Some(Selection::Node(id))))
-            });
-            html! {
-                <button key={node.name.clone()} class={if placement.is_round() { "hit-target round" } else { "hit-target card" }} style={box_style(placement.at, placement.half_size.x + 3.0, placement.half_size.y + 3.0)}
-                    data-node={node.name.clone()} aria-label={label.clone()} title={glossary.explain(&label)}
-                    aria-pressed={aria_pressed(selection.is_some_and(|selection| selection.has_node(id)))}
-                    onkeydown={(selection == Some(Selection::Node(id))).then(|| Callback::from(focus_menu_on_tab))} onclick={select}
-                    onfocus={on_focus(Hit::Node(id))} onblur={on_blur.clone()} />
-            }
-        });
-        let zones = frame.zones.iter().zip(0..).filter_map(|(zone, index)| {
-            let region = layout.regions.iter().find(|region| region.zone == index)?;
-            let (here, area) = (Selection::Zone(index), region.label.grown(if layout.is_compact { 8.0 } else { 2.0 }));
-            let label = zone_description(frame, zone, strings);
-            Some(html! {
-                <button key={zone.name.clone()} class="hit-target" style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
-                    aria-label={label.clone()} title={label} aria-pressed={aria_pressed(selection == Some(here))}
-                    onkeydown={(selection == Some(here)).then(|| Callback::from(focus_menu_on_tab))}
-                    onclick={Intent::Select(Some(here)).on_click(on_intent)} onfocus={on_focus(Hit::Zone(index))} onblur={on_blur.clone()} />
-            })
-        });
-        let has_many_links = self.links.len() > MAX_MOVABLE_HANDLES;
         let paused_messages = self.paused_messages();
-        let mut handles: Vec<Point> = self.handles.iter().flatten().copied().collect();
-        let links = self.links.iter().zip(self.handles).filter_map(|(DrawnLink { link, .. }, handle)| {
-            let here = Selection::Link(link.a, link.b);
-            let at = if has_many_links { (*handle)? } else { layout.handle_avoiding(link.a, link.b, (*handle)?, &paused_messages, &handles)? };
-            handles.push(at);
-            let label = link_description(frame, link, strings);
-            Some(html! {
-                <button key={format!("{}-{}", link.a.0, link.b.0)} class="hit-target round" style={box_style(at, HANDLE_RADIUS_PX, HANDLE_RADIUS_PX)} aria-label={label}
-                    aria-pressed={aria_pressed(selection == Some(here))} onclick={Intent::Select(Some(here)).on_click(on_intent)}
-                    onkeydown={(selection == Some(here)).then(|| Callback::from(focus_menu_on_tab))}
-                    onfocus={on_focus(Hit::Link(link.a, link.b))} onblur={on_blur.clone()} />
-            })
-        });
-        let operations = operation_rows(layout, frame).into_iter().map(|(operation, area)| {
-            let here = Selection::Operation(operation.id);
-            let class = if takes_clicks(operation, selection) { "hit-target" } else { "hit-target keyboard-only" };
-            html! {
-                <button key={here.to_text(frame)} {class} style={box_style(area.centre(), area.w / 2.0, area.h / 2.0)}
-                    aria-label={operation_description(frame, operation, strings)} aria-pressed={aria_pressed(selection == Some(here))}
-                    onclick={Intent::Select(Some(here)).on_click(on_intent)} />
-            }
-        });
         html! {
             <div class="hit-targets">
                 // Separate keyed lists, so that a button keeps its focus when a link appears.
-                <>{ for nodes }</>
-                <>{ for links }</>
-                <>{ for zones }</>
-                <>{ for operations }</>
+                { self.buttons(self.node_targets()) }
+                { self.buttons(self.link_targets(&paused_messages)) }
+                { self.buttons(self.zone_targets()) }
+                { self.buttons(self.operation_targets()) }
                 { self.heal_button().unwrap_or_default() }
-                if !self.is_playing { { for self.message_targets() } }
+                if !self.is_playing { { self.buttons(self.message_targets()) } }
                 if let Some(pair) = self.highlighted { { self.link_tools(pair, &paused_messages) } }
             </div>
         }
+    }
+
+    fn buttons(&self, targets: Vec<Target>) -> Html {
+        html! { <>{ for targets.into_iter().map(|target| self.button(target)) }</> }
+    }
+
+    fn button(&self, Target { selects, key, class, style, label, tooltip, hit }: Target) -> Html {
+        let HitTargets { selection, on_intent, on_hover, .. } = *self;
+        let node = if let Selection::Node(id) = selects { Some(id) } else { None };
+        let is_selected = selection == Some(selects);
+        let is_in_selection = selection.zip(node).is_some_and(|(selection, id)| selection.has_node(id));
+
+        let onclick = on_intent.reform(move |event: MouseEvent| match node {
+            Some(id) if event.shift_key() => Intent::Select(Selection::toggled(selection, id)),
+            _ => Intent::Select(Some(selects)),
+        });
+        let onkeydown = (is_selected && hit.is_some()).then(|| Callback::from(focus_menu_on_tab));
+        let hover = |hit: Option<Hit>| on_hover.reform(move |_: FocusEvent| hit);
+
+        html! {
+            <button
+                key={key.clone()}
+                {class}
+                {style}
+                data-node={node.map(|_| key.clone())}
+                aria-label={label}
+                title={tooltip}
+                aria-pressed={if is_selected || is_in_selection { "true" } else { "false" }}
+                {onclick}
+                {onkeydown}
+                onfocus={hit.map(|hit| hover(Some(hit)))}
+                onblur={hit.map(|_| hover(None))}
+            />
+        }
+    }
+
+    fn node_targets(&self) -> Vec<Target> {
+        let frame = &self.view.frame;
+        let mut targets = Vec::new();
+        for (node, placement) in self.layout.nodes(frame) {
+            let half_size = placement.half_size;
+            let label = accessible_name(frame, node, self.strings);
+            targets.push(Target {
+                selects: Selection::Node(node.id),
+                key: node.name.clone(),
+                class: if placement.is_round() { "hit-target round" } else { "hit-target card" },
+                style: box_style(placement.at, half_size.x + NODE_MARGIN_PX, half_size.y + NODE_MARGIN_PX),
+                tooltip: self.glossary.explain(&label),
+                label,
+                hit: Some(Hit::Node(node.id)),
+            });
+        }
+        targets
+    }
+
+    fn link_targets(&self, paused_messages: &[Point]) -> Vec<Target> {
+        let mut taken: Vec<Point> = self.handles.iter().flatten().copied().collect();
+        let mut targets = Vec::new();
+        for (DrawnLink { link, .. }, &handle) in self.links.iter().zip(self.handles) {
+            let place = if self.links.len() > MAX_MOVABLE_HANDLES {
+                handle
+            } else {
+                handle.and_then(|at| self.layout.handle_avoiding(link.a, link.b, at, paused_messages, &taken))
+            };
+            let Some(at) = place else { continue };
+            taken.push(at);
+
+            targets.push(Target {
+                selects: Selection::Link(link.a, link.b),
+                key: format!("{}-{}", link.a.0, link.b.0),
+                class: "hit-target round",
+                style: box_style(at, HANDLE_RADIUS_PX, HANDLE_RADIUS_PX),
+                label: link_description(&self.view.frame, link, self.strings),
+                tooltip: None,
+                hit: Some(Hit::Link(link.a, link.b)),
+            });
+        }
+        targets
+    }
+
+    fn zone_targets(&self) -> Vec<Target> {
+        let frame = &self.view.frame;
+        let margin_px = if self.layout.is_compact { 8.0 } else { 2.0 };
+        let mut targets = Vec::new();
+        for (zone, index) in frame.zones.iter().zip(0..) {
+            let Some(region) = self.layout.regions.iter().find(|region| region.zone == index) else { continue };
+            let area = region.label.grown(margin_px);
+            let label = zone_description(frame, zone, self.strings);
+            targets.push(Target {
+                selects: Selection::Zone(index),
+                key: zone.name.clone(),
+                class: "hit-target",
+                style: box_style(area.centre(), area.w / 2.0, area.h / 2.0),
+                tooltip: Some(label.clone()),
+                label,
+                hit: Some(Hit::Zone(index)),
+            });
+        }
+        targets
+    }
+
+    fn operation_targets(&self) -> Vec<Target> {
+        let frame = &self.view.frame;
+        let mut targets = Vec::new();
+        for (operation, area) in operation_rows(self.layout, frame) {
+            let selects = Selection::Operation(operation.id);
+            targets.push(Target {
+                selects,
+                key: selects.to_text(frame),
+                class: if takes_clicks(operation, self.selection) { "hit-target" } else { "hit-target keyboard-only" },
+                style: box_style(area.centre(), area.w / 2.0, area.h / 2.0),
+                label: operation_description(frame, operation, self.strings),
+                tooltip: None,
+                hit: None,
+            });
+        }
+        targets
+    }
+
+    /// Messages that are close together share one target.
+    fn message_targets(&self) -> Vec<Target> {
+        let frame = &self.view.frame;
+        let mut taken: Vec<Point> = Vec::new();
+        let mut targets = Vec::new();
+        for message in visible_messages(frame).into_iter().rev() {
+            let Some((at, _)) = message_position(self.layout, frame, message) else { continue };
+            if taken.len() >= MAX_MESSAGE_TARGETS || taken.iter().any(|other| other.distance(at) < MESSAGE_RADIUS_PX) {
+                continue;
+            }
+            taken.push(at);
+
+            let route = fill(self.strings.from_to, &[&node_name(frame, message.from), &node_name(frame, message.to)]);
+            targets.push(Target {
+                selects: Selection::Message(message.id),
+                key: format!("m{}", message.id),
+                class: "hit-target",
+                style: box_style(at, MESSAGE_RADIUS_PX, MESSAGE_RADIUS_PX),
+                label: format!("{} {}, {route}", self.strings.message, message.view.label),
+                tooltip: None,
+                hit: None,
+            });
+        }
+        targets
     }
 
     /// Returns the positions of the messages while paused. They are clickable, so link buttons avoid them.
@@ -125,36 +230,21 @@ impl HitTargets<'_> {
         messages.into_iter().filter_map(|message| Some(message_position(self.layout, frame, message)?.0)).collect()
     }
 
-    /// Returns a button per message, up to 60. Messages that are close together share one.
-    fn message_targets(&self) -> Vec<Html> {
-        let HitTargets { view, layout, selection, strings, on_intent, .. } = *self;
-        let mut taken: Vec<Point> = Vec::new();
-        let mut buttons = Vec::new();
-        for message in visible_messages(&view.frame).into_iter().rev() {
-            let Some((at, _)) = message_position(layout, &view.frame, message) else { continue };
-            if buttons.len() >= 60 || taken.iter().any(|other| other.distance(at) < 12.0) {
-                continue;
-            }
-            taken.push(at);
-            let here = Selection::Message(message.id);
-            let (from, to) = (node_name(&view.frame, message.from), node_name(&view.frame, message.to));
-            let label = format!("{} {}, {}", strings.message, message.view.label, fill(strings.from_to, &[&from, &to]));
-            buttons.push(html! {
-            <button key={format!("m{}", message.id)} class="hit-target" style={box_style(at, 12.0, 12.0)} aria-label={label}
-                aria-pressed={aria_pressed(selection == Some(here))} onclick={Intent::Select(Some(here)).on_click(on_intent)} />
-        });
-        }
-        buttons
-    }
-
     /// Renders the button on a partition's wall, which heals it.
     fn heal_button(&self) -> Option<Html> {
         let at = self.layout.heal_button()?;
         let label = StageStrings::of(self.strings).heal_partition;
         let heal = Intent::RunCommand(heal_partition_command(&self.view.frame));
         Some(html! {
-            <button class="cut-button heal-partition" style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} aria-label={label}
-                title={label} onclick={heal.on_click(self.on_intent)}>{ icon("mend") }</button>
+            <button
+                class="cut-button heal-partition"
+                style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)}
+                aria-label={label}
+                title={label}
+                onclick={heal.on_click(self.on_intent)}
+            >
+                { icon(Icon::Heal) }
+            </button>
         })
     }
 
@@ -168,19 +258,28 @@ impl HitTargets<'_> {
         let (Some(action), Some(at)) = (action, layout.scissors_avoiding(a, b, paused_messages)) else {
             return Html::default();
         };
+
         let line = action.command.clone();
         let label = format!("{} {} {}", action.label, node_name(frame, a), node_name(frame, b));
         html! {
             <>
-            { ports(frame, layout, link, paused_messages, strings, on_intent) }
-            <button class="cut-button" style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} aria-label={label.clone()}
-                title={format!("{label} (X)")} onclick={Intent::RunCommand(line.clone()).on_click(on_intent)}>
-                { icon(actions::icon(action)) }
-                // A selected link's action menu already shows this label.
-                if selection != Some(Selection::Link(a, b)) {
-                    <span class="cut-button-label" aria-hidden="true">{ &action.label }<kbd data-key="X"></kbd></span>
-                }
-            </button>
+                { ports(frame, layout, link, paused_messages, strings, on_intent) }
+                <button
+                    class="cut-button"
+                    style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)}
+                    aria-label={label.clone()}
+                    title={format!("{label} (X)")}
+                    onclick={Intent::RunCommand(line.clone()).on_click(on_intent)}
+                >
+                    { icon(Icon::for_action(action)) }
+                    // A selected link's action menu already shows this label.
+                    if selection != Some(Selection::Link(a, b)) {
+                        <span class="cut-button-label" aria-hidden="true">
+                            { &action.label }
+                            <kbd data-key="X"></kbd>
+                        </span>
+                    }
+                </button>
             </>
         }
     }
@@ -205,10 +304,6 @@ fn box_style(at: Point, half_width: f64, half_height: f64) -> String {
         2.0 * half_width,
         2.0 * half_height
     )
-}
-
-fn aria_pressed(is_pressed: bool) -> &'static str {
-    if is_pressed { "true" } else { "false" }
 }
 
 /// Describes a node, and whether its side of a partition can serve.

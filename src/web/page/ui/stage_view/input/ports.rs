@@ -5,7 +5,7 @@ use stage::placement::geometry::Point;
 use stage::placement::hit_test::PORT_CLEARANCE_PX;
 use stage::placement::layout::Layout;
 use stage::selection::node_name;
-use ui_strings::{Strings, fill};
+use ui_strings::{Strings, Template, fill};
 use worker_api::frame::{Frame, LinkFrame, NodeAction};
 use yew::{Callback, Html, html};
 
@@ -29,7 +29,11 @@ pub fn ports(
     let directions = [(link.a, link.b, link.a_to_b.is_cut), (link.b, link.a, link.b_to_a.is_cut)];
     html! {
         <>
-            { for directions.into_iter().filter_map(|direction| direction_ports(frame, layout, direction, taken, strings, on_intent)) }
+            {
+                for directions
+                    .into_iter()
+                    .filter_map(|direction| direction_ports(frame, layout, direction, taken, strings, on_intent))
+            }
         </>
     }
 }
@@ -48,7 +52,7 @@ fn direction_ports(
     let (sender, receiver) = (node_name(frame, from), node_name(frame, to));
     let NodeAction { label, command, .. } = actions::for_direction(sender, receiver, cut, strings);
 
-    let port = |distance: f64, end: &str, template: &str| {
+    let port = |distance: f64, end: &str, template: Template<1>| {
         let (at, direction) = lane.locate(distance);
         let at = at.plus(direction.right(), LANE_OFFSET_PX);
         let angle = direction.y.atan2(direction.x).to_degrees();
@@ -58,9 +62,22 @@ fn direction_ports(
         let command = command.clone();
         let label = format!("{label}, {}", fill(template, &[&end]));
         html! {
-            <button class={if cut { "link-port cut" } else { "link-port" }} style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)} title={label.clone()}
-                aria-label={label} onclick={Intent::RunCommand(command.clone()).on_click(on_intent)}>
-                <svg width="12" height="12" viewBox="-6 -6 12 12" style={format!("transform:rotate({angle:.0}deg)")} aria-hidden="true"><path d="M-3 -3.6 3.4 0-3 3.6z" /></svg>
+            <button
+                class={if cut { "link-port cut" } else { "link-port" }}
+                style={format!("left:{:.1}px;top:{:.1}px", at.x, at.y)}
+                title={label.clone()}
+                aria-label={label}
+                onclick={Intent::RunCommand(command.clone()).on_click(on_intent)}
+            >
+                <svg
+                    width="12"
+                    height="12"
+                    viewBox="-6 -6 12 12"
+                    style={format!("transform:rotate({angle:.0}deg)")}
+                    aria-hidden="true"
+                >
+                    <path d="M-3 -3.6 3.4 0-3 3.6z" />
+                </svg>
             </button>
         }
     };

@@ -9,7 +9,7 @@ use crate::model::intent::Intent;
 use crate::model::panel::Panel;
 use crate::model::shared_view::SharedView;
 use crate::model::tour::Hint;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 use crate::ui::widgets::switch::switch;
 
 string_table! {
@@ -48,32 +48,52 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     *needs_heal |=
         view.controls.has_faults || view.timeline.faults.iter().any(|fault| fault.from <= view.frame.at.time);
     *needs_undo |= view.undo.is_some() || *has_previous_run;
-    let tool_button = |which: Tool, name: &'static str, label: &'static str, keys: &'static str| {
+    let tool_button = |which: Tool, symbol: Icon, label: &'static str, keys: &'static str| {
         let pressed = if *tool == which { "true" } else { "false" };
         let next = if *tool == which { Tool::Select } else { which };
         html! {
-            <button aria-pressed={pressed} title={format!("{label}{keys}")} onclick={Intent::SetTool(next).on_click(on_intent)}>
-                { icon(name) }<span>{ label }</span>
+            <button
+                aria-pressed={pressed}
+                title={format!("{label}{keys}")}
+                onclick={Intent::SetTool(next).on_click(on_intent)}
+            >
+                { icon(symbol) }
+                <span>{ label }</span>
             </button>
         }
     };
     let heal_class = matches!(hint, Some(Hint::Heal { .. })).then_some("suggested");
     html! {
         <div class="stage-toolbar" role="toolbar" aria-label={strings.tools}>
-            if !*is_narrow { { tool_button(Tool::Select, "pointer", strings.tool_select, "") } }
-            { tool_button(Tool::Cut, "knife", strings.tool_cut, strings.tool_cut_hint) }
-            <button onclick={Intent::TogglePanel(Panel::ClientRequest).on_click(on_intent)} title={strings.command_button}>
-                { icon("pencil") }<span>{ strings.command_button }</span>
+            if !*is_narrow { { tool_button(Tool::Select, Icon::Pointer, strings.tool_select, "") } }
+            { tool_button(Tool::Cut, Icon::Knife, strings.tool_cut, strings.tool_cut_hint) }
+            <button
+                onclick={Intent::TogglePanel(Panel::ClientRequest).on_click(on_intent)}
+                title={strings.command_button}
+            >
+                { icon(Icon::Pencil) }
+                <span>{ strings.command_button }</span>
             </button>
             <button onclick={Intent::TogglePanel(Panel::Cluster).on_click(on_intent)} title={own.cluster_note}>
-                { icon("sliders") }<span>{ strings.cluster_controls }</span>
+                { icon(Icon::Sliders) }
+                <span>{ strings.cluster_controls }</span>
             </button>
             if let Some(workload) = &view.workload {
-                { switch(own.workload, own.workload_note.to_owned(), workload.is_on, Intent::RunCommand(workload.command.clone()).on_click(on_intent)) }
+                { switch(
+                    own.workload,
+                    own.workload_note.to_owned(),
+                    workload.is_on,
+                    Intent::RunCommand(workload.command.clone()).on_click(on_intent),
+                ) }
             }
             if *shows_all || *needs_heal {
-                <button class={heal_class} onclick={Intent::RunCommand(HEAL_ALL.into()).on_click(on_intent)} title={format!("{} (H)", strings.heal_all)}>
-                    { icon("mend") }<span>{ strings.heal_all }</span>
+                <button
+                    class={heal_class}
+                    onclick={Intent::RunCommand(HEAL_ALL.into()).on_click(on_intent)}
+                    title={format!("{} (H)", strings.heal_all)}
+                >
+                    { icon(Icon::Heal) }
+                    <span>{ strings.heal_all }</span>
                 </button>
             }
             if *shows_all || *needs_undo { { undo_button(props) } }
@@ -93,7 +113,14 @@ fn undo_button(ToolbarProps { strings, view, has_previous_run, on_intent, .. }: 
     // With `aria-disabled` instead of `disabled` the button can still be focused and pressed, to learn the reason.
     let intent = if is_disabled { Intent::ShowNotice(description.clone()) } else { Intent::Undo };
     html! {
-        <button onclick={intent.on_click(on_intent)} aria-description={description.clone()} title={format!("{description} (Ctrl Z)")}
-            aria-disabled={is_disabled.then_some("true")}>{ icon("undo") }<span>{ strings.undo }</span></button>
+        <button
+            onclick={intent.on_click(on_intent)}
+            aria-description={description.clone()}
+            title={format!("{description} (Ctrl Z)")}
+            aria-disabled={is_disabled.then_some("true")}
+        >
+            { icon(Icon::Undo) }
+            <span>{ strings.undo }</span>
+        </button>
     }
 }

@@ -24,7 +24,7 @@ use crate::model::trace_cache::TraceCache;
 use crate::model::trace_cache::operation::OperationTrace;
 use crate::platform::hooks::use_size;
 use crate::runtime::driver::Driver;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub struct DiagramProps {
@@ -77,11 +77,23 @@ pub fn Diagram(props: &DiagramProps) -> Html {
     html! {
         <div class="diagram">
             <div class="diagram-viewport">
-                <canvas ref={canvas} tabindex="0" role="application" aria-label={strings.diagram_label} onpointerdown={on_down} onpointermove={on_move}
-                    onpointerup={on_up} onpointercancel={on_cancel} onpointerleave={on_leave} onkeydown={on_key}></canvas>
+                <canvas
+                    ref={canvas}
+                    tabindex="0"
+                    role="application"
+                    aria-label={strings.diagram_label}
+                    onpointerdown={on_down}
+                    onpointermove={on_move}
+                    onpointerup={on_up}
+                    onpointercancel={on_cancel}
+                    onpointerleave={on_leave}
+                    onkeydown={on_key}
+                ></canvas>
                 if let Some(hit) = *tooltip { { entry_tooltip(strings, view, &trace, hit) } }
                 { zoom_buttons(strings, &controller) }
-                if !trace.is_loaded(view.live.is_some()) { <p class="diagram-loading" role="status">{ strings.loading }</p> }
+                if !trace.is_loaded(view.live.is_some()) {
+                    <p class="diagram-loading" role="status">{ strings.loading }</p>
+                }
             </div>
             if let Some(number) = event { { causal_chain(strings, &trace, view, *number, on_intent) } }
         </div>
@@ -93,7 +105,12 @@ fn entry_tooltip(strings: &Strings, view: &SharedView, trace: &TraceCache, hit: 
     html! {
         <div class="canvas-tooltip" style={format!("left:{:.0}px;top:{:.0}px", hit.x, hit.y + 16.0)}>
             <b>{ view.frame.nodes.get(usize::from(entry.node.0)).map(|node| node.name.clone()) }</b>
-            { format!(" {} {} {}", strings.event_name(entry.kind), trace.message_name(entry).unwrap_or_default(), entry.text) }
+            { format!(
+                " {} {} {}",
+                strings.event_name(entry.kind),
+                trace.message_name(entry).unwrap_or_default(),
+                entry.text
+            ) }
         </div>
     }
 }
@@ -107,7 +124,9 @@ fn zoom_buttons(strings: &Strings, controller: &Rc<Controller>) -> Html {
         <div class="zoom-controls">
             { button(strings.zoom_in, html! { "+" }, |controller| controller.zoom(ZOOM_STEP)) }
             { button(strings.zoom_out, html! { "−" }, |controller| controller.zoom(1.0 / ZOOM_STEP)) }
-            { button(strings.zoom_reset, icon("target"), |controller| controller.update(&DiagramState::reset_viewport)) }
+            { button(strings.zoom_reset, icon(Icon::Target), |controller| {
+                controller.update(&DiagramState::reset_viewport)
+            }) }
         </div>
     }
 }

@@ -14,7 +14,7 @@ use crate::model::state::AppState;
 use crate::runtime::driver::Driver;
 use crate::ui::widgets::diagnostic::diagnostic_view;
 use crate::ui::widgets::field::Field;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// Checks that finish sooner show no progress.
 const SHOW_PROGRESS_AFTER_MICROS: u64 = 500_000;
@@ -36,36 +36,66 @@ pub fn imported_history_view(
             html! {
                 <div class="drawer-row padded" role="status">
                     <p>{ fill(strings.checking, &[operations, explored, &rate]) }</p>
-                    <button class="button-outlined" onclick={Intent::StopChecking.on_click(on_intent)}>{ strings.stop }</button>
+                    <button class="button-outlined" onclick={Intent::StopChecking.on_click(on_intent)}>
+                        { strings.stop }
+                    </button>
                 </div>
             }
         }
         CheckStatus::Failed(diagnostic) => diagnostic_view(strings, diagnostic),
         _ => Html::default(),
     };
+
     html! {
         <>
-            <div class="recording-header">
-                <b>{ imported.file.name() }</b>
-                if let Some(RecordingResult { format, micros, .. }) = result {
-                    <span class="muted">{ fill(strings.checked_in, &[format, &(micros / 1_000)]) }</span>
-                }
-                <span class="spacer"></span>
-                if result.is_some() {
-                    <button class="button-outlined" onclick={Intent::SaveVerdict.on_click(on_intent)}>{ icon("download") }{ strings.save_verdict }</button>
-                }
-                <button class="button-plain" aria-label={strings.back_to_run} title={strings.back_to_run} onclick={Intent::CloseRecording.on_click(on_intent)}>{ icon("cross") }</button>
-            </div>
+            { header(strings, imported, on_intent) }
             { options_form(strings, imported, on_intent) }
             { status }
             if let Some(RecordingResult { notes, .. }) = result.filter(|result| !result.notes.is_empty()) {
-                <div class="padded" role="status">{ for notes.iter().map(|note| html! { <p>{ note.as_str() }</p> }) }</div>
+                <div class="padded" role="status">
+                    { for notes.iter().map(|note| html! { <p>{ note.as_str() }</p> }) }
+                </div>
             }
             if let (Some(result), Some(view)) = (result, &state.view) {
-                <HistoryPanel {strings} driver={driver.clone()} view={view.clone()} history={result.history.clone()} is_run=false
-                    scale={state.scale} hides_future=false on_intent={on_intent.clone()} />
+                <HistoryPanel
+                    {strings}
+                    driver={driver.clone()}
+                    view={view.clone()}
+                    history={result.history.clone()}
+                    is_run=false
+                    scale={state.scale}
+                    hides_future=false
+                    on_intent={on_intent.clone()}
+                />
             }
         </>
+    }
+}
+
+fn header(strings: &Strings, imported: &ImportedHistory, on_intent: &Callback<Intent>) -> Html {
+    let result = imported.result();
+    html! {
+        <div class="recording-header">
+            <b>{ imported.file.name() }</b>
+            if let Some(RecordingResult { format, micros, .. }) = result {
+                <span class="muted">{ fill(strings.checked_in, &[format, &(micros / 1_000)]) }</span>
+            }
+            <span class="spacer"></span>
+            if result.is_some() {
+                <button class="button-outlined" onclick={Intent::SaveVerdict.on_click(on_intent)}>
+                    { icon(Icon::Download) }
+                    { strings.save_verdict }
+                </button>
+            }
+            <button
+                class="button-plain"
+                aria-label={strings.back_to_run}
+                title={strings.back_to_run}
+                onclick={Intent::CloseRecording.on_click(on_intent)}
+            >
+                { icon(Icon::Cross) }
+            </button>
+        </div>
     }
 }
 
@@ -84,7 +114,9 @@ fn options_form(strings: &'static Strings, imported: &ImportedHistory, on_intent
         html! {
             <select aria-label={name} onchange={choose}>
                 <option value="" selected={chosen.is_none()}>{ automatic }</option>
-                { for names.into_iter().map(|name| html! { <option value={name} selected={chosen == Some(name)}>{ name }</option> }) }
+                { for names.into_iter().map(|name| html! {
+                    <option value={name} selected={chosen == Some(name)}>{ name }</option>
+                }) }
             </select>
         }
     };
@@ -111,7 +143,12 @@ fn options_form(strings: &'static Strings, imported: &ImportedHistory, on_intent
         <div class="recording-options">
             { models }
             { formats }
-            <Field label={strings.initial_value} {placeholder} value={initial.clone().unwrap_or_default()} on_submit={set_initial} />
+            <Field
+                label={strings.initial_value}
+                {placeholder}
+                value={initial.clone().unwrap_or_default()}
+                on_submit={set_initial}
+            />
         </div>
     }
 }
@@ -130,7 +167,7 @@ pub fn open_history_button(strings: &'static Strings, on_intent: &Callback<Inten
     });
     html! {
         <div class="drawer-footer">
-            <label class="button-outlined file-button">{ icon("download") }{ strings.open_history }
+            <label class="button-outlined file-button">{ icon(Icon::Download) }{ strings.open_history }
                 <input type="file" class="visually-hidden" onchange={choose} /></label>
             <span class="muted">{ strings.open_history_note }</span>
         </div>

@@ -34,7 +34,7 @@ use crate::model::intent::Intent;
 use crate::model::shared_view::SharedView;
 use crate::model::verdict::operation_label;
 use crate::runtime::driver::Driver;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Clone, Properties, PartialEq)]
 pub struct HistoryPanelProps {
@@ -76,7 +76,15 @@ pub fn HistoryPanel(props: &HistoryPanelProps) -> Html {
     };
     html! {
         <div class="history">
-            { verdict_banner(strings, history, visible_count, controller.verdict(), is_run, on_first_error, &on_select) }
+            { verdict_banner(
+                strings,
+                history,
+                visible_count,
+                controller.verdict(),
+                is_run,
+                on_first_error,
+                &on_select,
+            ) }
             if let Some(anomaly) = history.check.as_ref().and_then(|check| check.anomaly.as_ref()) {
                 { anomaly_steps(strings, history, anomaly) }
             }
@@ -86,7 +94,15 @@ pub fn HistoryPanel(props: &HistoryPanelProps) -> Html {
                 { operation_details(strings, history, active, placement, is_run, &on_show_messages, on_intent) }
                 { zoom_buttons(&controller) }
             </div>
-            <OperationList {strings} history={history.clone()} layout={controller.layout.clone()} now={controller.playhead()} {active} {visible_count} {on_select} />
+            <OperationList
+                {strings}
+                history={history.clone()}
+                layout={controller.layout.clone()}
+                now={controller.playhead()}
+                {active}
+                {visible_count}
+                {on_select}
+            />
         </div>
     }
 }
@@ -128,10 +144,22 @@ fn canvas_with_tooltip(controller: &Rc<Controller>, pointer: PointerHandlers) ->
     });
     html! {
         <div class="history-viewport" style={format!("flex-basis:{height:.0}px")}>
-            <canvas ref={controller.canvas.clone()} tabindex="0" role="application" aria-label={strings.history_label} onpointerdown={on_down} onpointermove={on_move}
-                onpointerup={on_up} onpointercancel={on_cancel} onpointerleave={on_leave} onkeydown={controller.callback(Controller::on_key)}></canvas>
+            <canvas
+                ref={controller.canvas.clone()}
+                tabindex="0"
+                role="application"
+                aria-label={strings.history_label}
+                onpointerdown={on_down}
+                onpointermove={on_move}
+                onpointerup={on_up}
+                onpointercancel={on_cancel}
+                onpointerleave={on_leave}
+                onkeydown={controller.callback(Controller::on_key)}
+            ></canvas>
             if let Some((x, y, operation)) = tooltip {
-                <div class="canvas-tooltip" style={format!("left:{x:.0}px;top:{y:.0}px")}>{ operation_label(operation) }</div>
+                <div class="canvas-tooltip" style={format!("left:{x:.0}px;top:{y:.0}px")}>
+                    { operation_label(operation) }
+                </div>
             }
         </div>
     }
@@ -147,7 +175,7 @@ fn zoom_buttons(controller: &Rc<Controller>) -> Html {
         <div class="zoom-controls">
             { button(strings.zoom_in, html! { "+" }, |scene| scene.zoomed_by(ZOOM_STEP)) }
             { button(strings.zoom_out, html! { "−" }, |scene| scene.zoomed_by(1.0 / ZOOM_STEP)) }
-            { button(strings.zoom_reset, icon("target"), |_| Viewport::INITIAL) }
+            { button(strings.zoom_reset, icon(Icon::Target), |_| Viewport::INITIAL) }
         </div>
     }
 }

@@ -9,7 +9,7 @@ use crate::model::intent::Intent;
 use crate::model::verdict::{
     HistoryVerdict, checked_model_text, operation_label, position_text, recording_location, verdict_text,
 };
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 /// The verdict, any conflict behind it, and the number of operations. `on_first_error` is `None` if there is no error
 /// to show; `on_select` selects an operation.
@@ -22,11 +22,11 @@ pub fn verdict_banner(
     on_first_error: Option<Callback<()>>,
     on_select: &Callback<u32>,
 ) -> Html {
-    let (class, icon_name) = match verdict {
-        HistoryVerdict::NoModel | HistoryVerdict::Unknown => ("history-verdict", "dot"),
-        HistoryVerdict::Holds => ("history-verdict", "check"),
-        HistoryVerdict::HoldsUntil(_) => ("history-verdict future", "check"),
-        HistoryVerdict::Violated(_) => ("history-verdict violated", "warning"),
+    let (class, symbol) = match verdict {
+        HistoryVerdict::NoModel | HistoryVerdict::Unknown => ("history-verdict", Icon::Dot),
+        HistoryVerdict::Holds => ("history-verdict", Icon::Check),
+        HistoryVerdict::HoldsUntil(_) => ("history-verdict future", Icon::Check),
+        HistoryVerdict::Violated(_) => ("history-verdict violated", Icon::Warning),
     };
     let mut counts = fill(strings.history_counts, &[&visible_count, &history.rows.len()]);
     if !history.faults.is_empty() {
@@ -36,19 +36,22 @@ pub fn verdict_banner(
     let conflict = history.check.as_ref().and_then(|report| report.conflict.as_ref());
     html! {
         <div {class} role="status">
-            { icon(icon_name) }
+            { icon(symbol) }
             <div>
                 <p>{ verdict_text(strings, history, verdict, is_run) }</p>
                 if let Some(conflict) = conflict {
                     { for conflict.messages.iter().zip(&conflict.citations).map(|(message, citation)| {
-                        let linked = citation.as_ref().and_then(|citation| linked_sentence(strings, history, citation, on_select));
+                        let link = |citation| linked_sentence(strings, history, citation, on_select);
+                        let linked = citation.as_ref().and_then(link);
                         linked.unwrap_or_else(|| html! { <p>{ message.as_str() }</p> })
                     }) }
                 }
                 <p class="muted">{ checked_model.map(|checked_model| format!("{checked_model} · ")) }{ counts }</p>
             </div>
             if let Some(on_first_error) = on_first_error {
-                <button class="button-outlined" title="E" onclick={on_first_error.reform(|_| ())}>{ strings.first_error }</button>
+                <button class="button-outlined" title="E" onclick={on_first_error.reform(|_| ())}>
+                    { strings.first_error }
+                </button>
             }
         </div>
     }
@@ -65,9 +68,13 @@ fn linked_sentence(
     let location = recording_location(strings, history, history.operations.get(operation as usize)?);
     let (before, after) = citation.message.split_once(Citation::PLACEHOLDER)?;
     let on_select = on_select.reform(move |_| operation);
-    Some(
-        html! { <p class="conflict">{ before }<button class="operation-link" onclick={on_select}>{ &location }</button>{ after }</p> },
-    )
+    Some(html! {
+        <p class="conflict">
+            { before }
+            <button class="operation-link" onclick={on_select}>{ &location }</button>
+            { after }
+        </p>
+    })
 }
 
 /// An anomaly's name, and the part that each operation plays in it.
@@ -79,7 +86,15 @@ pub fn anomaly_steps(strings: &'static Strings, history: &HistoryView, anomaly: 
                 { for anomaly.steps.iter().filter_map(|step| {
                     let operation = history.operations.get(step.operation as usize)?;
                     let location = recording_location(strings, history, operation);
-                    Some(html! { <li><span class="muted">{ location }</span>{ " " }<code>{ operation_label(operation) }</code>{ " " }{ &step.description }</li> })
+                    Some(html! {
+                        <li>
+                            <span class="muted">{ location }</span>
+                            { " " }
+                            <code>{ operation_label(operation) }</code>
+                            { " " }
+                            { &step.description }
+                        </li>
+                    })
                 }) }
             </ol>
         </div>
@@ -130,13 +145,20 @@ pub fn operation_details(
     };
     let to = operation.invoked_at;
     html! {
-        <div class={if placement == Placement::Unexplained { "operation-details violated" } else { "operation-details" }} role="status">
+        <div
+            class={if placement == Placement::Unexplained { "operation-details violated" } else { "operation-details" }}
+            role="status"
+        >
             <p><b>{ row }</b><code>{ operation_label(operation) }</code><span class="muted mono">{ when }</span></p>
             if !sentence.is_empty() { <p>{ sentence }</p> }
             if is_run {
                 <p class="drawer-row">
-                    <button class="button-outlined" onclick={on_show_messages.reform(move |_| active)}>{ strings.show_messages }</button>
-                    <button class="button-plain" onclick={Intent::Seek(to).on_click(on_intent)}>{ strings.jump_to }</button>
+                    <button class="button-outlined" onclick={on_show_messages.reform(move |_| active)}>
+                        { strings.show_messages }
+                    </button>
+                    <button class="button-plain" onclick={Intent::Seek(to).on_click(on_intent)}>
+                        { strings.jump_to }
+                    </button>
                 </p>
             }
         </div>

@@ -32,29 +32,52 @@ pub fn options_panel(
     let row = |option: &&OptionView| option_row(option, diagnostic.is_some(), strings, on_intent);
     let changed = others.iter().filter(|option| option.value != option.default).count();
     let enabled = run.bugs.iter().filter(|bug| bug.is_enabled).count();
+
+    let zones = html! {
+        <ZoneEditor
+            {strings}
+            topology={view.frame.topology()}
+            roster={view.frame.roster()}
+            default_rtt={default_rtt(&run.options)}
+            has_error={diagnostic.is_some()}
+            on_intent={on_intent.clone()}
+        />
+    };
+    let bugs = run.bugs.iter().map(|bug| bug_row(bug, strings, on_intent));
+    let other_options = html! {
+        <>
+            <label class="option">
+                <span>{ strings.seed }</span>
+                <Field
+                    value={run.seed.to_string()}
+                    is_number=true
+                    has_error={diagnostic.is_some()}
+                    on_submit={seed}
+                />
+            </label>
+            <>{ for others.iter().map(row) }</>
+        </>
+    };
+
     html! {
         <>
             <p class="muted">{ if is_new { zone_strings.new_cluster_note } else { strings.options_note } }</p>
             if let Some(diagnostic) = diagnostic { { diagnostic_view(strings, diagnostic) } }
             <>{ for main.iter().map(row) }</>
-            { fold(zone_strings.zones, view.frame.zones.len(), html! {
-                <ZoneEditor {strings} topology={view.frame.topology()} roster={view.frame.roster()} default_rtt={default_rtt(&run.options)}
-                    has_error={diagnostic.is_some()} on_intent={on_intent.clone()} />
-            }) }
+            { fold(zone_strings.zones, view.frame.zones.len(), zones) }
             if !run.workloads.is_empty() && !view.simulated_clients().is_empty() {
-                { fold(strings.workload, 0, html! { <WorkloadEditor {strings} view={view.clone()} on_intent={on_intent.clone()} /> }) }
+                { fold(strings.workload, 0, html! {
+                    <WorkloadEditor {strings} view={view.clone()} on_intent={on_intent.clone()} />
+                }) }
             }
-            if !run.bugs.is_empty() {
-                { fold(strings.seeded_bugs, enabled, run.bugs.iter().map(|bug| bug_row(bug, strings, on_intent)).collect()) }
-            }
-            { fold(strings.other_options, changed, html! {
-                <>
-                    <label class="option"><span>{ strings.seed }</span><Field value={run.seed.to_string()} is_number=true has_error={diagnostic.is_some()} on_submit={seed} /></label>
-                    <>{ for others.iter().map(row) }</>
-                </>
-            }) }
+            if !run.bugs.is_empty() { { fold(strings.seeded_bugs, enabled, bugs.collect()) } }
+            { fold(strings.other_options, changed, other_options) }
             if is_new {
-                <div class="form-footer"><button class="button-primary" onclick={Intent::ClosePanel.on_click(on_intent)}>{ zone_strings.start }</button></div>
+                <div class="form-footer">
+                    <button class="button-primary" onclick={Intent::ClosePanel.on_click(on_intent)}>
+                        { zone_strings.start }
+                    </button>
+                </div>
             }
         </>
     }
@@ -86,7 +109,9 @@ fn option_row(option: &OptionView, has_error: bool, strings: &Strings, on_intent
         html! { <Field value={option.value.clone()} is_number={option.is_size} {has_error} on_submit={set} /> }
     } else {
         let choices = option.choices.iter().map(|(choice, label)| (choice.clone(), choice_label(choice, label)));
-        html! { <Select value={option.value.clone()} choices={choices.collect::<Vec<_>>()} {has_error} on_change={set} /> }
+        html! {
+            <Select value={option.value.clone()} choices={choices.collect::<Vec<_>>()} {has_error} on_change={set} />
+        }
     };
     // A translated page shows the option's title first and its English name second.
     let script_name = option.name.replace('_', " ");
@@ -94,9 +119,14 @@ fn option_row(option: &OptionView, has_error: bool, strings: &Strings, on_intent
     let (heading, subheading) = if strings.is_translated() { (title, script_name) } else { (script_name, title) };
     let notes = [Some(subheading), range, default].into_iter().flatten().collect::<Vec<_>>().join(" · ");
     html! {
-       <label class={if is_changed { "option changed" } else { "option" }} key={option.name.clone()} title={format!("option {} {}", option.name, option.value)}>
-           <span>{ heading }<small>{ notes }</small></span>{ field }
-       </label>
+        <label
+            class={if is_changed { "option changed" } else { "option" }}
+            key={option.name.clone()}
+            title={format!("option {} {}", option.name, option.value)}
+        >
+            <span>{ heading }<small>{ notes }</small></span>
+            { field }
+        </label>
     }
 }
 
@@ -111,7 +141,8 @@ fn bug_row(bug: &SeededBugView, strings: &Strings, on_intent: &Callback<Intent>)
     let violates = (!bug.violates.is_empty()).then(|| fill(strings.bug_violates, &[&bug.violates]));
     html! {
         <label class="checkbox-row" key={bug.name.clone()}>
-            <input type="checkbox" checked={bug.is_enabled} onchange={toggle} /><span>{ &bug.title }<small>{ violates }</small></span>
+            <input type="checkbox" checked={bug.is_enabled} onchange={toggle} />
+            <span>{ &bug.title }<small>{ violates }</small></span>
         </label>
     }
 }

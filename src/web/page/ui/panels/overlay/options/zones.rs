@@ -10,7 +10,7 @@ use yew::{Callback, Html, Properties, component, html};
 use super::Select;
 use crate::model::intent::Intent;
 use crate::ui::widgets::field::Field;
-use crate::ui::widgets::icons::icon;
+use crate::ui::widgets::icons::{Icon, icon};
 
 #[derive(Properties, PartialEq)]
 pub struct ZoneEditorProps {
@@ -37,9 +37,18 @@ pub fn ZoneEditor(props: &ZoneEditorProps) -> Html {
                 { rtt_table(props, strings) }
             }
             <div class="zone-actions">
-                <button class="button-outlined" disabled={!can_add} onclick={replace(&with_new_zone(topology, roster)).on_click(on_intent)}>{ icon("plus") }{ strings.add_zone }</button>
+                <button
+                    class="button-outlined"
+                    disabled={!can_add}
+                    onclick={replace(&with_new_zone(topology, roster)).on_click(on_intent)}
+                >
+                    { icon(Icon::Plus) }
+                    { strings.add_zone }
+                </button>
                 if !topology.is_empty() {
-                    <button class="button-plain" onclick={replace(&Topology::default()).on_click(on_intent)}>{ strings.remove_all }</button>
+                    <button class="button-plain" onclick={replace(&Topology::default()).on_click(on_intent)}>
+                        { strings.remove_all }
+                    </button>
                 }
             </div>
             if !topology.is_empty() { { node_zones(props, strings) } }
@@ -88,18 +97,47 @@ fn rtt_table(props: &ZoneEditorProps, strings: &ZoneStrings) -> Html {
         let cells = zones.iter().enumerate().map(|(column, other)| {
             let pair = format!("rtt {} {} ", other.name, zone.name);
             let set = edit(props, move |topology, value| replace_with_lines(&with_rtt(&topology, &pair, &value)));
-            let value = topology.rtt_by_index(row, column).map(|rtt| rtt_text(rtt).replace(' ', "")).unwrap_or_default();
+            let value =
+                topology.rtt_by_index(row, column).map(|rtt| rtt_text(rtt).replace(' ', "")).unwrap_or_default();
             let label = fill(strings.rtt_between, &[&other.name, &zone.name]);
-            html! { <td>if column <= row { <Field {value} {label} placeholder={default_rtt.clone()} has_error={*has_error} on_submit={set} /> }</td> }
+            html! {
+                <td>
+                    if column <= row {
+                        <Field
+                            {value}
+                            {label}
+                            placeholder={default_rtt.clone()}
+                            has_error={*has_error}
+                            on_submit={set}
+                        />
+                    }
+                </td>
+            }
         });
         let mut without = topology.clone();
         without.remove_zone(&zone.name);
         let remove = fill(strings.remove_zone, &[&zone.name]);
         html! {
             <tr>
-                <th scope="row"><Field value={zone.name.clone()} label={fill(strings.zone_name, &[&zone.name])} has_error={*has_error} on_submit={rename} /></th>
+                <th scope="row">
+                    <Field
+                        value={zone.name.clone()}
+                        label={fill(strings.zone_name, &[&zone.name])}
+                        has_error={*has_error}
+                        on_submit={rename}
+                    />
+                </th>
                 { for cells }
-                <td><button class="button-plain" aria-label={remove.clone()} title={remove} onclick={replace(&without).on_click(on_intent)}>{ icon("cross") }</button></td>
+                <td>
+                    <button
+                        class="button-plain"
+                        aria-label={remove.clone()}
+                        title={remove}
+                        onclick={replace(&without).on_click(on_intent)}
+                    >
+                        { icon(Icon::Cross) }
+                    </button>
+                </td>
             </tr>
         }
     });
@@ -107,7 +145,13 @@ fn rtt_table(props: &ZoneEditorProps, strings: &ZoneStrings) -> Html {
         <div class="zone-table">
             <table>
                 <caption>{ strings.round_trips }</caption>
-                <thead><tr><td></td>{ for zones.iter().map(|zone| html! { <th scope="col">{ &zone.name }</th> }) }<td></td></tr></thead>
+                <thead>
+                    <tr>
+                        <td></td>
+                        { for zones.iter().map(|zone| html! { <th scope="col">{ &zone.name }</th> }) }
+                        <td></td>
+                    </tr>
+                </thead>
                 <tbody>{ for rows }</tbody>
             </table>
         </div>
@@ -122,12 +166,25 @@ fn node_zones(props: &ZoneEditorProps, strings: &ZoneStrings) -> Html {
         let name = roster.name(id);
         let node = name.to_owned();
         let on_change = edit(props, move |mut topology, zone| {
-            if zone.is_empty() { topology.unassign(&node) } else { topology.assign(&node, &zone) }
+            if zone.is_empty() {
+                topology.unassign(&node)
+            } else {
+                topology.assign(&node, &zone)
+            }
             replace(&topology)
         });
         let value = topology.zone_of(name).map(|zone| zone.name.clone()).unwrap_or_default();
         html! {
-            <label key={name}>{ name }<Select {value} choices={choices.clone()} label={fill(strings.zone_of, &[&name])} has_error={*has_error} {on_change} /></label>
+            <label key={name}>
+                { name }
+                <Select
+                    {value}
+                    choices={choices.clone()}
+                    label={fill(strings.zone_of, &[&name])}
+                    has_error={*has_error}
+                    {on_change}
+                />
+            </label>
         }
     });
     html! { <fieldset class="zone-nodes"><legend>{ strings.placement }</legend><div>{ for nodes }</div></fieldset> }
