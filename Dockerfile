@@ -1,4 +1,4 @@
-# The `netsplit` command line, for fuzzing on many machines (docs/fuzzing.md):
+# The `netsplit` command line, for fuzzing on many machines (docs/tasks/fuzzing.md):
 #
 #   docker build --tag netsplit .
 #   docker run --rm netsplit fuzz zab --seeds 1..1000

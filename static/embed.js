@@ -1,4 +1,4 @@
-// Defines <netsplit-figure>; see docs/embedding.md. Each figure is a frame of the site that serves this script, so that
+// Defines <netsplit-figure>; see docs/tasks/embedding.md. Each figure is a frame of the site that serves this script, so that
 // site needs no CORS headers, and the embedding page runs no WebAssembly and no workers.
 (() => {
   if (customElements.get("netsplit-figure")) return;

@@ -1,4 +1,4 @@
-"""Tests an application's lock handling through a failover of ZooKeeper. See docs/examples.md."""
+"""Tests an application's lock handling through a failover of ZooKeeper. See docs/tasks/examples.md."""
 
 import time
 

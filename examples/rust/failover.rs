@@ -1,4 +1,4 @@
-//! Tests an application's lock handling through a failover of etcd. See docs/examples.md.
+//! Tests an application's lock handling through a failover of etcd. See docs/tasks/examples.md.
 
 mod cluster;
 mod http;

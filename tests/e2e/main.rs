@@ -15,6 +15,7 @@ mod harness;
 mod keyboard;
 mod learn;
 mod live;
+mod manual_pictures;
 mod navigation;
 mod opening;
 mod other_browsers;

@@ -45,8 +45,17 @@ fn the_help_names_the_version_and_links_to_the_manual() {
     assert!(text.lines().any(|line| line.starts_with("Netsplit ") && line.ends_with(')')), "no version in {text}");
     page.go(&address);
     page.find("heading", "Using the page");
+    page.wait_until("a picture has loaded", |page| {
+        page.run_js("return document.querySelector('.manual img').naturalWidth > 0") == true
+    });
     page.click("link", "Scripts");
     page.find("heading", "The script language");
+
+    // Released addresses of a page and of a section that have moved.
+    page.go("?manual=tutorial");
+    page.find("heading", "Tutorial: lose a write");
+    page.go("?manual=systems/raft#exemptions");
+    page.find("heading", "Appendix: exemptions");
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Screenshots for reviewing the design: `cargo xtask shots`.
+//! Screenshots for reviewing the design: `cargo xtask shots ADDRESS`.
 
 use std::{env, thread, time::Duration};
 
@@ -8,7 +8,7 @@ use crate::page::{Device, Page};
 const SETTLE_TIME: Duration = Duration::from_millis(1500);
 
 #[test]
-#[ignore = "asserts nothing: `cargo xtask shots`"]
+#[ignore = "asserts nothing: `cargo xtask shots ADDRESS`"]
 fn pictures() {
     let address = env::var("NETSPLIT_SHOTS").unwrap_or_default();
     for (size, view) in [("desktop", Device::DESKTOP), ("phone", Device::PHONE)] {

@@ -93,13 +93,7 @@ fn every_system_survives_a_power_loss_and_its_link_replays_to_the_reported_numbe
         let outage = report.rows[0].outage(100).expect("an outage");
         let timeout = (profile.failure_timeout)(&assessment.cluster.settings);
         assert!(outage.length > Span(timeout.0 / 2) && !outage.lasts_until_repair, "{}: {outage:?}", profile.system);
-        assert!(
-            crate::sources::src()
-                .join("../docs")
-                .join(profile.evidence.split('#').next().unwrap())
-                .with_extension("md")
-                .exists()
-        );
+        assert!(crate::manual::has_address(profile.evidence), "{}", profile.evidence);
     }
 }
 

@@ -1,5 +1,5 @@
-//! Holds the simulation to the behaviour that was recorded from real servers. docs/conformance.md describes the method,
-//! the recordings and the annotations in the scripts.
+//! Holds the simulation to the behaviour that was recorded from real servers. docs/systems/conformance.md describes the
+//! method, the recordings and the annotations in the scripts.
 
 #[path = "../../baselines/conformance/src/comparison.rs"]
 mod comparison;
@@ -19,7 +19,7 @@ use comparison::{
 
 const SEEDS: u64 = 24;
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/conformance");
-const RESULTS_PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/conformance-results.md");
+const RESULTS_PAGE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/generated/conformance-results.md");
 /// The systems that `netsplit serve` runs, with the products' names.
 const SERVED: [(&str, &str); 2] = [("etcd", "etcd"), ("zookeeper", "ZooKeeper")];
 

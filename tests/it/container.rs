@@ -29,7 +29,7 @@ fn the_shards_of_the_job_merge_into_one_report() {
 
     use crate::command_line::write_script;
 
-    const MANUAL: &str = include_str!("../../docs/fuzzing.md");
+    const MANUAL: &str = include_str!("../../docs/tasks/fuzzing.md");
 
     let shell = |line: &str, index: &str| {
         let folder = Path::new(env!("CARGO_BIN_EXE_netsplit")).parent().expect("a folder");

@@ -21,10 +21,10 @@ use worker_api::{Reply, Request, View, decode};
 
 use crate::command_line::{json, netsplit, write_script};
 
-/// The `index`-th fenced example of docs/teaching.md that starts with this fence.
+/// The `index`-th fenced example of docs/tasks/teaching.md that starts with this fence.
 fn example(fence: &str, index: usize) -> &'static str {
     let after =
-        include_str!("../../docs/teaching.md").split(&format!("\n{fence}\n")).nth(index + 1).expect("an example");
+        include_str!("../../docs/tasks/teaching.md").split(&format!("\n{fence}\n")).nth(index + 1).expect("an example");
     let closing = format!("\n{}\n", fence.trim_end_matches(char::is_alphabetic));
     after.split(&closing).next().expect("it ends")
 }

@@ -1,4 +1,4 @@
-//! The examples of docs/embedding.md.
+//! The examples of docs/tasks/embedding.md.
 
 use catalogue::SYSTEMS;
 use figure_spec::FigureSpec;
@@ -9,7 +9,7 @@ use worker_api::{Reply, Request, View};
 
 /// Returns the attributes of each example element, with its inner script as one of them.
 fn examples() -> Vec<Vec<(String, String)>> {
-    let elements = include_str!("../../docs/embedding.md").split("\n<netsplit-figure ").skip(1);
+    let elements = include_str!("../../docs/tasks/embedding.md").split("\n<netsplit-figure ").skip(1);
     let attributes = |element: &str| {
         let (element, _) = element.split_once("</netsplit-figure>").expect("it ends");
         let (tag, content) = element.split_once('>').expect("the tag ends");

@@ -92,7 +92,7 @@ fn kazoo_keeps_its_session_through_a_leader_crash() {
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// The example with which docs/examples.md starts.
+/// The example with which docs/tasks/examples.md starts.
 #[test]
 #[ignore = "needs kazoo; `cargo xtask test` installs it and runs this test"]
 fn netsplit_test_finds_that_kazoos_counter_adds_twice_after_a_lost_reply() {

@@ -24,7 +24,8 @@ fn corrected_lines(commit: &str, path: &str) -> Vec<u32> {
     numbers.map(|number| number.parse().expect("a line number")).collect()
 }
 
-/// Returns the path and text of each scenario file of a release. `docs/compatibility.md` says how to add a release.
+/// Returns the path and text of each scenario file of a release. `docs/reference/compatibility.md` says how to add a
+/// release.
 fn scenario_files(commit: &str) -> Vec<(String, String)> {
     let archive = File::open(format!("{}/tests/data/released/{commit}.txt.gz", env!("CARGO_MANIFEST_DIR")));
     let text = std::io::read_to_string(GzDecoder::new(archive.expect("a checked-in file"))).expect("gzipped text");

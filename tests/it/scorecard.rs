@@ -16,10 +16,10 @@ fn listed_bugs(scorecard: &str) -> Vec<(&str, &str)> {
 
 #[test]
 fn the_committed_scorecard_lists_exactly_the_seeded_bugs() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/scorecard.md");
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/generated/scorecard.md");
     let text = std::fs::read_to_string(path).expect("the scorecard is committed");
     let bugs = SYSTEMS.iter().flat_map(|system| system.seeded_bugs().iter().map(|bug| (system.name(), bug.name)));
-    let hint = "run `netsplit scorecard --jobs 2 --file docs/scorecard.md` with a release build";
+    let hint = "run `netsplit scorecard --jobs 2 --file docs/generated/scorecard.md` with a release build";
     assert_eq!(listed_bugs(&text), bugs.collect::<Vec<_>>(), "{hint}");
 }
 

@@ -370,7 +370,7 @@ const FIXED_ROLES: &[(&str, &str, &str, &str)] = &[
     ("system lock_service", "resource", "r1", "n1"),
 ];
 
-/// Every line of docs/scripts.md that takes a node. `X` is the node under test, and `Y` another one.
+/// Every line of docs/reference/scripts.md that takes a node. `X` is the node under test, and `Y` another one.
 const LINES_WITH_A_NODE: &str = "zone a X Y; rtt a a 1ms; run 1s; expect X is up; \
     expect X idle; save-disk X; pause X; resume X; clock X +1ms; clock X rate 5ppm; slow-disk X 1ms; disk-error X; \
     disk-error X off; cut X -> Y; heal X -> Y; isolate X; rejoin X; partition X | Y; heal X | Y; slow X Y 1ms; \

@@ -1,4 +1,4 @@
-//! Follows the steps of `docs/tutorial.md` literally.
+//! Follows the steps of `docs/guide/tutorial.md` literally.
 
 use std::cell::Cell;
 
@@ -33,7 +33,7 @@ async fn set_mode(page: &Page, reader: &Reader, mode: &'static str) {
 
 #[wasm_bindgen_test]
 async fn the_tutorial_loses_a_write_and_explains_it() {
-    let (_, steps) = include_str!("../../docs/tutorial.md").split_once("## 1.").expect("a first step");
+    let (_, steps) = include_str!("../../docs/guide/tutorial.md").split_once("## 1.").expect("a first step");
     let (steps, _) = steps.split_once("## The same on the command line").expect("a last step");
     let reader = Reader(Cell::new(steps));
     let page = Page::open_first_visit("").await;

@@ -1,5 +1,5 @@
 //! `cargo xtask conformance`: the same faults on real servers, in the simulator and in `netsplit serve`, and other
-//! projects' test suites. See docs/conformance.md.
+//! projects' test suites. See docs/systems/conformance.md.
 
 use std::{
     path::{Path, PathBuf},

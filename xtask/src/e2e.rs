@@ -22,6 +22,8 @@ const FILMS: &str = "films::pictures_of_experiments";
 const SCENES: &str = "shots::pictures_of_scenes";
 /// The end-to-end "test" that makes the README's animation.
 const README: &str = "readme::animations";
+/// The end-to-end "test" that takes the manual's pictures.
+const MANUAL: &str = "manual_pictures::regenerate";
 /// The end-to-end tests that only print measurements, for `cargo xtask bench`.
 const MEASUREMENTS: &str = "figures::";
 /// The end-to-end tests that only apply to the size-optimised site.
@@ -41,17 +43,22 @@ pub fn e2e(mut args: Args) -> TaskResult {
     run_tests(&browser::chromium()?, &site, &chosen)
 }
 
-/// Takes screenshots of the page at each supported size, in light and dark.
+/// Regenerates the manual's pictures, or takes the screenshots that a flag or an address selects.
 pub fn shots(mut args: Args) -> TaskResult {
-    let (filter, result) = match ["--readme", "--sheet", "--films", "--scenes"].map(|flag| args.flag(flag)) {
+    let flags = ["--readme", "--sheet", "--films", "--scenes", "--manual"].map(|flag| args.flag(flag));
+    let (site, _) = built_site(&mut args)?;
+    let address = args.positional();
+    args.finish()?;
+
+    let (filter, result) = match flags {
         [true, ..] => (README, "the animation is docs/animation.gif"),
         [_, true, ..] => (SHEET, "the contact sheet is target/e2e/sheet.html"),
-        [_, _, true, _] => (FILMS, "the film strips are in target/e2e/films.html"),
-        [.., is_scenes] => (if is_scenes { SCENES } else { SHOTS }, "the screenshots are in target/e2e/"),
+        [_, _, true, ..] => (FILMS, "the film strips are in target/e2e/films.html"),
+        [.., true, _] => (SCENES, "the screenshots are in target/e2e/"),
+        [.., false] if address.is_some() => (SHOTS, "the screenshots are in target/e2e/"),
+        _ => (MANUAL, "the pictures are in docs/pictures/"),
     };
-    let (site, _) = built_site(&mut args)?;
-    let address = args.positional().unwrap_or_default();
-    args.finish()?;
+    let address = address.unwrap_or_default();
     run_with(&browser::chromium()?, &site, &["--ignored", "--exact", filter], ("NETSPLIT_SHOTS", address))?;
     println!("{result}");
     Ok(())
@@ -59,7 +66,8 @@ pub fn shots(mut args: Args) -> TaskResult {
 
 /// The arguments that select the tests for a site.
 pub fn selection<'a>(is_published: bool, with_extended: bool) -> Vec<&'a str> {
-    let mut args = vec!["--ignored", "--skip", SHOTS, "--skip", SHEET, "--skip", FILMS, "--skip", README];
+    let mut args = vec!["--ignored"];
+    args.extend([SHOTS, SHEET, FILMS, README, MANUAL].into_iter().flat_map(|test| ["--skip", test]));
     if !is_published {
         args.extend(["--skip", PUBLISHED_ONLY, "--skip", MEASUREMENTS]);
     }

@@ -1,4 +1,4 @@
-//! `cargo xtask COMMAND`: builds, serves, tests and packages Netsplit. See `docs/building.md`.
+//! `cargo xtask COMMAND`: builds, serves, tests and packages Netsplit. See `docs/contributing/building.md`.
 
 mod apt;
 mod background;
@@ -51,8 +51,9 @@ cargo xtask <command>
              <words>           only tests with one of these in their name
              --published       test the size-optimised site in dist/ (with --quick: the quick one)
              --no-build        use the last build
-  shots    take screenshots of the page into target/e2e/; takes the flags of e2e
-             <page#link>       of this address in the site
+  shots    regenerate the manual's pictures in docs/pictures/; takes the flags of e2e
+             --manual <word>   only those with this word in their name
+             <page#link>       instead, screenshots into target/e2e/: of this address in the site
              --scenes          of instants that show each kind of drawing, or those with a word in their name
              --sheet           of every system healthy, crashed and partitioned, or those with a word in their name
              --films           a film strip of each experiment of every system, or those with a word in their name

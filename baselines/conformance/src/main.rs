@@ -1,8 +1,8 @@
 //! Runs real clients on loopback against real etcd, ZooKeeper, Consul and nginx, and against `netsplit serve`: fault
 //! experiments, other projects' test suites, and a benchmark.
 //!
-//! `cargo xtask conformance` and `cargo xtask bench` run this program. docs/conformance.md describes the method, and
-//! tests/it/conformance.rs runs the same experiments in the simulator.
+//! `cargo xtask conformance` and `cargo xtask bench` run this program. docs/systems/conformance.md describes the
+//! method, and tests/it/conformance.rs runs the same experiments in the simulator.
 
 mod bench;
 mod cluster;

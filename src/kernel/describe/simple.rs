@@ -1,7 +1,7 @@
 //! A shortcut for protocols whose nodes are identical servers without clients or disks.
 //!
 //! Implement [`SimpleNode`] for the state of one node. [`Cluster`] then implements [`Protocol`] and
-//! [`Describe`](crate::Describe). `docs/new-system.md` walks through an example.
+//! [`Describe`](crate::Describe). `docs/contributing/new-system.md` walks through an example.
 
 use std::convert::Infallible;
 use std::marker::PhantomData;

@@ -11,7 +11,7 @@
 //! The invariants ([`properties`]) are that callers stop using a removed instance, a draining instance finishes its
 //! requests, retries stay within their budget, and a new instance gets a slow start.
 //!
-//! `docs/services.md` has the commands, limits and common misconceptions.
+//! `docs/guide/services.md` has the commands, limits and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

@@ -1,4 +1,4 @@
-//! `netsplit play` for the course: grades a solution, or checks a chapter or a challenge. See `docs/teaching.md`.
+//! `netsplit play` for the course: grades a solution, or checks a chapter or a challenge. See `docs/tasks/teaching.md`.
 
 use std::path::Path;
 use std::process::ExitCode;

@@ -1,4 +1,4 @@
-//! `netsplit serve`: runs a cluster in wall-clock time for real clients. See `docs/serve.md`.
+//! `netsplit serve`: runs a cluster in wall-clock time for real clients. See `docs/tasks/serve.md`.
 
 mod host;
 pub mod target;

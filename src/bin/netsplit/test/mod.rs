@@ -1,5 +1,5 @@
 //! `netsplit test`: runs a command under many faults, and reports the smallest set that makes it fail. The search is in
-//! the crate `fault_search`. See `docs/test.md`.
+//! the crate `fault_search`. See `docs/tasks/test.md`.
 
 mod files;
 mod json;

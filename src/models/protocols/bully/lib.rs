@@ -4,7 +4,7 @@
 //! usual three-message textbook form, with heartbeats to detect failures. It assumes that a silent server has crashed,
 //! so "one leader" is only a liveness property here: a partition causes split brain.
 //!
-//! This crate is the template for new protocols; `docs/new-system.md` explains it step by step.
+//! This crate is the template for new protocols; `docs/contributing/new-system.md` explains it step by step.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

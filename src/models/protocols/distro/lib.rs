@@ -14,7 +14,7 @@
 //!
 //! Distro has no paper. The source is the package `com.alibaba.nacos.core.distributed.distro` and its users in
 //! <https://github.com/alibaba/nacos>.
-//! `docs/systems/nacos.md` lists the simplifications and common misconceptions.
+//! `docs/systems/nacos.md` and the `nacos` crate's README list the simplifications and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

@@ -1,5 +1,5 @@
 //! A distributed lock with leases and fencing tokens, served by one lock server behind a message broker.
-//! `docs/systems/lock_queue.md` lists the simplifications and common misconceptions.
+//! `docs/systems/lock_queue.md` and the README list the simplifications and common misconceptions.
 //!
 //! [`LockQueue`] implements the protocol. A [`Node`] is a client, the broker, the lock server, or a resource that
 //! clients write to while they hold its lock. The server combines a [lock table](machines::lock_table) with a

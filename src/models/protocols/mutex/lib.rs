@@ -1,5 +1,5 @@
 //! A POSIX-style mutex on one machine: threads, locks and the shared variable that they protect.
-//! `docs/systems/mutex.md` lists the simplifications and common misconceptions.
+//! `docs/systems/mutex.md` and the README list the simplifications and common misconceptions.
 //!
 //! [`Mutex`] implements the protocol. Each [`Node`] is a machine, an [`Input`] gives one of its threads a program, and
 //! every executed instruction is an [`Operation`] in the history. [`Config`] holds the options.

@@ -1,4 +1,5 @@
-//! Primary-backup replication with manual failover. `docs/systems/replication.md` describes the model and its limits.
+//! Primary-backup replication with manual failover. `docs/systems/replication.md` and the README describe the model and
+//! its limits.
 //!
 //! The *primary* orders all writes in its log. *Backups* copy the log, and every server applies it to its own key-value
 //! state machine. There is no election: the *operator* chooses the primary.

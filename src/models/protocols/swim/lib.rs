@@ -30,7 +30,7 @@
 //! - Dadgar, Phillips and Currey, "Lifeguard: Local Health Awareness for More Accurate Failure Detection" (2018).
 //! - <https://github.com/hashicorp/memberlist> and <https://github.com/hashicorp/serf>.
 //!
-//! `docs/systems/swim.md` lists the differences from memberlist and Serf, and how the model is validated.
+//! `docs/systems/swim.md` and the README list the differences from memberlist and Serf, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

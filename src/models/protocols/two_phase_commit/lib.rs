@@ -1,4 +1,5 @@
-//! Two-phase commit with presumed abort. `docs/systems/two_phase_commit.md` describes the model and its limits.
+//! Two-phase commit with presumed abort. `docs/systems/two_phase_commit.md` and the README describe the model and its
+//! limits.
 //!
 //! [`TwoPhaseCommit`] implements the protocol. A [`Node`] is a client or a server, and every server can be both
 //! coordinator and participant. They exchange [`Message`]s about a [`TxId`], and log [`Record`]s.

@@ -44,7 +44,7 @@
 //! Names follow ZooKeeper's source. The paper calls FOLLOWERINFO CEPOCH, LEADERINFO NEWEPOCH, ACKEPOCH ACK-E, the ACK
 //! of NEWLEADER ACK-LD, and UPTODATE COMMIT-LD.
 //!
-//! `docs/systems/zab.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
+//! `docs/systems/zab.md` and the README list the differences from ZooKeeper, the validation, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

@@ -19,8 +19,8 @@
 //! # Sources
 //!
 //! <https://github.com/hashicorp/consul>, with hashicorp/raft, raft-autopilot, memberlist and serf. Comments name the
-//! corresponding upstream function or constant in parentheses. `docs/systems/consul.md` lists the differences from
-//! Consul, common misconceptions, and how the model is validated.
+//! corresponding upstream function or constant in parentheses. `docs/systems/consul.md` and the README list the
+//! differences from Consul, common misconceptions, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

@@ -16,8 +16,8 @@
 //! # Sources
 //!
 //! <https://github.com/etcd-io/etcd> at commit `c34dc7ee0`: the server, the lessor, the MVCC store and `client/v3`.
-//! Comments name the corresponding upstream function or constant in parentheses. `docs/systems/etcd.md` lists the
-//! differences from etcd and common misconceptions.
+//! Comments name the corresponding upstream function or constant in parentheses. `docs/systems/etcd.md` and the README
+//! list the differences from etcd and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

@@ -25,8 +25,8 @@
 //!
 //! # Sources
 //! The design resembles Chubby (Burrows, OSDI 2006), whose new master also extends all leases after a failover. See the
-//! `zab` and `lock_queue` crates for their sources. `docs/systems/lock_service.md` lists the failures that replication
-//! does not protect against, and how the model is validated.
+//! `zab` and `lock_queue` crates for their sources. `docs/systems/lock_service.md` and the README list the failures
+//! that replication does not protect against, and how the model is validated.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

@@ -17,8 +17,8 @@
 //! # Sources
 //!
 //! <https://github.com/alibaba/nacos> at commit `486e198`, commit `4ee40f8` for the lock, and tag 1.4.8 for the 1.x
-//! client. Comments name the corresponding upstream class or method in parentheses. `docs/systems/nacos.md` describes
-//! the model, its differences from Nacos, and common misconceptions.
+//! client. Comments name the corresponding upstream class or method in parentheses. `docs/systems/nacos.md` and the
+//! README describe the model, its differences from Nacos, and common misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

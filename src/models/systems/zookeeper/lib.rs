@@ -22,7 +22,8 @@
 //! - <https://github.com/apache/zookeeper> (3.9) and <https://github.com/apache/curator>. Comments name the
 //!   corresponding upstream class or method in parentheses.
 //!
-//! `docs/systems/zookeeper.md` lists the differences from ZooKeeper, the validation, and common misconceptions.
+//! `docs/systems/zookeeper.md` and the README list the differences from ZooKeeper, the validation, and common
+//! misconceptions.
 
 #![deny(clippy::disallowed_macros, clippy::disallowed_methods, clippy::disallowed_types, clippy::float_arithmetic)]
 

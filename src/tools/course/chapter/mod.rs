@@ -1,4 +1,4 @@
-//! Compiles a chapter: Markdown with `figure` and `predict` blocks. `docs/teaching.md` has the format.
+//! Compiles a chapter: Markdown with `figure` and `predict` blocks. `docs/tasks/teaching.md` has the format.
 
 mod figure;
 mod prediction;

@@ -1,4 +1,5 @@
-//! Challenges: a starting cluster, the allowed moves, a budget and a goal. `docs/teaching.md` has the file format.
+//! Challenges: a starting cluster, the allowed moves, a budget and a goal. `docs/tasks/teaching.md` has the file
+//! format.
 //!
 //! A solution is only a list of moves. [`Challenge::attempt`] checks them against the rules, and plays them between the
 //! challenge's own set-up and goal, so a solution can change neither.

@@ -4,11 +4,14 @@ use gloo::utils::document;
 use web_sys::Element;
 
 use crate::platform::fragment;
-use crate::platform::manual::START_PAGE;
+use crate::platform::manual::{START_PAGE, locate};
 use crate::runtime::site_files;
 
 /// Loads a page into `root`. An unknown name shows the start page.
 pub async fn show(root: Element, name: String) {
+    let section = fragment::current().unwrap_or_default();
+    let (name, section) = locate(&name, &section);
+
     let html = match site_files::load_text(&format!("manual/{name}.html")).await {
         Some(html) => Some(html),
         None => site_files::load_text(&format!("manual/{START_PAGE}.html")).await,
@@ -20,8 +23,9 @@ pub async fn show(root: Element, name: String) {
     if let Some(title) = root.query_selector("h1").ok().flatten().and_then(|heading| heading.text_content()) {
         document().set_title(&format!("{title} · Netsplit"));
     }
+
     // The browser looked for the anchor before the content was there.
-    if let Some(heading) = fragment::current().and_then(|id| document().get_element_by_id(&id)) {
+    if let Some(heading) = document().get_element_by_id(section) {
         heading.scroll_into_view();
     }
 }
