@@ -95,6 +95,17 @@ fn each_experiment_is_told_in_three_to_five_true_steps() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
+#[test]
+fn an_experiment_in_the_first_moment_is_told_truly() {
+    let mut failures = Vec::new();
+    for (system, index) in SYSTEMS.iter().map(|system| system.name()).cartesian_product(0..3) {
+        let mut user = open(system);
+        user.perform(Procedure::Experiment(index));
+        read(&mut user, &mut Audit::new(&[system]), &mut failures);
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
 /// Advances as far as the page may in one request, and returns where that stops.
 fn stops(user: &mut User) -> Vec<Position> {
     let advance = || {

@@ -123,6 +123,7 @@ const FACTS: &[Fact] = &[
     ("@ has too few backups", |it| it.has_mark("@: write rejected")),
     ("@ misses @ s heartbeats", |it| it.has_mark("@: primary & suspected")),
     ("@ now copies from @", |it| it.has_mark("&: backup @ joined")),
+    ("The lower ids that hear from @", |it| it.nodes[0].health == Health::Up && it.nodes[0].view.role == "leader"),
     ("No higher id answers @", |it| it.has_mark("@: elected")),
     ("@ is * while it holds the lock", |it| it.holds()),
     ("@ s turn comes", |it| it.holds()),

@@ -86,7 +86,8 @@ pub fn steps(run: &Aftermath<'_, Bully>) -> Vec<Step> {
 
 /// Waits until the announcement has reached every server that it can.
 fn acceptance(run: &Aftermath<'_, Bully>) -> Option<Step> {
-    let id = run.all("follows").next_back()?.subject()?;
+    // An announcement may outlive its sender.
+    let id = run.all("follows").next_back()?.subject().filter(|id| role(run.world, *id) == Some(Role::Leader))?;
     let followers = with_role(run.world, Role::Follower { leader: id });
     let mut reached = (0..id.0).map(NodeId).filter(|other| describe::service::can_talk(run.world, id, *other));
     if !reached.all(|other| followers.contains(&other)) {

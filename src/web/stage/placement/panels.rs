@@ -13,7 +13,7 @@ pub const SLIM_HEIGHT_PX: f64 = 26.0;
 const MAX_WIDTH_PX: f64 = 520.0;
 const MIN_WIDTH_PX: f64 = 340.0;
 /// A narrower stage has its diagram above the cluster.
-pub(super) const MIN_WIDTH_FOR_COLUMN_PX: f64 = 860.0;
+const MIN_WIDTH_FOR_COLUMN_PX: f64 = 860.0;
 const MAX_BAND_PX: f64 = 820.0;
 pub(super) const GAP_PX: f64 = 8.0;
 

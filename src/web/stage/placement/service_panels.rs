@@ -2,12 +2,13 @@
 
 use super::geometry::{Area, Point, point};
 use super::layout::Layout;
-use super::panels::{GAP_PX, MIN_WIDTH_FOR_COLUMN_PX, SLIM_HEIGHT_PX};
+use super::panels::{GAP_PX, SLIM_HEIGHT_PX};
 use super::roster::Panel;
 
 /// The height of a panel's first line, which is all that a band has.
 pub const TITLE_PX: f64 = 40.0;
 const BUTTON_WIDTH_PX: f64 = 84.0;
+const MIN_WIDTH_FOR_COLUMN_PX: f64 = 940.0;
 /// The ring is worth a column on a narrower stage too.
 const MIN_WIDTH_FOR_RING_PX: f64 = 640.0;
 const MAX_BAND_WIDTH_PX: f64 = 560.0;

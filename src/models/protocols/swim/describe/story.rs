@@ -48,7 +48,8 @@ pub(super) fn diagram(world: &World<Swim>) -> Option<Diagram> {
         dead.map(move |id| (clock.since(agent.peer(id).state_changed_at), id))
     });
     let condemned = verdicts.filter(|(age, _)| *age < Span::seconds(1)).max().map(|(_, id)| id);
-    let about = condemned.or(suspect).or_else(|| world.present_nodes().max_by_key(changed_at))?;
+    let probed = members.iter().find_map(|agent| unanswered_probe(world, agent));
+    let about = condemned.or(suspect).or(probed).or_else(|| world.present_nodes().max_by_key(changed_at))?;
 
     let severity =
         |health| [Health::Alive, Health::Suspect, Health::Dead, Health::Left].iter().position(|it| *it == health);
@@ -154,12 +155,17 @@ pub(super) fn steps(run: &Aftermath<'_, Swim>) -> Vec<Step> {
     steps
 }
 
+/// The target of an agent's probe, once the direct ping has timed out.
+fn unanswered_probe(world: &World<Swim>, agent: &Agent) -> Option<NodeId> {
+    let clock = world.host(agent.me).clock.monotonic(world.now());
+    Some(agent.probe.filter(|probe| clock.since(probe.started_at) > world.config().probe_timeout)?.about)
+}
+
 fn indirect_probe(run: &Aftermath<'_, Swim>) -> Option<Step> {
     let config = run.world.config();
     let can_ask = config.indirect_checks > 0 && !config.bugs.no_indirect_probes;
     running_members(run.world).find_map(|agent| {
-        let clock = run.world.host(agent.me).clock.monotonic(run.world.now());
-        let target = agent.probe.filter(|probe| clock.since(probe.started_at) > config.probe_timeout)?.about;
+        let target = unanswered_probe(run.world, agent)?;
         let (prober, member) = (run.name(agent.me), run.name(target));
         let text = match can_ask {
             true => text!("{prober} pings {member} and gets no answer, so it asks other members to try"),
