@@ -107,7 +107,7 @@ pub fn pacing_failures(name: &str, text: &str, playback: &Playback, timeline: &m
     let mut shows_effect_after = |wait_ms: u64| {
         timeline.seek(Position { time: time_after(&segments, start.time, wait_ms), seq: u32::MAX }, u64::MAX);
         shows_effect(timeline.engine(), first_command.map_or(start, |entry| entry.at))
-            || !playback.schedule.has_entries_after(start)
+            || playback.schedule.iter().all(|entry| entry.at.time <= start.time)
                 && timeline.engine().frame().stats.calls.iter().any(|(_, count)| *count > 0)
     };
     if !shows_effect_after(MAX_WAIT_MS) {

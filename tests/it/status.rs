@@ -301,8 +301,8 @@ fn a_service_reports_its_calls() {
           Degraded: i2 is down. A third of the calls fail until the registry notices.
           i2 已宕机。在注册中心察觉之前，约三分之一的调用失败。
         etcd/playground; crash i2; run 20s
-          Degraded: i2 is down. i1 and i3 are at their limit.
-          i2 已宕机。i1 和 i3 已满负荷。
+          Degraded: i2 is down. i1 is the bottleneck.
+          i2 已宕机。i1 是瓶颈。
         etcd/playground; i2 slowdown 4; run 12s
           Degraded: i2 is slow. Some calls fail: i2 is the bottleneck.
           i2 变慢。部分调用失败：i2 是瓶颈。

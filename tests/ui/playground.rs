@@ -29,7 +29,8 @@ async fn the_controls_on_the_stage_change_the_running_service() {
     page.wait_until("the rate has risen", |page| page.has_status("c1", "15 req/s")).await;
 
     page.choose("Policy", "consistent").await;
-    page.wait_for_text("c1 balancer consistent").await;
+    let is_alternative = |page: &Page| page.count("[aria-label=Compare] > [value=round_robin]") == 1;
+    page.wait_until("the run has left round robin", is_alternative).await;
 
     page.click("button", "i2, …").await;
     page.click("button", "Slow down").await;
