@@ -163,7 +163,8 @@ pub fn Stage(props: &StageProps) -> Html {
                     { strings.starting }
                 </p>
             }
-            { overlay }
+            // A bare `Option` would change the number of children, and Yew would replace the canvas.
+            { overlay.unwrap_or_default() }
         </div>
     }
 }
@@ -178,8 +179,8 @@ fn overlay(props: &StageProps, targets: &HitTargets<'_>, zoom: f64) -> Html {
     html! {
         <div class="stage-overlay" {style}>
             { targets.render() }
-            { registry_button::registry_button(strings, &view.frame, layout, arrangement, on_intent) }
-            { hint.and_then(Hint::target).map(|target| hint_ring::hint_ring(view, layout, target)) }
+            { registry_button::registry_button(strings, &view.frame, layout, arrangement, on_intent).unwrap_or_default() }
+            if let Some(target) = hint.and_then(Hint::target) { { hint_ring::hint_ring(view, layout, target) } }
             if !*is_narrow || *projected {
                 <ActionMenu
                     view={view.clone()}
